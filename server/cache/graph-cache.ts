@@ -237,17 +237,16 @@ export class GraphCache implements GraphView {
 
   /** What a look-up has answered at an index before P. Undefined: it is not known. */
   pastValue(key: CacheKey, index: LogIndex): CacheValue | undefined {
-    const current = (wanted: CacheKey): CacheValue | undefined => {
-      const found = this.valueAt(wanted);
-      return found?.asOfIndex === this.#appliedIndex ? found.value : undefined;
-    };
-    return this.#counted(this.#past.valueAt(key, index, current));
+    return this.#counted(this.#past.valueAt(key, index, this.#present));
   }
+
+  /** What is true at P, from the cache or the tail. */
+  readonly #present = (key: CacheKey): CacheValue | undefined =>
+    this.#valueAtApplied(key) ?? (this.#recall(key) ? this.#valueAtApplied(key) : undefined);
 
   /** Answers another node's fill: the cached value and max(asOfIndex, P), read together. For a list: as many edges as asked for, or all. */
   valueAt(key: CacheKey): ValueAsOf | undefined {
-    const found = this.#valueAtApplied(key);
-    const value = found === undefined && this.#recall(key) ? this.#valueAtApplied(key) : found;
+    const value = this.#present(key);
     if (value !== undefined) return { value, asOfIndex: this.#appliedIndex };
     const record = this.#records.recordOf(key);
     const asOfIndex = this.#asOfIndexes.get(record);

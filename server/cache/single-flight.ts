@@ -63,9 +63,11 @@ export class SingleFlight {
         missing.map(({ key }) => key),
         min,
       );
-      const landed = await Promise.all(flights.map((flight) => flight.fetched.promise));
+      const fetches = [...new Set(flights.map(({ fetched }) => fetched))];
+      const landed = await Promise.all(fetches.map(({ promise }) => promise));
       missing = missing.filter(({ key, position }, nth) => {
-        const { value, asOfIndex, length } = valueOf(flights[nth], landed[nth]);
+        const flight = flights[nth];
+        const { value, asOfIndex, length } = valueOf(flight, flight && landed[fetches.indexOf(flight.fetched)]);
         if (asOfIndex < min || !isLongEnough(key, value, length)) return true;
         values[position] = value;
         asOfIndexes[position] = asOfIndex;
@@ -84,15 +86,16 @@ export class SingleFlight {
 
   #joinOrStart(keys: readonly CacheKey[], min: LogIndex): Flight[] {
     const starting = new Map<string, CacheKey>();
-    for (const key of keys) {
+    const texts = keys.map((key) => {
       const text = cacheKeyText(key);
-      if (this.#flights.get(text) !== undefined) continue;
       const other = starting.get(text);
-      if (other === undefined || lengthOf(other) < lengthOf(key)) starting.set(text, key);
-    }
+      if (other === undefined ? this.#flights.get(text) === undefined : lengthOf(other) < lengthOf(key))
+        starting.set(text, key);
+      return text;
+    });
     if (starting.size > 0) this.#start(starting, min);
-    return keys.map((key) => {
-      const flight = this.#flights.get(cacheKeyText(key));
+    return texts.map((text) => {
+      const flight = this.#flights.get(text);
       assert(flight !== undefined, 'a flight was not started');
       return flight;
     });

@@ -161,6 +161,11 @@ export class Tail {
     return this.#effects(touchOfKey(key), { after, upTo }, (effect) => changesValueOf(effect, key));
   }
 
+  /** False: no entry after this index concerns the key. It decodes nothing, so it is much faster than `touched`. */
+  mayHaveChanged(key: CacheKey, after: LogIndex): boolean {
+    return this.#touched.has(touchOfKey(key), after);
+  }
+
   /** The first entry after this index that has changed the value of a key, with the effect; null if none has. */
   nextChange(key: CacheKey, after: LogIndex): (EffectPosition & { readonly effect: Effect }) | null {
     let next: (EffectPosition & { readonly effect: Effect }) | null = null;
@@ -416,6 +421,16 @@ class TouchedIndex {
     };
   }
 
+  /** Whether an entry after the index has this touch. */
+  has(touch: Touch, after: LogIndex): boolean {
+    for (let position = this.#segments.length - 1; position >= 0; position--) {
+      const segment = this.#segments[position];
+      if (segment === undefined || segment.last <= after) break;
+      if (segment.visit(touch, after, endAtFirst)) return true;
+    }
+    return false;
+  }
+
   /** Calls `onFound` once for each effect with this touch in entries after an index, the newest first, until it returns true. */
   visit(touch: Touch, after: LogIndex, onFound: OnFound): void {
     // Two things that an effect is about may have the same numbers. Its touches then follow each other, also across segments.
@@ -468,6 +483,8 @@ const touchBytes = 2 + 2 + 4 + 2 + 4;
 
 /** `offset`: where an effect or a record is in the bytes of the entry. Returns true to end the search. */
 type OnFound = (index: LogIndex, offset: number) => boolean;
+
+const endAtFirst: OnFound = () => true;
 
 interface AddedTouch {
   readonly identity: number;

@@ -121,6 +121,7 @@ export class PastValues {
   /** The value at an index between the horizon and P. Undefined: it is not known. */
   valueAt(key: CacheKey, index: LogIndex, current: Current): CacheValue | undefined {
     if (index < this.#tail.horizon) return undefined;
+    if (!this.#tail.mayHaveChanged(key, index)) return current(key);
     if (key.kind === 'list') return this.#listAt(key, index, current);
     const next = this.#tail.nextChange(key, index);
     if (next === null) return current(key);
