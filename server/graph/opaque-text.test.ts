@@ -7,7 +7,8 @@ import { timeMsMax, timeMsMin } from './limits.ts';
 const anyId = fc.maxSafeInteger().map((id) => Math.max(1, Math.abs(id)) as EntityId);
 
 test('an id comes back as it went out', () => {
-  const property = fc.property(fc.constantFrom('User', '_x9'), anyId, (type, id) => {
+  const property = fc.property(fc.stringMatching(/^[A-Za-z_]\w{0,30}$/), anyId, (type, id) => {
+    expect(encodeGlobalId(type, id)).toBe(encodeText(`${type}:${id}`));
     expect(decodeGlobalId(encodeGlobalId(type, id))).toEqual({ type, id });
   });
   fc.assert(property);
