@@ -11,7 +11,7 @@ import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { isPreloaded, type ListsPageQuery, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
+import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
 import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
@@ -38,10 +38,13 @@ interface Pages {
   next(): Promise<void>;
 }
 
-interface PageOfLists {
-  readonly last: Pick<Association, 'from' | 'type'> | undefined;
+interface LoadedPage<Position> {
+  readonly last: Position | undefined;
   readonly isDone: boolean;
 }
+
+/** Names a list by its owner and its type. */
+type ListRow = Pick<TableRow, 'id' | 'type'>;
 
 /** The share of the cache that is preloaded at most. The rest is left for what is written and read meanwhile. */
 const filledShare = 0.9;
@@ -192,18 +195,26 @@ export class Preloader {
     table: PagedTable,
     take: (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void,
   ): Pages {
-    let after: TableRow | null = null;
+    return this.#cursor<TableRow>(async (after, deadline) => {
+      const { asOfIndex, rows } = await this.#rows(table, after, deadline);
+      await take(rows, asOfIndex, deadline);
+      return { last: rows.at(-1), isDone: rows.length < this.#length };
+    });
+  }
+
+  #cursor<Position extends Pick<TableRow, 'id'>>(
+    loadPage: (after: Position | null, deadline: number) => Promise<LoadedPage<Position>>,
+  ): Pages {
+    let after: Position | null = null;
     const pages = {
       isDone: false,
       lastId: Infinity,
-      next: () =>
-        this.#step(async (deadline) => {
-          const { asOfIndex, rows } = await this.#rows(table, after, deadline);
-          await take(rows, asOfIndex, deadline);
-          after = rows.at(-1) ?? after;
-          pages.lastId = after?.id ?? 0;
-          pages.isDone = rows.length < this.#length;
-        }),
+      next: async () => {
+        const { last, isDone } = await this.#step((deadline) => loadPage(after, deadline));
+        after = last ?? after;
+        pages.lastId = after?.id ?? 0;
+        pages.isDone = isDone;
+      },
     };
     return pages;
   }
@@ -229,26 +240,16 @@ export class Preloader {
 
   /** The leader scans the table of associations. Other nodes ask it for the lists, most of which it then has in memory. */
   #pagesOfLists(): Pages {
-    let after: ListsPageQuery['after'] = null;
-    const pages = {
-      isDone: false,
-      lastId: Infinity,
-      next: () =>
-        this.#step(async (deadline) => {
-          const isLeader = this.#options.raftStatus.now.role === 'leader';
-          const { last, isDone } = await (isLeader
-            ? this.#scanLists(after, deadline)
-            : this.#askForLists(after, deadline));
-          after = last === undefined ? null : { from: last.from, type: last.type };
-          pages.lastId = after?.from ?? 0;
-          pages.isDone = isDone;
-        }),
-    };
-    return pages;
+    return this.#cursor<ListRow>((after, deadline) =>
+      this.#options.raftStatus.now.role === 'leader'
+        ? this.#scanLists(after, deadline)
+        : this.#askForLists(after, deadline),
+    );
   }
 
   /** This takes the database half the time that asking for each list does. */
-  async #scanLists(after: ListsPageQuery['after'], deadline: number): Promise<PageOfLists> {
+  async #scanLists(row: ListRow | null, deadline: number): Promise<LoadedPage<ListRow>> {
+    const after = row && { from: row.id, type: row.type };
     const query = { kind: 'lists-page', after, length: edgesPerRow * this.#length } as const;
     const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
     assert(result?.kind === 'page', 'a page of lists has edges');
@@ -257,13 +258,14 @@ export class Preloader {
     const cut = result.complete ? undefined : lists.pop();
     for (const list of lists) this.#fillList(list, asOfIndex);
     if (cut !== undefined && lists.length === 0) await this.#loadCount(cut, deadline);
-    return { last: lists.at(-1) ?? cut, isDone: result.complete };
+    const last = lists.at(-1) ?? cut;
+    return { last: last && { id: last.from, type: last.type }, isDone: result.complete };
   }
 
   /** The counts name the lists. Short ones come before their counts, which then need no records. `#loadLists` brings the others. */
-  async #askForLists(after: ListsPageQuery['after'], deadline: number): Promise<PageOfLists> {
+  async #askForLists(after: ListRow | null, deadline: number): Promise<LoadedPage<ListRow>> {
     const { cache } = this.#options;
-    const row = after && { id: after.from, type: after.type, key: '', count: 0 };
+    const row = after && { id: after.id, type: after.type, key: '', count: 0 };
     const { asOfIndex, rows } = await this.#rows('counts', row, deadline);
     const lists = rows.map(({ id: from, type, count }) => ({ from, type, count }));
     const short = lists.filter(({ count }) => count <= uncountedEdgesMax).map(keyOfList);
@@ -276,7 +278,7 @@ export class Preloader {
       this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
       if (cache.coverage.isTracking) cache.coverage.noteList(from, type);
     }
-    return { last: lists.at(-1), isDone: rows.length < this.#length };
+    return { last: rows.at(-1), isDone: rows.length < this.#length };
   }
 
   /** If a short list has grown since it was read, the tracking has cached its count. */
