@@ -36,7 +36,7 @@ test('it stays within its bytes, and what was never used again goes first', () =
   const cache = new Numbers(50);
   for (let number = 0; number < 60; number++) {
     cache.read(number);
-    if (number < 5) for (let time = 0; time < 2; time++) cache.read(number);
+    if (number < 5) cache.read(number);
   }
   expect(cache.fifo.bytes).toBeLessThanOrEqual(50 * recordBytes + 64 * 4);
   expect(cache.evicted).toEqual([5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);

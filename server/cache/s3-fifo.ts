@@ -3,8 +3,6 @@ import { marks, recordNumbers, usesMask, type RecordTable } from './record-table
 
 /** The share of all bytes that the small queue, with new records, may take. */
 const smallShare = 0.1;
-/** A record that was used this often in the small queue moves on to the main queue. */
-const usesToStay = 2;
 /** Uses of the newest records do not count. The operation that has loaded a value reads it several times, which shows no popularity. */
 const justAdded = 1_024;
 /** Some numbers are left for dead records, which are still queued. */
@@ -34,9 +32,8 @@ export interface Evicted {
  * records enter a small queue, and only those that are used again move on to the main queue, so a scan cannot empty the cache. A record
  * that comes back soon after its eviction goes to the main queue at once. A use changes one number at most; reads relink no list.
  *
- * Differences from the paper: uses are counted to 7 instead of 3 (0.936 instead of 0.930 of the hits of a cache that knows every frequency,
- * with Zipf 0.8 and memory for a tenth of the items), queues are measured in bytes, and dead records are skipped. Until the cache is full for the
- * first time, the main queue has only the expendable records.
+ * Differences from the paper: uses are counted to 7 instead of 3, which gives slightly more hits. One use lets a new record stay, queues are
+ * measured in bytes, and dead records are skipped. Until the cache is full for the first time, the main queue has only the expendable records.
  */
 export class S3Fifo {
   readonly #table: RecordTable;
@@ -173,7 +170,8 @@ export class S3Fifo {
       this.#table.free(record);
       return;
     }
-    if ((mark & usesMask) >= usesToStay) {
+    // One use is enough. A query reads an entity several times and its lists once, so with more, entities would stay without their lists.
+    if ((mark & usesMask) > 0) {
       this.#table.setMarks(record, (mark & ~usesMask) | marks.main);
       this.#mainBytes += bytes;
       this.#main.push(record);
