@@ -34,7 +34,7 @@ export function withEnd<Value>(work: () => MaybePromise<Value>, end: () => void)
   let value: MaybePromise<Value> | undefined;
   try {
     value = work();
-    // `Promise.finally` would create four promises. Who waits for the value comes after `end`.
+    // `Promise.finally` would create four promises. `end` is registered first, so it runs before the handlers of the caller.
     if (isPromise(value)) void value.then(end, end);
     return value;
   } finally {

@@ -79,8 +79,7 @@ export class MemoryReadSession implements ReadSession {
 
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
     note?.(dependenciesOfQuery(query, this.#state.declarations));
-    const result = this.#results.get(JSON.stringify(query));
-    return result;
+    return this.#results.get(JSON.stringify(query));
   }
 
   async fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void> {
