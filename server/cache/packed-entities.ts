@@ -1,9 +1,9 @@
-import type { Entity, JsonValue, Properties } from '#server/graph/entity.ts';
-import { assert } from '#server/graph/errors.ts';
+import type { Entity, Properties } from '#server/graph/entity.ts';
 import { textBytes } from '#server/graph/heap-bytes.ts';
-import type { EntityId, EntityType, LogIndex, TimeMs } from '#server/graph/identifiers.ts';
+import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { eagerCharactersMax, noProperties, propertiesJson } from '#server/graph/payload/large-properties.ts';
 import { unparsedProperties, withProperties } from '#server/graph/payload/large-properties.ts';
+import { PackedValues, packValues } from './packed-values.ts';
 import { ValuePool } from './value-pool.ts';
 
 /** How many entities are held as objects as well: a power of two, one for about so many bytes of the cache. */
@@ -12,7 +12,7 @@ const objects = { min: 16_384, max: 65_536, cacheBytesEach: 8_192 };
 const objectTextMax = 1_024;
 
 /**
- * Entities, each found by a number, its position. They are held as JSON: for the garbage collector a text is one object without references, where
+ * Entities, each found by a number, its position. They are held as texts: for the garbage collector a text is one object without references, where
  * an entity is about ten. A million cached entities would otherwise stop a node for longer than an election timeout. The entities that were
  * added or read last are held as objects, too, and are not parsed.
  */
@@ -82,88 +82,82 @@ export class PackedEntities {
 
 /** Entities with the same type and the same names of properties, in the same order, share a layout. */
 interface Layout {
+  readonly number: number;
   readonly type: EntityType;
   readonly names: readonly string[];
   /** Has all the names. A copy of it is filled faster than an empty object. */
   readonly template: Properties;
 }
 
-/** The number of the layout, the id, the time of the creation, the time from then to the last change, the version, and the values. */
-type Row = readonly [number, EntityId, TimeMs, number, LogIndex, ...JsonValue[]];
-const firstValue = 5;
-type Fields = readonly [EntityId, EntityType, TimeMs, TimeMs, LogIndex, string | null];
+/** In place of the number of a layout. */
+const noLayout = 0;
 
 /** Free properties can have any names, so the layouts of each type are bounded. */
 const layoutsMax = 256;
 const namesLengthMax = 1_000;
 
 /**
- * Turns entities into JSON and back. Most become a `Row`, which saves the names. The others have their `Fields` on one line and their properties on
- * the next, so that large ones need not be parsed.
+ * Turns entities into packed values and back: the number of the layout, the id, the time of the creation, the time from then to the last change,
+ * the version, and the values of the properties. Without a layout, the type and the properties as JSON follow instead, so that large ones need not be parsed.
  */
 class EntityTexts {
+  /** By their numbers, which begin at 1. */
   readonly #layouts: Layout[] = [];
-  /** By the type and the JSON of the names. */
-  readonly #numbers = new Map<EntityType, Map<string, number>>();
+  readonly #ofTypes = new Map<EntityType, readonly Layout[]>();
 
   textOf(entity: Entity): string {
     const { id, type, createdAt, updatedAt, version, deletingKey } = entity;
+    const fields = [id, createdAt, updatedAt - createdAt, version];
     const layout = deletingKey === null && unparsedProperties(entity) === undefined ? this.#layoutOf(entity) : null;
     if (layout !== null) {
-      const row: Row = [layout, id, createdAt, updatedAt - createdAt, version, ...Object.values(entity.properties)];
-      const text = JSON.stringify(row);
-      if (text.length <= eagerCharactersMax) return flat(text.slice(0, -1), ']');
+      const text = packValues([layout.number, ...fields, ...Object.values(entity.properties)]);
+      if (text.length <= eagerCharactersMax) return text;
     }
-    const fields: Fields = [id, type, createdAt, updatedAt, version, deletingKey];
-    return flat(JSON.stringify(fields), '\n', propertiesJson(entity));
+    return packValues([noLayout, type, ...fields, deletingKey, propertiesJson(entity)]);
   }
 
   entityOf(text: string): Entity {
-    if (isRow(text)) return this.#ofRow(JSON.parse(text) as Row);
-    const lineEnd = text.indexOf('\n');
-    const [id, type, createdAt, updatedAt, version, deletingKey] = JSON.parse(text.slice(0, lineEnd)) as Fields;
+    const values = new PackedValues(text);
+    const layout = this.#layouts[values.nextNumber() - 1];
+    const type = layout?.type ?? values.nextString();
+    const id = values.nextNumber() as EntityId;
+    const createdAt = values.nextNumber();
+    const updatedAt = createdAt + values.nextNumber();
+    const version = values.nextNumber() as LogIndex;
+    if (layout !== undefined)
+      return { id, type, properties: propertiesIn(layout, values), createdAt, updatedAt, version, deletingKey: null };
+    const key = values.next();
+    const deletingKey = typeof key === 'string' ? key : null;
     const entity = { id, type, properties: noProperties, createdAt, updatedAt, version, deletingKey };
-    return withProperties(entity, text.slice(lineEnd + 1));
+    return withProperties(entity, values.nextString());
   }
 
   typeOf(text: string): EntityType {
-    if (isRow(text)) return this.#layout(Number(text.slice(1, text.indexOf(',')))).type;
-    const start = text.indexOf('"') + 1;
-    return text.slice(start, text.indexOf('"', start));
-  }
-
-  #ofRow(row: Row): Entity {
-    const [layout, id, createdAt, untilUpdateMs, version] = row;
-    const { type, names, template } = this.#layout(layout);
-    const properties = { ...template };
-    let position = firstValue;
-    for (const name of names) properties[name] = row[position++] ?? null;
-    return { id, type, properties, createdAt, updatedAt: createdAt + untilUpdateMs, version, deletingKey: null };
-  }
-
-  #layout(number: number): Layout {
-    const layout = this.#layouts[number];
-    assert(layout !== undefined, 'layouts are never removed');
-    return layout;
+    const values = new PackedValues(text);
+    return this.#layouts[values.nextNumber() - 1]?.type ?? values.nextString();
   }
 
   /** Null: the type has too many layouts, or the names are too long. */
-  #layoutOf({ type, properties }: Entity): number | null {
+  #layoutOf({ type, properties }: Entity): Layout | null {
     const names = Object.keys(properties);
-    const text = JSON.stringify(names);
-    const numbers = this.#numbers.get(type) ?? new Map<string, number>();
-    const known = numbers.get(text);
-    if (known !== undefined || numbers.size === layoutsMax || text.length > namesLengthMax) return known ?? null;
-    this.#numbers.set(type, numbers.set(text, this.#layouts.length));
-    return this.#layouts.push({ type, names, template: Object.fromEntries(names.map((name) => [name, null])) }) - 1;
+    const others = this.#ofTypes.get(type) ?? [];
+    const known = others.find((other) => areSame(other.names, names));
+    if (known !== undefined || others.length === layoutsMax || names.join().length > namesLengthMax)
+      return known ?? null;
+    const template = Object.fromEntries(names.map((name) => [name, null]));
+    const layout = { number: this.#layouts.length + 1, type, names, template };
+    this.#layouts.push(layout);
+    this.#ofTypes.set(type, [...others, layout]);
+    return layout;
   }
 }
 
-function isRow(text: string): boolean {
-  return text.endsWith(']');
+function areSame(one: readonly string[], other: readonly string[]): boolean {
+  return one.length === other.length && one.every((name, nth) => name === other[nth]);
 }
 
-/** `join` makes one flat text, where `+` and `JSON.stringify` may keep its parts. */
-function flat(...parts: readonly string[]): string {
-  return parts.join('');
+function propertiesIn({ names, template }: Layout, values: PackedValues): Properties {
+  const properties = { ...template };
+  for (const name of names) properties[name] = values.next();
+  return properties;
 }
