@@ -34,27 +34,32 @@ const listLengths = [bound(4, { small: 1 }), bound(32, { small: 2 }), bound(128,
 export async function preloadTypes(options: PreloadTypesOptions): Promise<void> {
   const { cache, declarations, roundLength, newestIds } = options;
   const isCached = ({ ids }: Page): boolean => ids.length > 0 && ids.every((id) => cache.holds({ kind: 'entity', id }));
-  const skipped: Page[] = [];
+  const types = [...declarations.entities.keys()].filter(isPreloaded);
+  /** The pages that were cached already, the newest first. */
+  const skipped = new Map(types.map((type): [EntityType, Page[]] => [type, []]));
   const loadedTypes = new Set<EntityType>();
-  let open = [...declarations.entities.keys()].filter(isPreloaded).map((type): Page => ({ type, ids: [] }));
+  let open = types.map((type): Page => ({ type, ids: [] }));
   while (open.length > 0) {
     const length = Math.ceil(roundLength / open.length);
     const pages: Page[] = [];
     for (const { type, ids } of open) pages.push({ type, ids: await newestIds(type, ids.at(-1) ?? null, length) });
     const lacking = pages.filter((page) => !isCached(page));
     if (lacking.length === pages.length) break;
-    skipped.push(...pages.filter((page) => !lacking.includes(page)));
+    for (const page of pages) if (!lacking.includes(page)) skipped.get(page.type)?.push(page);
     for (const page of lacking) {
       loadedTypes.add(page.type);
       await loadPage(options, page);
     }
+    // The newest entities of a type that had few in the cache may be among the oldest there.
+    for (const type of loadedTypes) {
+      const own = skipped.get(type) ?? [];
+      for (const page of own.splice(own.findLastIndex(isCached) + 1)) await loadPage(options, page);
+    }
     open = pages.filter(({ ids }) => ids.length === length);
   }
-  // The newest entities of a type that had few in the cache may have been among the oldest there.
-  for (const page of skipped) if (loadedTypes.has(page.type) && !isCached(page)) await loadPage(options, page);
 }
 
-/** The entities, their keys, and the heads of their lists. */
+/** The entities, their keys, and the heads of their lists. Of a list that no field shows, only the count is loaded: mutations need that. */
 async function loadPage({ cache, declarations, load }: PreloadTypesOptions, { type, ids }: Page): Promise<void> {
   const loadMissing = async <Key extends CacheKey>(keys: readonly Key[]): Promise<Key[]> => {
     const missing = keys.filter((key) => cache.valueAt(key) === undefined);
@@ -66,6 +71,10 @@ async function loadPage({ cache, declarations, load }: PreloadTypesOptions, { ty
   const entities = ids.flatMap((id) => cache.entity(id) ?? []);
   if (declaration !== undefined) await loadMissing(entities.flatMap((entity) => heldKeys(declaration, entity)));
   for (const association of associationsFrom(declarations, type)) {
+    if (association.field === undefined) {
+      await loadMissing(ids.map((from) => ({ kind: 'count', from, type: association.type })));
+      continue;
+    }
     // Each look-up counts as a use, so a list is not asked for again once it is complete.
     let lists = ids.map((from) => ({ kind: 'list' as const, from, type: association.type }));
     for (const length of listLengths) lists = await loadMissing(lists.map((list) => ({ ...list, length })));

@@ -22,6 +22,13 @@ import { Preloader } from './preloader.ts';
 
 const quiet = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 const type = 'follows';
+/** No field shows the lists `followedby`. */
+const associations = new Map(
+  [...socialDeclarations.associations].map(([name, each]) => [
+    name,
+    name === 'followedby' ? each : { ...each, field: name },
+  ]),
+);
 
 class Bench {
   readonly graph = new ReplayedGraph();
@@ -47,7 +54,7 @@ class Bench {
     const preloader = new Preloader({
       cache,
       clock,
-      declarations: socialDeclarations,
+      declarations: { ...socialDeclarations, associations },
       log: quiet,
       raftStatus: this.#raftStatus,
       progress: new AppliedProgress(clock, Infinity as LogIndex),
@@ -349,8 +356,10 @@ test('of a graph that is larger than the cache, a small type is loaded as a whol
     { kind: 'unique', type: 'User', key: `${id}` },
     { kind: 'list', from: id, type, length: 100 },
     { kind: 'list', from: id, type: 'likes', length: 100 },
+    { kind: 'count', from: id, type: 'followedby' },
   ];
   expect(people.flatMap(keysOf).filter((key) => cache.valueAt(key) === undefined)).toEqual([]);
+  expect(bench.loaded.filter((key) => key.kind === 'list' && key.type === 'followedby')).toEqual([]);
   const held = (ids: readonly EntityId[]): EntityId[] => ids.filter((id) => cache.holds({ kind: 'entity', id }));
   for (const ids of [photos, statuses]) expect(held(ids)).toEqual(ids.slice(-held(ids).length));
   expect(held(photos).length).toBeGreaterThan(150);
