@@ -26,6 +26,8 @@ interface CacheRecordsOptions {
   readonly onForgotten: (record: number) => void;
   /** Called before the first value is evicted that is preloaded. */
   readonly onFull: () => void;
+  /** See `Evicted`. */
+  readonly spareBytes: () => number;
 }
 
 /**
@@ -57,6 +59,7 @@ export class CacheRecords {
         bytesOf: (record) => this.bytesOf(record),
         evict: (record) => this.#forget(record),
         onFull: options.onFull,
+        spareBytes: options.spareBytes,
       },
     });
   }

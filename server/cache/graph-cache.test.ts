@@ -3,8 +3,11 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
+import { indexShare } from '#server/graph/limits.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { GraphCache } from './graph-cache.ts';
+import { wordsShape } from './indexes/index-shapes.ts';
+import { defineIndex } from './indexes/ordered-index.ts';
 
 const at = (index: number): LogIndex => index as LogIndex;
 /** The id of an entity that entry 1 creates. */
@@ -232,6 +235,25 @@ test('the values that entries have replaced are known for earlier indexes, excep
   const past = people.map((each) => cache.pastValue({ kind: 'entity', id: each.id }, at(5)));
   expect(past.slice(-400)).toEqual(people.slice(-400).map((entity) => ({ kind: 'entity', entity })));
   expect(past.slice(0, 300).filter((value) => value !== undefined)).toHaveLength(0);
+});
+
+test('a cache that has been full uses the memory of indexes, until they need it', () => {
+  const cache = cacheAt(5, 100_000);
+  const allBytes = cache.bytesMax * (1 + indexShare);
+  cache.coverage.track(at(5));
+  let filled = 0;
+  const fill = () => cache.fill({ kind: 'entity', id: id(++filled) }, { kind: 'entity', entity: user(filled) }, at(5));
+  while (cache.coverage.isTracking) fill();
+  expect(cache.stats().bytes, 'a whole cache could not give that memory back').toBeLessThan(cache.bytesMax + 200);
+  for (let nth = 0; nth < 3_000; nth++) fill();
+  expect(cache.stats().bytes).toBeGreaterThan(allBytes - 200);
+  expect(cache.freeBytes).toBe(0);
+
+  const index = cache.indexes.begin(defineIndex(wordsShape({ type: 'User', properties: [] }), { kind: 'type' }));
+  for (let nth = 1; nth < 200; nth++) cache.indexes.put(index, id(nth), [`word${nth}`]);
+  cache.makeSpace();
+  expect(cache.indexes.bytes).toBeGreaterThan(10_000);
+  expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(allBytes);
 });
 
 test('a snapshot empties everything and moves on', () => {

@@ -86,6 +86,7 @@ export class GraphCache implements GraphView {
         this.coverage.onForgotten(record);
       },
       onFull: () => this.coverage.end(),
+      spareBytes: () => this.indexes.freeBytes,
     });
     this.coverage = new Coverage(this.#records);
   }
@@ -108,7 +109,7 @@ export class GraphCache implements GraphView {
   }
 
   get freeBytes(): number {
-    return this.bytesMax - this.#records.eviction.bytes;
+    return Math.max(0, this.bytesMax - this.#records.eviction.bytes);
   }
 
   stats(): CacheStats {
@@ -206,6 +207,12 @@ export class GraphCache implements GraphView {
     if (isNews) this.#setLabel(record, asOfIndex);
     this.#records.eviction.makeSpace();
     return true;
+  }
+
+  /** Evicts indexes beyond their bound, and the values that took the space which indexes need now. */
+  makeSpace(): void {
+    this.indexes.makeSpace();
+    this.#records.eviction.makeSpace();
   }
 
   /** See `S3Fifo.reverse`. */

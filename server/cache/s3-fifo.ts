@@ -25,6 +25,8 @@ export interface Evicted {
   evict(record: number): void;
   /** Called once, before the first record is evicted that is not expendable. */
   onFull?(): void;
+  /** Memory beyond `bytesMax` that is free for now. The records use it only after `onFull`, since they must give it back. */
+  spareBytes?(): number;
 }
 
 /**
@@ -100,7 +102,7 @@ export class S3Fifo {
   makeSpace(): void {
     if (this.#toSweep > 0) this.#sweep();
     // Each pass over a used record of the main queue takes away one of its uses, so this loop ends.
-    while (this.bytes > this.#bytesMax || this.#table.size > recordsMax) {
+    while (this.bytes > this.#bytesAllowed || this.#table.size > recordsMax) {
       const { size } = this.#main;
       if (!this.#hasBeenFull) this.#passExpendable();
       else if (this.#small.size > 0 && (size === 0 || this.#smallBytes > this.#bytesMax * smallShare))
@@ -136,6 +138,10 @@ export class S3Fifo {
     this.#mainBytes = 0;
     this.#hasBeenFull = false;
     this.#toSweep = 0;
+  }
+
+  get #bytesAllowed(): number {
+    return this.#bytesMax + (this.#hasBeenFull ? (this.#owner.spareBytes?.() ?? 0) : 0);
   }
 
   #clearUses(record: number): void {

@@ -44,6 +44,10 @@ export class CachedIndexes {
     return this.size === 0 ? 0 : this.#rowBytes + this.#members.bytes;
   }
 
+  get freeBytes(): number {
+    return Math.max(0, this.#bytesMax - this.bytes);
+  }
+
   /** Undefined: it is not held, or not built yet. */
   find({ name }: IndexDefinition): OrderedIndex | undefined {
     const index = this.#byName.get(name);
@@ -107,6 +111,12 @@ export class CachedIndexes {
     if (!index.changed.has(id)) this.change(index, id, { before: [], after: keys, isListed: true });
   }
 
+  /** As `put`, for entities of a type that have the same key. */
+  putAll(index: OrderedIndex, key: string, ids: readonly EntityId[]): void {
+    const unchanged = ids.filter((id) => !index.changed.has(id));
+    this.#resizing(index, () => index.addAll(key, unchanged));
+  }
+
   /** `last`: for a head that more entities follow, its last one. */
   finish(index: OrderedIndex, applied: LogIndex, last?: EntityId): void {
     if (!this.holds(index)) return;
@@ -128,13 +138,12 @@ export class CachedIndexes {
     touch?: OnDependency,
   ): void {
     if (!this.holds(index)) return;
-    this.#resizing(index, () => index.change(id, before, after, touch));
     if (index.definition.scope.kind === 'list') {
       this.#members.set(id, index, isListed);
       if (isListed && after.length === 0) index.rowless.add(id);
       else index.rowless.delete(id);
     }
-    if (index.bytes > this.#bytesMax * largestShare) this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
+    this.#resizing(index, () => index.change(id, before, after, touch));
   }
 
   /** `cost`: in rows, see `admits`. */
@@ -180,9 +189,11 @@ export class CachedIndexes {
   }
 
   #resizing(index: OrderedIndex, change: () => void): void {
+    if (!this.holds(index)) return;
     const before = index.bytes;
     change();
     this.#rowBytes += index.bytes - before;
+    if (index.bytes > this.#bytesMax * largestShare) this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
   }
 
   #setCost(name: string, rows: number): void {

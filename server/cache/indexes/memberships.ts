@@ -30,14 +30,13 @@ export class Memberships<Index> {
   }
 
   has(id: EntityId, index: Index): boolean {
-    const held: Held<Index> = this.#mapOf(id).get(id) ?? none;
-    return held instanceof Set ? held.has(index) : held.includes(index);
+    return isIn(this.#mapOf(id).get(id) ?? none, index);
   }
 
   set(id: EntityId, index: Index, isMember: boolean): void {
-    if (this.has(id, index) === isMember) return;
     const map = this.#mapOf(id);
     const before: Held<Index> = map.get(id) ?? none;
+    if (isIn(before, index) === isMember) return;
     this.#size += isMember ? 1 : -1;
     if (before instanceof Set) {
       if (!before.delete(index)) before.add(index);
@@ -64,4 +63,8 @@ export class Memberships<Index> {
     arrays.set(before, after);
     return after;
   }
+}
+
+function isIn<Index>(held: Held<Index>, index: Index): boolean {
+  return held instanceof Set ? held.has(index) : held.includes(index);
 }

@@ -116,6 +116,16 @@ export class OrderedIndex {
     }
   }
 
+  /** Adds rows with one key to an index that is being built. */
+  addAll(key: string, ids: readonly EntityId[]): void {
+    if (!isWithin(this.#known, { key, id: 0 })) return;
+    const { sign } = this.definition.shape;
+    this.#rows.addAll(
+      key,
+      ids.map((id) => sign * id).sort((left, right) => left - right),
+    );
+  }
+
   /** The range must lie within one group. */
   within(range: Range, note: OnDependency, step: 1 | -1 = 1): Generator<Row, void> {
     const group = this.#groupOf(range.from.key);

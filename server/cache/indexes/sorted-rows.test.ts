@@ -44,6 +44,26 @@ test('neighbouring rows are found again, also if their chunk was removed in betw
   expectSame(rows, drawn);
 });
 
+test.each([
+  { others: 'no other rows', isThere: () => false },
+  { others: 'a few rows of the same keys', isThere: ({ id }: Row) => id % 101 === 0 },
+  { others: 'every other row', isThere: ({ id }: Row) => id % 2 === 0 },
+])('rows that are added together find their places among $others, each once', ({ isThere }) => {
+  const wanted = drawn.slice(0, 10_000).map(({ key, id }) => ({ key: key.slice(0, 1), id }));
+  const rows = new SortedRows();
+  for (const row of wanted.filter(isThere)) rows.add(row);
+  for (const [key, run] of Map.groupBy(wanted, ({ key }) => key)) {
+    const ids = run.flatMap(({ id }) => (id % 500 === 0 ? [id, id] : [id]));
+    for (const part of [ids.slice(700), ids.slice(0, 700)]) rows.addAll(key, part);
+  }
+  expect(rows.size).toBe(wanted.length);
+  let chunks = 0;
+  expect(idsOf(rows.within(all, () => (chunks += 1)))).toBe(idsOf(wanted.toSorted(compareRows)));
+  expect(wanted.length / chunks, 'rows in a chunk').toBeLessThanOrEqual(48);
+  for (const row of wanted) rows.delete(row);
+  expect(rows.bytes).toBe(new SortedRows().bytes);
+});
+
 test('rows are inserted only into short arrays', () => {
   const rows = new SortedRows();
   for (const row of drawn) rows.add(row);

@@ -71,15 +71,37 @@ export class SortedRows {
   }
 
   add(row: Row, onChange?: OnChange): void {
+    const place = this.#placeToAdd(row);
+    if (!isAt(place.chunk, place.offset, row)) this.#insert(place, row.key, [row.id], onChange);
+  }
+
+  /** Adds rows with one key, several times faster than one by one. The ids must ascend. */
+  addAll(key: string, ids: readonly number[]): void {
+    for (let start = 0, end = 1; start < ids.length; start = end++) {
+      const row = { key, id: ids[start] ?? 0 };
+      const place = this.#placeToAdd(row);
+      const { chunk, offset } = place;
+      if (isAt(chunk, offset, row)) continue;
+      const next = offset < chunk.ids.length ? rowAt(chunk, offset) : chunk.next;
+      const nextId = next?.key === key ? next.id : Infinity;
+      while (end - start < chunkRowsMax && (ids[end] ?? Infinity) < nextId && ids[end] !== ids[end - 1]) end++;
+      this.#insert(place, key, ids.slice(start, end));
+    }
+  }
+
+  #placeToAdd(row: Row): Place {
     const last = this.#lastAdded;
-    const place = last !== null && isInChunk(row, last.chunk) ? placeIn(last.branch, last.chunk, row) : this.#seek(row);
+    return last !== null && isInChunk(row, last.chunk) ? placeIn(last.branch, last.chunk, row) : this.#seek(row);
+  }
+
+  /** At most as many rows as a chunk holds, so that one split is enough. */
+  #insert(place: Place, key: string, ids: readonly number[], onChange?: OnChange): void {
     const { branch, chunk, offset } = place;
-    if (isAt(chunk, offset, row)) return;
-    const shared = sharedKey(chunk, offset, row.key);
-    if (shared === undefined) this.#keyBytes += keyBytes(row.key);
-    chunk.keys.splice(offset, 0, shared ?? row.key);
-    chunk.ids.splice(offset, 0, row.id);
-    this.#size += 1;
+    const shared = sharedKey(chunk, offset, key);
+    if (shared === undefined) this.#keyBytes += keyBytes(key);
+    chunk.keys.splice(offset, 0, ...ids.map(() => shared ?? key));
+    chunk.ids.splice(offset, 0, ...ids);
+    this.#size += ids.length;
     const isFull = chunk.ids.length > chunkRowsMax;
     this.#lastAdded = isFull ? null : place;
     if (isFull) this.#split(chunk, branch);

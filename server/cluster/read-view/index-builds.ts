@@ -18,8 +18,12 @@ export interface IndexBuildsOptions extends Pick<NodeCore, 'cache' | 'clock' | '
 
 /** The work of all builds in one macrotask. */
 const stepsPerSlice = bound(1_500, { small: 4 });
-/** How many rows one build holds before it adds them. Each takes up to 200 bytes beside the cache. */
-const gathered = { rowsMax: bound(65_536, { small: 3 }), cacheBytesPerRow: 16_384 };
+/** What one build gathers before it adds the rows: a share of the cache's bytes, beside the cache, and so many keys. */
+const gathered = { share: 1 / 80, keysMax: bound(65_536, { small: 3 }), keyBytes: 200, rowBytes: 12 };
+/** The most rows that are added together. */
+const runLengthMax = bound(1_024, { small: 2 });
+/** Adding so many rows together is one step. */
+const rowsPerStep = 8;
 const entitiesPerFill = 250;
 const buildsMax = 256;
 /** For so long after a build has begun, queries wait for it. Then the database answers them until it is done. */
@@ -98,18 +102,18 @@ export class IndexBuilds {
     else if (scope.count > edgesHeldMax) await this.#putLongList(index, scope.list);
     else await this.#putList(index, scope.list, scope.count);
     cache.indexes.finish(index, cache.appliedIndex, last);
+    cache.makeSpace();
   }
 
   /** All entities of the type, from a whole cache. Their rows are gathered by key, since neighbouring rows are added several times faster. */
   async #putType(index: OrderedIndex): Promise<void> {
     const { cache } = this.#options;
     const { type } = index.definition.shape;
-    const rowsMax = Math.min(gathered.rowsMax, cache.bytesMax / gathered.cacheBytesPerRow);
-    const rows = new RowsByKey();
+    const rows = new RowsByKey(cache.bytesMax * gathered.share);
     for (const id of cache.idsOfType(type)) {
       if (id === null) this.#steps += 1;
       else for (const key of this.#keysOf(index, cache.entity(id), null)) rows.add(key, id);
-      if (rows.size >= rowsMax) await this.#putGathered(index, rows);
+      if (rows.isFull) await this.#putGathered(index, rows);
       if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
     }
     if (!cache.coverage.coversType(type)) throw interrupted();
@@ -118,9 +122,11 @@ export class IndexBuilds {
 
   async #putGathered(index: OrderedIndex, rows: RowsByKey): Promise<void> {
     for (const [key, ids] of rows.take())
-      for (const id of ids) {
-        this.#options.cache.indexes.put(index, id, [key]);
-        if (++this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+      for (let start = 0; start < ids.length; start += runLengthMax) {
+        const run = ids.slice(start, start + runLengthMax);
+        this.#options.cache.indexes.putAll(index, key, run);
+        this.#steps += 1 + run.length / rowsPerStep;
+        if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
       }
   }
 
@@ -207,7 +213,7 @@ export class IndexBuilds {
   /** Builds take turns. Rejects if the index was evicted meanwhile. */
   async #nextSlice(index: OrderedIndex): Promise<void> {
     const { cache, clock } = this.#options;
-    cache.indexes.makeSpace();
+    cache.makeSpace();
     await (this.#lastSlice = this.#lastSlice.then(() => new Promise((resolve) => clock.soon(resolve))));
     this.#steps = 0;
     if (!cache.indexes.holds(index)) throw interrupted();
@@ -215,19 +221,29 @@ export class IndexBuilds {
 }
 
 class RowsByKey {
-  size = 0;
+  readonly #bytesMax: number;
   #ids = new Map<string, EntityId[]>();
+  #rows = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  get isFull(): boolean {
+    const keys = this.#ids.size;
+    return keys >= gathered.keysMax || keys * gathered.keyBytes + this.#rows * gathered.rowBytes >= this.#bytesMax;
+  }
 
   add(key: string, id: EntityId): void {
     const others = this.#ids.get(key);
     if (others === undefined) this.#ids.set(key, [id]);
     else others.push(id);
-    this.size += 1;
+    this.#rows += 1;
   }
 
   take(): ReadonlyMap<string, readonly EntityId[]> {
     const taken = this.#ids;
-    [this.#ids, this.size] = [new Map(), 0];
+    [this.#ids, this.#rows] = [new Map(), 0];
     return taken;
   }
 }

@@ -22,7 +22,7 @@ const unspaced = `[[[\\p{L}\\p{M}\\p{N}]&&[${scripts}]]--[${apostrophe}]]`;
 const word = new RegExp(`${unspaced}+|[[\\p{L}\\p{M}\\p{N}]--${unspaced}]+`, 'gv');
 const hasUnspaced = new RegExp(unspaced, 'v');
 /** No letter of these scripts comes before those of Thai. */
-const firstUnspaced = '\u0e00';
+const firstUnspaced = 0x0e00;
 /** Between the parts of a name in these scripts, which many people write without it. */
 const gap = new RegExp(`(?<=${unspaced})[\\s·・‧]+(?=${unspaced})`, 'gv');
 /** A letter with its marks; in Korean a syllable, which is folded to the letters of which it consists. */
@@ -54,7 +54,8 @@ export function indexWords(texts: readonly string[], { ofPosts = false }: WordOp
   const text = texts.join('\n').slice(0, textCharactersMax);
   const found = new Set(ofPosts ? tagsIn(text).map(tagWord) : []);
   for (const spelling of [foldLetters(text), foldOtherSpelling(text)]) {
-    for (const each of wordsIn(spelling ?? '', { isJoined: true })) {
+    if (spelling === null) continue;
+    for (const each of wordsIn(spelling, { isJoined: true })) {
       for (const part of formsOf(each)) found.add(shortened(part));
       if (found.size >= wordsPerEntityMax) return [...found].slice(0, wordsPerEntityMax);
     }
@@ -150,7 +151,7 @@ function wordsIn(folded: string, { isJoined }: { readonly isJoined: boolean }): 
 
 /** A word has either only letters of such scripts or none. */
 function isUnspaced(each: string): boolean {
-  return each > firstUnspaced && hasUnspaced.test(each);
+  return each.charCodeAt(0) >= firstUnspaced && hasUnspaced.test(each);
 }
 
 /** `山田太郎` is found by its beginning, `田太郎`, `太郎` and `郎`. */

@@ -51,8 +51,9 @@ export function hasPosts({ entities }: Pick<Declarations, 'entities'>, type: Ent
 
 /** The texts by whose words an entity is found, without those that are stored apart from it. */
 export function searchedTexts(searched: SearchedType, entity: Pick<Entity, 'properties'>): readonly string[] {
-  const values = searched.properties.flatMap((property) => searchedValue(property, entity));
-  return values.filter((value) => typeof value === 'string');
+  const texts: string[] = [];
+  for (const property of searched.properties) texts.push(...textsIn(searchedValue(property, entity)));
+  return texts;
 }
 
 export function searchedValue(property: PropertyDeclaration, { properties }: Pick<Entity, 'properties'>): JsonValue {
