@@ -250,7 +250,7 @@ test('a cache that has been full uses the memory of indexes, until they need it'
   expect(cache.freeBytes).toBe(0);
 
   const index = cache.indexes.begin(defineIndex(wordsShape({ type: 'User', properties: [] }), { kind: 'type' }));
-  for (let nth = 1; nth < 200; nth++) cache.indexes.put(index, id(nth), [`word${nth}`]);
+  for (let nth = 1; nth < 200; nth++) cache.indexes.put(index, `word${nth}`, [id(nth)]);
   cache.makeSpace();
   expect(cache.indexes.bytes).toBeGreaterThan(10_000);
   expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(allBytes);

@@ -25,6 +25,18 @@ test('each position returns its own entity, also where the objects of two positi
   expect(entities.get(positions[7] ?? -1)).toEqual(person(7));
 });
 
+test('an entity that is read again and again stays an object, also during a scan', () => {
+  const entities = new PackedEntities();
+  const [position = -1, ...others] = Array.from({ length: 40_000 }, (_, id) => entities.add(person(id)));
+  entities.get(position);
+  for (const other of others.slice(0, 2_000)) entities.get(other);
+  const kept = entities.get(position);
+  for (const other of others.slice(2_000)) entities.get(other);
+  expect(entities.get(position)).toBe(kept);
+  entities.remove(position);
+  expect(entities.get(entities.add(person(-1))).id).toBe(-1);
+});
+
 test('a position that is used again returns the new entity', () => {
   const entities = new PackedEntities();
   const position = entities.add(person(1));

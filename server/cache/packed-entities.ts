@@ -6,47 +6,42 @@ import { unparsedProperties, withProperties } from '#server/graph/payload/large-
 import { PackedValues, packValues } from './packed-values.ts';
 import { ValuePool } from './value-pool.ts';
 
-/** How many entities are held as objects as well: a power of two, one for about so many bytes of the cache. */
+/** How many entities that are read often are held as objects as well: a power of two, one for about so many bytes of the cache. */
 const objects = { min: 16_384, max: 65_536, cacheBytesEach: 8_192 };
+/** The same for those that were added or read last. Most are displaced while they are young, which costs the garbage collector nothing. */
+const recentObjects = 1_024;
 /** Longer texts are parsed at each read, so that the objects have a bound in bytes: 2 KB each, though 250 bytes are usual. */
 const objectTextMax = 1_024;
 
 /**
  * Entities, each found by a number, its position. They are held as texts: for the garbage collector a text is one object without references, where
- * an entity is about ten. A million cached entities would otherwise stop a node for longer than an election timeout. The entities that were
- * added or read last are held as objects, too, and are not parsed.
+ * an entity is about ten. A million cached entities would otherwise stop a node for longer than an election timeout. Some entities are
+ * held as objects, too, and are not parsed.
  */
 export class PackedEntities {
   readonly #texts = new ValuePool<string>();
   readonly #codec = new EntityTexts();
-  /** Entities by the low bits of their positions, and these positions. */
-  readonly #objects: (Entity | null)[];
-  readonly #positions: Int32Array;
-  readonly #mask: number;
+  readonly #recent = new EntityObjects(recentObjects);
+  readonly #frequent: EntityObjects;
+  /** The positions that were parsed last, by their low bits. An entity that is parsed again counts as frequent, so a scan displaces none of those. */
+  readonly #parsed: Int32Array;
 
   constructor(cacheBytes = 0) {
     const wanted = Math.min(objects.max, Math.max(objects.min, cacheBytes / objects.cacheBytesEach));
     const length = 2 ** Math.floor(Math.log2(wanted));
-    this.#objects = Array.from({ length }, () => null);
-    this.#positions = new Int32Array(length).fill(-1);
-    this.#mask = length - 1;
+    this.#frequent = new EntityObjects(length);
+    this.#parsed = new Int32Array(length).fill(-1);
   }
 
   add(entity: Entity): number {
     const text = this.#codec.textOf(entity);
     const position = this.#texts.add(text);
-    this.#hold(position, text, entity);
+    if (text.length <= objectTextMax) this.#recent.set(position, entity);
     return position;
   }
 
   get(position: number): Entity {
-    const slot = position & this.#mask;
-    const known = this.#positions[slot] === position ? this.#objects[slot] : null;
-    if (known) return known;
-    const text = this.#texts.get(position);
-    const entity = this.#codec.entityOf(text);
-    this.#hold(position, text, entity);
-    return entity;
+    return this.#frequent.get(position) ?? this.#recent.get(position) ?? this.#parse(position);
   }
 
   /** Without parsing the entity. */
@@ -56,10 +51,8 @@ export class PackedEntities {
 
   remove(position: number): void {
     this.#texts.remove(position);
-    const slot = position & this.#mask;
-    if (this.#positions[slot] !== position) return;
-    this.#objects[slot] = null;
-    this.#positions[slot] = -1;
+    this.#recent.delete(position);
+    this.#frequent.delete(position);
   }
 
   bytes(position: number): number {
@@ -68,15 +61,51 @@ export class PackedEntities {
 
   clear(): void {
     this.#texts.clear();
-    this.#objects.fill(null);
-    this.#positions.fill(-1);
+    this.#recent.clear();
+    this.#frequent.clear();
   }
 
-  #hold(position: number, text: string, entity: Entity): void {
-    if (text.length > objectTextMax) return;
+  #parse(position: number): Entity {
+    const text = this.#texts.get(position);
+    const entity = this.#codec.entityOf(text);
+    const slot = position & (this.#parsed.length - 1);
+    if (text.length <= objectTextMax)
+      (this.#parsed[slot] === position ? this.#frequent : this.#recent).set(position, entity);
+    this.#parsed[slot] = position;
+    return entity;
+  }
+}
+
+/** Entities by the low bits of their positions. Each displaces the one that has its slot. */
+class EntityObjects {
+  readonly #entities: (Entity | null)[];
+  readonly #positions: Int32Array;
+  readonly #mask: number;
+
+  /** `length`: a power of two. */
+  constructor(length: number) {
+    this.#entities = Array.from({ length }, () => null);
+    this.#positions = new Int32Array(length).fill(-1);
+    this.#mask = length - 1;
+  }
+
+  get(position: number): Entity | null {
     const slot = position & this.#mask;
-    this.#objects[slot] = entity;
+    return this.#positions[slot] === position ? (this.#entities[slot] ?? null) : null;
+  }
+
+  set(position: number, entity: Entity | null): void {
+    const slot = position & this.#mask;
+    this.#entities[slot] = entity;
     this.#positions[slot] = position;
+  }
+
+  delete(position: number): void {
+    if (this.get(position) !== null) this.set(position, null);
+  }
+
+  clear(): void {
+    this.#entities.fill(null);
   }
 }
 

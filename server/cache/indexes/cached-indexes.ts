@@ -106,14 +106,16 @@ export class CachedIndexes {
     return index;
   }
 
-  /** Adds keys of an entity to an index that is being built, unless an entry has changed the entity since the build began. */
-  put(index: OrderedIndex, id: EntityId, keys: readonly string[]): void {
-    if (!index.changed.has(id)) this.change(index, id, { before: [], after: keys, isListed: true });
+  /** A build has read the entity, and will `put` its rows. From now on the index of a list notices the entries that change it. */
+  expect(index: OrderedIndex, id: EntityId): void {
+    if (this.holds(index) && !index.changed.has(id)) this.#setListed(index, id, true, false);
   }
 
-  /** As `put`, for entities of a type that have the same key. */
-  putAll(index: OrderedIndex, key: string, ids: readonly EntityId[]): void {
+  /** Adds rows with one key to an index that is being built, except for the entities that an entry has changed since the build began. */
+  put(index: OrderedIndex, key: string, ids: readonly EntityId[]): void {
+    if (!this.holds(index)) return;
     const unchanged = ids.filter((id) => !index.changed.has(id));
+    for (const id of unchanged) index.rowless.delete(id);
     this.#resizing(index, () => index.addAll(key, unchanged));
   }
 
@@ -138,11 +140,7 @@ export class CachedIndexes {
     touch?: OnDependency,
   ): void {
     if (!this.holds(index)) return;
-    if (index.definition.scope.kind === 'list') {
-      this.#members.set(id, index, isListed);
-      if (isListed && after.length === 0) index.rowless.add(id);
-      else index.rowless.delete(id);
-    }
+    this.#setListed(index, id, isListed, after.length > 0);
     this.#resizing(index, () => index.change(id, before, after, touch));
   }
 
@@ -188,8 +186,14 @@ export class CachedIndexes {
     this.#rowBytes = 0;
   }
 
+  #setListed(index: OrderedIndex, id: EntityId, isListed: boolean, hasRows: boolean): void {
+    if (index.definition.scope.kind !== 'list') return;
+    this.#members.set(id, index, isListed);
+    if (isListed && !hasRows) index.rowless.add(id);
+    else index.rowless.delete(id);
+  }
+
   #resizing(index: OrderedIndex, change: () => void): void {
-    if (!this.holds(index)) return;
     const before = index.bytes;
     change();
     this.#rowBytes += index.bytes - before;

@@ -95,66 +95,43 @@ export class IndexBuilds {
   async #build(index: OrderedIndex): Promise<void> {
     const { cache } = this.#options;
     const { scope } = index.definition;
+    const rows = new RowsByKey(index, cache.bytesMax * gathered.share);
     let last: EntityId | undefined;
     await this.#nextSlice(index);
-    if (scope.kind === 'head') last = await this.#putHead(index, scope.query);
-    else if (scope.kind === 'type') await this.#putType(index);
-    else if (scope.count > edgesHeldMax) await this.#putLongList(index, scope.list);
-    else await this.#putList(index, scope.list, scope.count);
+    if (scope.kind === 'head') last = await this.#gatherHead(rows, scope.query);
+    else if (scope.kind === 'type') await this.#gatherType(rows);
+    else if (scope.count > edgesHeldMax) await this.#gatherLongList(rows, scope.list);
+    else await this.#gatherList(rows, scope.list, scope.count);
+    await this.#putGathered(rows);
     cache.indexes.finish(index, cache.appliedIndex, last);
     cache.makeSpace();
   }
 
-  /** All entities of the type, from a whole cache. Their rows are gathered by key, since neighbouring rows are added several times faster. */
-  async #putType(index: OrderedIndex): Promise<void> {
+  /** All entities of the type, from a whole cache. */
+  async #gatherType(rows: RowsByKey): Promise<void> {
     const { cache } = this.#options;
-    const { type } = index.definition.shape;
-    const rows = new RowsByKey(cache.bytesMax * gathered.share);
+    const { type } = rows.index.definition.shape;
     for (const id of cache.idsOfType(type)) {
       if (id === null) this.#steps += 1;
-      else for (const key of this.#keysOf(index, cache.entity(id), null)) rows.add(key, id);
-      if (rows.isFull) await this.#putGathered(index, rows);
-      if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+      else this.#gather(rows, id, cache.entity(id), null);
+      if (this.#mustPause(rows)) await this.#pause(rows);
     }
     if (!cache.coverage.coversType(type)) throw interrupted();
-    await this.#putGathered(index, rows);
-  }
-
-  async #putGathered(index: OrderedIndex, rows: RowsByKey): Promise<void> {
-    for (const [key, ids] of rows.take())
-      for (let start = 0; start < ids.length; start += runLengthMax) {
-        const run = ids.slice(start, start + runLengthMax);
-        this.#options.cache.indexes.putAll(index, key, run);
-        this.#steps += 1 + run.length / rowsPerStep;
-        if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
-      }
   }
 
   /** A list whose edges all have records of their own, from a whole cache. */
-  async #putLongList(index: OrderedIndex, { from, association }: IndexedList): Promise<void> {
+  async #gatherLongList(rows: RowsByKey, { from, association }: IndexedList): Promise<void> {
     const { cache } = this.#options;
     for (const id of cache.endsOfEdges(from, association)) {
       const edge = id === null ? null : cache.association(from, association, id);
       if (id === null || edge === null) this.#steps += 1;
-      else cache.indexes.put(index, id, this.#keysOf(index, cache.entity(id), edge));
-      if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+      else this.#gather(rows, id, cache.entity(id), edge);
+      if (this.#mustPause(rows)) await this.#pause(rows);
     }
-    if (!cache.coverage.coversType(index.definition.shape.type)) throw interrupted();
+    if (!cache.coverage.coversType(rows.index.definition.shape.type)) throw interrupted();
   }
 
-  /** Counts the steps. Undefined as a value: it was evicted. */
-  #keysOf(
-    index: OrderedIndex,
-    entity: Entity | null | undefined,
-    edge: Association | null | undefined,
-  ): readonly string[] {
-    if (entity === undefined || edge === undefined) throw interrupted();
-    const keys = keysIn(index.definition.shape, entity, edge);
-    this.#steps += stepsFor(entity) + keys.length;
-    return keys;
-  }
-
-  async #putList(index: OrderedIndex, { from, association: type }: IndexedList, count: number): Promise<void> {
+  async #gatherList(rows: RowsByKey, { from, association: type }: IndexedList, count: number): Promise<void> {
     const pinned = new PinnedValues(this.#options.cache);
     // The list may have grown meanwhile.
     const length = Math.min(2 * count, edgesHeldMax) + 1;
@@ -163,14 +140,14 @@ export class IndexBuilds {
     const prefix = pinned.list(from, type, length);
     if (prefix?.complete !== true) throw interrupted();
     const members = prefix.edges.map((edge) => ({ id: edge.to, edge }));
-    await this.#putMembers(index, members);
+    await this.#gatherMembers(rows, members);
   }
 
   /**
    * The database answers at a log index since the build began. So every entity up to the last unchanged one of its answer is in that answer, or was
    * changed by an entry. Resolves to that last one; undefined: no more entities follow.
    */
-  async #putHead(index: OrderedIndex, query: IndexedQuery): Promise<EntityId | undefined> {
+  async #gatherHead(rows: RowsByKey, query: IndexedQuery): Promise<EntityId | undefined> {
     const { cache, clock, fills, progress } = this.#options;
     const [min, deadline] = [cache.appliedIndex, clock.monotonicMs() + fetchMsMax];
     const { asOfIndex, results } = await fills.query([query], { min, deadline });
@@ -178,36 +155,70 @@ export class IndexBuilds {
     const [result] = results;
     if (asOfIndex < min || result?.kind !== 'ids' || result.isPartial === true) throw interrupted();
     const members = result.ids.map((id) => ({ id, edge: null }));
-    await this.#putMembers(index, members);
+    await this.#gatherMembers(rows, members);
     if (members.length < query.length) return undefined;
-    const last = result.ids.findLast((id) => !index.changed.has(id));
+    // Adding the rows may pause, and an entry may change the last one meanwhile.
+    await this.#putGathered(rows);
+    const last = result.ids.findLast((id) => !rows.index.changed.has(id));
     if (last === undefined) throw interrupted();
     return last;
   }
 
-  async #putMembers(index: OrderedIndex, members: readonly Member[]): Promise<void> {
+  async #gatherMembers(rows: RowsByKey, members: readonly Member[]): Promise<void> {
     const { cache } = this.#options;
-    const missing = await this.#putKnown(index, members, new PinnedValues(cache));
+    const missing = await this.#gatherKnown(rows, members, new PinnedValues(cache));
     for (let start = 0; start < missing.length; start += entitiesPerFill) {
       const some = missing.slice(start, start + entitiesPerFill);
       const [pinned, keys] = [new PinnedValues(cache), some.map(({ id }): CacheKey => ({ kind: 'entity', id }))];
       await loadAndWait(this.#options, pinned, keys);
-      if ((await this.#putKnown(index, some, pinned)).length > 0) throw interrupted();
+      if ((await this.#gatherKnown(rows, some, pinned)).length > 0) throw interrupted();
     }
   }
 
   /** Resolves to the members whose entities are not in memory. */
-  async #putKnown(index: OrderedIndex, members: readonly Member[], pinned: PinnedValues): Promise<readonly Member[]> {
+  async #gatherKnown(rows: RowsByKey, members: readonly Member[], pinned: PinnedValues): Promise<readonly Member[]> {
     const missing: Member[] = [];
     for (const member of members) {
       const entity = pinned.entity(member.id);
       if (entity === undefined) {
         missing.push(member);
         this.#steps += 1;
-      } else this.#options.cache.indexes.put(index, member.id, this.#keysOf(index, entity, member.edge));
-      if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+      } else this.#gather(rows, member.id, entity, member.edge);
+      if (this.#mustPause(rows)) await this.#pause(rows);
     }
     return missing;
+  }
+
+  /** Undefined as a value: it was evicted. */
+  #gather(
+    rows: RowsByKey,
+    id: EntityId,
+    entity: Entity | null | undefined,
+    edge: Association | null | undefined,
+  ): void {
+    if (entity === undefined || edge === undefined) throw interrupted();
+    const keys = keysIn(rows.index.definition.shape, entity, edge);
+    this.#options.cache.indexes.expect(rows.index, id);
+    for (const key of keys) rows.add(key, id);
+    this.#steps += stepsFor(entity) + keys.length;
+  }
+
+  #mustPause(rows: RowsByKey): boolean {
+    return this.#steps >= stepsPerSlice || rows.isFull;
+  }
+
+  #pause(rows: RowsByKey): Promise<void> {
+    return rows.isFull ? this.#putGathered(rows) : this.#nextSlice(rows.index);
+  }
+
+  async #putGathered(rows: RowsByKey): Promise<void> {
+    for (const [key, ids] of rows.take())
+      for (let start = 0; start < ids.length; start += runLengthMax) {
+        const run = ids.slice(start, start + runLengthMax);
+        this.#options.cache.indexes.put(rows.index, key, run);
+        this.#steps += 1 + run.length / rowsPerStep;
+        if (this.#steps >= stepsPerSlice) await this.#nextSlice(rows.index);
+      }
   }
 
   /** Builds take turns. Rejects if the index was evicted meanwhile. */
@@ -220,12 +231,15 @@ export class IndexBuilds {
   }
 }
 
+/** The rows that a build has gathered for its index. Rows with one key are added several times faster together. */
 class RowsByKey {
+  readonly index: OrderedIndex;
   readonly #bytesMax: number;
   #ids = new Map<string, EntityId[]>();
   #rows = 0;
 
-  constructor(bytesMax: number) {
+  constructor(index: OrderedIndex, bytesMax: number) {
+    this.index = index;
     this.#bytesMax = bytesMax;
   }
 
