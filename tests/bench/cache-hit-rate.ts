@@ -10,6 +10,7 @@ import { seededRandom } from '#consensus/core/testing/network.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { indexShare } from '#server/graph/limits.ts';
 import { atLeast, type BenchRow } from './support/row.ts';
 import { ZipfRanks } from './support/zipf-ranks.ts';
 
@@ -122,7 +123,8 @@ function traceOf(random: () => number): Uint32Array {
 }
 
 function ownHitRate(items: readonly Item[], trace: Uint32Array, bytesMax: number): number {
-  const cache = new GraphCache({ bytesMax, horizon });
+  // The values also get the memory of the indexes.
+  const cache = new GraphCache({ bytesMax: bytesMax / (1 + indexShare), horizon });
   return hitRate(trace, (number) => {
     const item = items[number];
     if (item === undefined) throw new Error(`no item ${number}`);
