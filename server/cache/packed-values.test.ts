@@ -9,7 +9,11 @@ function unpacked(values: readonly JsonValue[]): readonly JsonValue[] {
 }
 
 test('any values come back as they do from JSON', () => {
-  const anyText = fc.string({ unit: fc.nat(0xffff).map((code) => String.fromCharCode(code)), maxLength: 200 });
+  const anyText = fc.string({
+    unit: fc.nat(0xffff).map((code) => String.fromCharCode(code)),
+    maxLength: 200,
+    size: 'max',
+  });
   const value = fc.oneof(fc.jsonValue(), anyText, fc.array(anyText), fc.maxSafeInteger());
   const property = fc.property(fc.array(value), (drawn) => {
     const values = JSON.parse(JSON.stringify(drawn)) as JsonValue[];
