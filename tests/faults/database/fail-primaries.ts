@@ -154,9 +154,13 @@ function serverInUse({ servers }: ServerGroup): Promise<GroupServer> {
 
 /** Waits until the database has all that is committed now, and returns that index. */
 async function caughtUp(cluster: TestCluster): Promise<number> {
-  const ofLeader = async (name: string) => Number((await (await cluster.leader()).health(1_000))?.[name]);
+  /** Null: the leader has ended, or has not answered in time. */
+  const ofLeader = async (name: string): Promise<number | null> => {
+    const value = (await (await cluster.leader()).health(1_000))?.[name];
+    return typeof value === 'number' ? value : null;
+  };
   const index = await waitFor('a leader', () => ofLeader('commitIndex'), failoverMsMax);
-  const isThere = async () => (await ofLeader('materializedIndex')) >= index;
+  const isThere = async () => ((await ofLeader('materializedIndex')) ?? -1) >= index;
   await waitFor(`the database to have entry ${index}`, isThere, failoverMsMax);
   return index;
 }
