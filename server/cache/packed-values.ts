@@ -1,5 +1,5 @@
 /**
- * JSON values in a row, as one text. It is read several times faster than JSON, because a string is a slice of it and is neither scanned nor copied.
+ * JSON values in a row, as one text. It is read about twice as fast as JSON, because a string is a slice of it and is neither scanned nor copied.
  *
  * Each value begins with a head: its kind, and a whole number. The head has one byte in each character. The highest bit says that another byte
  * follows. The first byte has the kind in its lowest two bits.

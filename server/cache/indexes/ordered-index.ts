@@ -51,7 +51,7 @@ export class OrderedIndex {
   readonly dependency: Dependency;
   /** The entities that entries have changed while the index is built. */
   readonly changed = new Set<EntityId>();
-  /** Listed entities that have no row, since they are gone or of another type, or the build has not added it yet. */
+  /** Listed entities that have no row: they are gone, have another type, or are still to be added by the build. */
   readonly rowless = new Set<EntityId>();
   /** The index is true from this log index on. Null: it is being built. */
   trueSince: LogIndex | null = null;

@@ -157,7 +157,7 @@ export class IndexBuilds {
     const members = result.ids.map((id) => ({ id, edge: null }));
     await this.#gatherMembers(rows, members);
     if (members.length < query.length) return undefined;
-    // Adding the rows may pause, and an entry may change the last one meanwhile.
+    // The last entity is chosen after the rows are added, because entries may change entities while that pauses.
     await this.#putGathered(rows);
     const last = result.ids.findLast((id) => !rows.index.changed.has(id));
     if (last === undefined) throw interrupted();
