@@ -1,11 +1,9 @@
-import { hash } from 'node:crypto';
 import type { ClientRole } from '#server/config/config.ts';
 import type { AccessRules } from '#server/graph/rules/access-rules.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { keyCharactersMax } from '#server/graph/limits.ts';
 
 /** A client that is bound by rules. */
 export interface Actor {
@@ -13,18 +11,14 @@ export interface Actor {
   readonly subject: string | null;
   /** For a person who has signed in: their entity. It counts instead of the subject, which can pass to somebody else. */
   readonly person?: EntityId;
-  /** A short ASCII text. Clients with the same text and role get the same answers. Empty: everybody may read everything. */
+  /** Clients with the same text and role get the same answers. Empty: everybody may read everything. */
   readonly cacheScope: string;
 }
-
-const knownMax = 10_000;
-const cacheScopeCharacters = 22;
 
 /** Decides which clients are bound by rules: all except operators, if the schema has rules. */
 export class Actors {
   readonly #rules: AccessRules | undefined;
   readonly #hidesAny: boolean;
-  readonly #known = new Map<string | null, Actor>();
 
   constructor(declarations: Declarations) {
     this.#rules = declarations.rules;
@@ -42,14 +36,8 @@ export class Actors {
     if (session !== undefined)
       return { subject: named, person: session.person, cacheScope: this.#hidesAny ? `#${session.person}` : '' };
     const subject = this.#rules.subject === null ? null : named;
-    const known = this.#known.get(subject);
-    if (known !== undefined) return known;
-    const digest = subject === null ? 'nobody' : hash('sha256', subject, 'base64url').slice(0, cacheScopeCharacters);
-    const actor = { subject, cacheScope: this.#hidesAny ? digest : '' };
-    if (this.#known.size >= knownMax) this.#known.clear();
-    // Longer subjects are not cached. They cannot be keys, so no entity has them.
-    if (subject === null || subject.length <= keyCharactersMax) this.#known.set(subject, actor);
-    return actor;
+    // In quotes, no subject equals the scope of a person or of a visitor.
+    return { subject, cacheScope: this.#hidesAny ? JSON.stringify(subject) : '' };
   }
 }
 
