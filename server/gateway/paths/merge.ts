@@ -46,7 +46,7 @@ export class Merge {
   readonly #lists: readonly List[];
   /** For each list, the time of its newest edge. Most lists never reach the page, so no object is kept for them. */
   #headTimes: readonly number[] | undefined;
-  /** The lists whose head is at least as new as `#begunSince`. */
+  /** The lists whose head is at least as new as `#begunSince`, or all if they are few. */
   readonly #begun: Progress[] = [];
   #begunSince = Number.POSITIVE_INFINITY;
   /** The entries in the range that were read and not yet returned. */
@@ -77,8 +77,11 @@ export class Merge {
       !isDone && (last === null || limit === undefined || comparePositions(last, limit) < 0);
     // The limit only moves towards the head, so a list that is known far enough stays so.
     for (let open = this.#begun, first: Entry[] = [], ranked = 0; ;) {
-      first = yield* waitFor(work.finish(firstOf(first.concat(this.#waiting.slice(ranked)), count, comparePositions)));
-      [limit, ranked] = [first[count - 1], this.#waiting.length];
+      if (this.#waiting.length >= count) {
+        const candidates = first.concat(this.#waiting.slice(ranked));
+        first = yield* waitFor(work.finish(firstOf(candidates, count, comparePositions)));
+        [limit, ranked] = [first[count - 1], this.#waiting.length];
+      }
       open = open.filter(isOpen);
       if (open.length === 0) break;
       yield* waitFor(work.map(open, (progress) => this.#readMore(progress, count)));
@@ -97,9 +100,10 @@ export class Merge {
   *#beginMore(count: number): Waiting<void> {
     const { work } = this.#walk;
     const [lists, before] = [this.#lists, this.#begunSince];
+    if (this.#begun.length === lists.length) return;
     // A few lists are all begun, whatever their heads are.
-    const timeOf = lists.length <= count ? () => Number.MAX_VALUE : (list: List) => this.#headTime(list);
-    const times = (this.#headTimes ??= yield* waitFor(work.map(lists, timeOf)));
+    if (this.#headTimes === undefined && lists.length <= count) return lists.forEach((list) => this.#begin(list));
+    const times = (this.#headTimes ??= yield* waitFor(work.map(lists, (list) => this.#headTime(list))));
     const until = Math.min(before, this.#range.start?.time ?? before);
     const inRange = times.filter((time) => time < until);
     const newest = yield* waitFor(work.finish(firstOf(inRange, count, (left, right) => right - left)));
@@ -107,8 +111,12 @@ export class Merge {
     this.#begunSince = since;
     lists.forEach((list, index) => {
       const time = times[index] ?? noHead;
-      if (time >= since && time < before) this.#begun.push({ list, length: 0, last: null, isDone: false });
+      if (time >= since && time < before) this.#begin(list);
     });
+  }
+
+  #begin(list: List): void {
+    this.#begun.push({ list, length: 0, last: null, isDone: false });
   }
 
   #headTime({ from, step }: List): MaybePromise<number> {

@@ -87,8 +87,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #args: ConnectionArguments;
   readonly #where: Conditions = [];
   readonly #orders: readonly IndexOrder[] = [];
-  /** The stored names of the properties that the conditions and the orders are about. */
-  readonly #properties: readonly string[] = [];
+  /** Null: no condition or order is about the entities. */
+  readonly #asked: Filterable | null = null;
+  #properties: readonly string[] | undefined;
   #sorted: MaybePromise<readonly Sorted<Entry>[]> | undefined;
 
   constructor(
@@ -104,16 +105,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const type = field.itemType;
     const asked = filterableOf(context, schema, { type, association: null });
     const properties = withEdgeOrders(asked.properties);
-    const where = (this.#where = conditionsOf(asked, args.where ?? {}, sortForm));
-    const orders = [args.orderBy ?? {}, ...(args.thenBy ?? [])];
-    const order = (this.#orders = ordersIn({ ...asked, properties }, orders, sortForm));
-    const touched = touchedBy({ kind: 'indexed', type, within: null, where, order, after: null, length: 0 });
-    const keys = new Set(
-      touched.flatMap((each) => (each.kind === 'property' && !each.isOfAssociated ? each.property : [])),
-    );
-    this.#properties = [...asked.properties.values()].flatMap(({ property }) =>
-      keys.has(valueForm(property).key) || keys.has(sortForm(property).key) ? property.name : [],
-    );
+    this.#where = conditionsOf(asked, args.where ?? {}, sortForm);
+    this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], sortForm);
+    if (this.#where.length > 0 || !this.#orders.every(edgeFieldOf)) this.#asked = asked;
   }
 
   readonly cursor = ({ cursor }: ThroughEdge): string => cursor?.() ?? '';
@@ -182,12 +176,30 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     entries: readonly Item[],
     meets: (entity: Entity) => MaybePromise<boolean>,
   ): Waiting<readonly Item[]> {
-    if (this.#where.length === 0 && this.#properties.length === 0) return entries;
+    const asked = this.#asked;
+    if (asked === null || entries.length === 0) return entries;
     const { reader, work } = this.#walk;
     const matches = (entity: VisibleEntity | null): MaybePromise<boolean> =>
-      entity !== null && !this.#properties.some((name) => entity.unreadable?.has(name)) && meets(entity);
+      entity !== null && !this.#hasHiddenValue(entity, asked) && meets(entity);
     const areMet = yield* waitFor(work.map(entries, ({ to }) => andThen(reader.entity(to), matches)));
     return entries.filter((_, index) => areMet[index]);
+  }
+
+  #hasHiddenValue({ unreadable }: VisibleEntity, asked: Filterable): boolean {
+    if (unreadable === undefined) return false;
+    return (this.#properties ??= this.#propertiesIn(asked)).some((name) => unreadable.has(name));
+  }
+
+  /** The stored names of the properties that the conditions and the orders are about. */
+  #propertiesIn({ properties }: Filterable): readonly string[] {
+    const [type, where, order] = [this.#walk.field.itemType, this.#where, this.#orders];
+    const touched = touchedBy({ kind: 'indexed', type, within: null, where, order, after: null, length: 0 });
+    const keys = new Set(
+      touched.flatMap((each) => (each.kind === 'property' && !each.isOfAssociated ? each.property : [])),
+    );
+    return [...properties.values()].flatMap(({ property }) =>
+      keys.has(valueForm(property).key) || keys.has(sortForm(property).key) ? property.name : [],
+    );
   }
 
   *#after(after: Sorted<Position> | null): Waiting<Source> {
@@ -245,9 +257,10 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       progress.sign * this.compare(left, right);
     const { rest, last } = progress;
     if (last !== null) progress.rest = rest.filter((entry) => compare(entry, last) > 0);
+    if (progress.rest.length === 0) return null;
     const entries = yield* waitFor(this.#walk.work.finish(firstOf(progress.rest, count, compare)));
     progress.last = entries.at(-1) ?? null;
-    return progress.last === null ? null : entries;
+    return entries;
   }
 
   /** All entries between `since` and `until`, with the values by which they are sorted. */

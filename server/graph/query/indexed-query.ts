@@ -132,7 +132,8 @@ export interface Group {
 export type AnyIndexedQuery = IndexedQuery | IndexedCountQuery | GroupsQuery;
 
 export function ordersOf({ order }: Pick<IndexedQuery, 'order'>): readonly IndexOrder[] {
-  return order === null ? [] : [order].flat();
+  if (order === null) return [];
+  return 'property' in order ? [order] : order;
 }
 
 /** Whether entities with the same values are sorted by ascending id. */
