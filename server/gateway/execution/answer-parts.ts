@@ -6,7 +6,8 @@ import { isPromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
 import { unreadableOf } from '../rules/visible-entities.ts';
-import { RecordingGraph, type Decision } from '../rules/recording-graph.ts';
+import type { Decision } from '../rules/decisions.ts';
+import { RecordingGraph } from '../rules/recording-graph.ts';
 import { wholeAnswer, type CachedPart, type PartKey, type ResponseCache } from './response-cache.ts';
 import type { CachedParts, Complete, ProgramRun } from './program-run.ts';
 

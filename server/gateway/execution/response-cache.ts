@@ -11,7 +11,7 @@ import type { ResponseCacheStats } from '#server/observability/metrics.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
-import type { Decision } from '../rules/recording-graph.ts';
+import type { Decision } from '../rules/decisions.ts';
 
 /** Responses to longer requests are not cached: making the key takes time even if the cache has nothing. */
 const requestBytesMax = 16_384;

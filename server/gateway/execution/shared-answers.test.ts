@@ -77,6 +77,23 @@ test('a public page is shared without reading its entities, until one is blocked
   expect(await ask(shared, null, query)).toEqual({ notes: { nodes: [] } });
 });
 
+test.each([
+  ['a type', '{ notes { nodes { stars } } }'],
+  ['a path', '{ person(login: "cyd") { news { nodes { stars } } } }'],
+])('the entities of %s share their decisions, and each is still checked', async (_, query) => {
+  const { shared, alone, create, change, people, clubs } = await forum();
+  const [eve] = await create([{ createPerson: { login: 'eve' } }]);
+  const noteAt = (stars: number) => ({ createNote: { stars, author: stars === 15 ? eve : people[0], club: clubs[0] } });
+  await create(Array.from({ length: 30 }, (_item, stars) => noteAt(stars)));
+  await change({ addAssociation: { from: people[0], type: 'bars', to: eve } });
+  markShared(shared);
+  const setPart = vi.spyOn(shared.responseCache, 'setPart');
+  for (let times = 0; times < 3; times++) await ask(shared, 'eve', query);
+  expect(setPart.mock.lastCall?.[0].decisions.length).toBeLessThan(5);
+  expect(await ask(shared, null, query)).toEqual({ isShared: true });
+  expect(await ask(shared, 'ada', query)).toEqual(await ask(alone, 'ada', query));
+});
+
 test('only requests with the same variables share an answer', async () => {
   const { shared } = await forum();
   const askFor = (login: string) =>

@@ -68,6 +68,19 @@ test('a part that was made for one person is given to all who have not voted eit
     expect(await ask(shared, subject, query)).toEqual({ notes: { nodes: [{ voters: { totalCount: 1 } }] } });
 });
 
+test('an empty list needs no decision, and its first entry outdates the part', async () => {
+  const { shared, change, people, notes } = await forum();
+  const query = '{ notes(where: { stars: { eq: 0 } }) { nodes { voters { nodes { login } } } } }';
+  const voters = (...nodes: object[]) => ({ notes: { nodes: [{ voters: { nodes } }] } });
+  const setPart = vi.spyOn(shared.responseCache, 'setPart');
+  for (let times = 0; times < 3; times++) await ask(shared, 'ada', query);
+  expect(setPart.mock.lastCall?.[0].decisions).toEqual([]);
+
+  await change({ addAssociation: { from: notes[0], type: 'votedby', to: people[1], properties: { value: 1 } } });
+  for (let times = 0; times < 3; times++) expect(await ask(shared, 'ada', query)).toEqual(voters());
+  expect(await ask(shared, 'bob', query)).toEqual(voters({ login: 'bob' }));
+});
+
 test('the own vote is looked up, however many others there are', async () => {
   const { alone, create, change, people, notes } = await forum();
   const others = await create(Array.from({ length: 100 }, (_, nth) => ({ createPerson: { login: `p${nth}` } })));

@@ -5,7 +5,7 @@
  * The rules read their values outside of the part, which therefore depends on nothing about its first client. A decision that is not recorded here
  * keeps the part from being cached, since it goes through a `RunMemo`.
  */
-import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { Association } from '#server/graph/entity.ts';
@@ -16,30 +16,17 @@ import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Reader, ReadPart } from '../context/reader.ts';
+import { isVisibleBy, questions, ValueDecision, VisibilityDecision } from './decisions.ts';
+import type { Decision, Question, VisibilityCheck } from './decisions.ts';
 import { PublicEntities } from './public-entities.ts';
 import type { AuthorizerOptions, VisibleEntity } from './read-authorizer.ts';
 import { RecordingAuthorizer, type OnVerdicts } from './verdicts.ts';
-import { unreadableOf } from './visible-entities.ts';
-import { VisibleGraph, type PagePlan } from './visible-graph.ts';
-
-/** All that may differ between clients about a value. */
-type Outcome = boolean | number | string | readonly number[];
-
-/** It outlives its operation, so it must not refer to anything of it. */
-interface Question<Value> {
-  readonly ask: (graph: VisibleGraph) => MaybePromise<Value>;
-  outcomeOf(value: Value): Outcome;
-  /** The memory of its arguments, if they can be large. */
-  readonly bytes?: number;
-}
-
-export interface Decision extends Question<unknown> {
-  readonly outcome: Outcome;
-  readonly bytes: number;
-}
+import { emptyForAll, VisibleGraph, type PagePlan } from './visible-graph.ts';
 
 interface RecordedPart {
   readonly decisions: Decision[];
+  /** The last one of its own about visibility. Adopted decisions also belong to other parts, and must not change. */
+  lastVisibility: VisibilityDecision | null;
   /** The entities that the decisions show to be visible, if they have one of these types. */
   readonly visible: Map<EntityId, string>;
   /** Only for a whole answer. It may read more than the client's own check, and a part of an entity would miss that in every run. */
@@ -47,60 +34,6 @@ interface RecordedPart {
 }
 
 type EdgeName = Pick<Association, 'from' | 'type' | 'to'>;
-
-/** The memory of a decision with small arguments, without its outcome. */
-const decisionBytes = 200;
-
-const itself = (value: Outcome): Outcome => value;
-const shownOf = (entity: VisibleEntity | null): Outcome => entity !== null && unreadableOf(entity);
-const endsOf = ({ edges, complete }: ListPrefix): Outcome =>
-  edges.length === 0 ? complete : [Number(complete), ...edges.map(({ to }) => to)];
-const bytesOf = (value: object): number => 4 * JSON.stringify(value).length;
-
-const questions = {
-  entity: (id: EntityId): Question<VisibleEntity | null> => ({ ask: (graph) => graph.entity(id), outcomeOf: shownOf }),
-  isVisible: (id: EntityId, types: string): Question<boolean> => ({
-    ask: (graph) => graph.isVisible(id, types),
-    outcomeOf: itself,
-  }),
-  isPublicVisible: (id: EntityId, type: EntityType): Question<boolean> => ({
-    ask: (graph) => graph.isPublicVisible(id, type),
-    outcomeOf: itself,
-  }),
-  sees: (edge: EdgeName): Question<boolean> => ({ ask: (graph) => graph.sees(edge), outcomeOf: itself }),
-  allows: (rule: Rule, id: EntityId): Question<boolean> => ({
-    ask: (graph) => graph.allows(rule, id),
-    outcomeOf: itself,
-  }),
-  count: (from: EntityId, type: AssociationType): Question<number> => ({
-    ask: (graph) => graph.count(from, type),
-    outcomeOf: itself,
-  }),
-  list: (from: EntityId, type: AssociationType, length: number): Question<ListPrefix> => ({
-    ask: (graph) => graph.list(from, type, length),
-    outcomeOf: endsOf,
-  }),
-  asSeen: (where: Conditions): Question<Conditions> => ({
-    ask: (graph) => graph.asSeen(where),
-    outcomeOf: JSON.stringify,
-    bytes: bytesOf(where),
-  }),
-  planOf: (query: IndexedQuery | FindQuery): Question<PagePlan> => ({
-    ask: (graph) => graph.planOf(query),
-    outcomeOf: itself,
-    bytes: bytesOf(query),
-  }),
-  withRules: (query: IndexedQuery | FindQuery): Question<StoreResult> => ({
-    ask: (graph) => graph.withRules(query),
-    outcomeOf: JSON.stringify,
-    bytes: bytesOf(query),
-  }),
-  query: (query: StoreQuery): Question<StoreResult> => ({
-    ask: (graph) => graph.query(query),
-    outcomeOf: JSON.stringify,
-    bytes: bytesOf(query),
-  }),
-};
 
 /** The graph as a client sees it. While the reader is in a part of the answer, it records the decisions. */
 export class RecordingGraph extends VisibleGraph {
@@ -123,7 +56,8 @@ export class RecordingGraph extends VisibleGraph {
   ): ReadPart<Value> & { readonly decisions: readonly Decision[] } {
     const outer = this.#part;
     const decisions: Decision[] = [];
-    this.#part = { decisions, visible: new Map(), public: isWholeAnswer ? new PublicEntities(this.#options) : null };
+    const publicEntities = isWholeAnswer ? new PublicEntities(this.#options) : null;
+    this.#part = { decisions, lastVisibility: null, visible: new Map(), public: publicEntities };
     try {
       const { value, dependencies } = this.#reader.readPart(read);
       return { value, dependencies, decisions };
@@ -150,9 +84,8 @@ export class RecordingGraph extends VisibleGraph {
   agreesWith(decisions: readonly Decision[]): boolean | undefined {
     if (this.#reader.isInPart) return this.#reader.outsidePart(() => this.agreesWith(decisions));
     for (const decision of decisions) {
-      const value = decision.ask(this);
-      if (isPromise(value)) return undefined;
-      if (!hasOutcome(decision, value)) return false;
+      const holds = decision.holdsIn(this);
+      if (holds !== true) return holds;
     }
     return true;
   }
@@ -164,23 +97,23 @@ export class RecordingGraph extends VisibleGraph {
 
   override entity(id: EntityId): MaybePromise<VisibleEntity | null> {
     if (!this.#reader.isInPart) return super.entity(id);
-    const entity = this.#recorded(questions.entity(id), { kind: 'entity', id });
-    if (entity === null || isPromise(entity)) return entity;
-    if (this.#rights.guardedOf(entity.type) === undefined) {
-      // It is visible as a whole or not at all, which its list often decides without reading it.
-      this.#part?.decisions.pop();
-      if (!this.#isKnownVisible(id, entity.type))
-        this.#part?.decisions.push(decisionOf(questions.isVisible(id, entity.type), true));
-    }
-    this.noteVisible(id, entity.type);
+    this.#reader.noteRead([dependencyOnKey({ kind: 'entity', id })]);
+    const entity = this.#outsidePart(() => super.entity(id));
+    if (isPromise(entity)) return entity;
+    if (entity === null || this.#rights.guardedOf(entity.type) !== undefined)
+      this.#record(questions.entity(id), entity);
+    // It is visible as a whole or not at all, which its list often decides without reading it.
+    else if (!this.#isKnownVisible(id, entity.type))
+      this.#recordVisibility({ kind: 'entity', type: entity.type, from: null }, id, true);
+    if (entity !== null) this.noteVisible(id, entity.type);
     return entity;
   }
 
   override isVisible(id: EntityId, types: string): MaybePromise<boolean> {
     if (!this.#reader.isInPart) return super.isVisible(id, types);
     if (this.#isKnownVisible(id, types)) return true;
-    const question = this.#isPublic(id, types) ? questions.isPublicVisible : questions.isVisible;
-    const isVisible = this.#recorded(question(id, types));
+    const kind = this.#isPublic(id, types) ? 'public' : 'entity';
+    const isVisible = this.#checked({ kind, type: types, from: null }, id);
     if (isVisible === true) this.noteVisible(id, types);
     return isVisible;
   }
@@ -194,7 +127,7 @@ export class RecordingGraph extends VisibleGraph {
   override sees(edge: EdgeName): MaybePromise<boolean> {
     if (!this.#reader.isInPart) return super.sees(edge);
     const { from, type, to } = edge;
-    const isVisible = this.#recorded(questions.sees({ from, type, to }));
+    const isVisible = this.#checked({ kind: 'listed', type, from }, to);
     if (isVisible === true) this.noteVisible(to, this.#rights.listOf(type).toType);
     return isVisible;
   }
@@ -213,7 +146,10 @@ export class RecordingGraph extends VisibleGraph {
 
   override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     if (!this.#records(type)) return super.list(from, type, length);
-    return this.#recorded(questions.list(from, type, length), { kind: 'list', from, type, length });
+    this.#reader.noteRead([dependencyOnKey({ kind: 'list', from, type, length })]);
+    const prefix = this.#outsidePart(() => super.list(from, type, length));
+    if (!isPromise(prefix) && prefix !== emptyForAll) this.#record(questions.list(from, type, length), prefix);
+    return prefix;
   }
 
   /** A page of a type is read within the part, so that the next client repeats only the decisions about its entities. */
@@ -235,13 +171,36 @@ export class RecordingGraph extends VisibleGraph {
     return this.#reader.isInPart && !this.#rights.listOf(type).hasOpenEntries;
   }
 
-  /** `rest`: has all of the value that is not in the outcome. */
-  #recorded<Value>(question: Question<Value>, rest?: CacheKey): MaybePromise<Value> {
-    if (rest !== undefined) this.#reader.noteRead([dependencyOnKey(rest)]);
+  #recorded<Value>(question: Question<Value>): MaybePromise<Value> {
+    const value = this.#outsidePart(() => question.ask(this));
+    if (!isPromise(value)) this.#record(question, value);
+    return value;
+  }
+
+  #record<Value>(question: Question<Value>, value: Value): void {
+    this.#part?.decisions.push(new ValueDecision(question, value));
+  }
+
+  #checked(check: VisibilityCheck, id: EntityId): MaybePromise<boolean> {
+    const isVisible = this.#outsidePart(() => isVisibleBy(check, id, this));
+    if (!isPromise(isVisible)) this.#recordVisibility(check, id, isVisible);
+    return isVisible;
+  }
+
+  /** Only the last decision grows, so that all checks are repeated in their order. */
+  #recordVisibility(check: VisibilityCheck, id: EntityId, isVisible: boolean): void {
+    const part = this.#part;
+    if (part === null) return;
+    const last = part.lastVisibility;
+    if (last === part.decisions.at(-1) && last.add(check, id, isVisible)) return;
+    part.decisions.push((part.lastVisibility = new VisibilityDecision(check, id, isVisible)));
+  }
+
+  /** The caller must record a value that it gets at once. If the value has to wait or fails, the part is not cached. */
+  #outsidePart<Value>(decide: () => MaybePromise<Value>): MaybePromise<Value> {
     try {
-      const value = this.#reader.outsidePart(() => question.ask(this));
+      const value = this.#reader.outsidePart(decide);
       if (isPromise(value)) this.#reader.dropPart();
-      else this.#part?.decisions.push(decisionOf(question, question.outcomeOf(value)));
       return value;
     } catch (error) {
       this.#reader.dropPart();
@@ -252,15 +211,4 @@ export class RecordingGraph extends VisibleGraph {
 
 function isPageOfType(query: StoreQuery): boolean {
   return query.kind === 'indexed' ? query.within === null : query.kind === 'entities-of-type' || query.kind === 'find';
-}
-
-function decisionOf(question: Question<unknown>, outcome: Outcome): Decision {
-  const held = typeof outcome === 'object' ? 8 * outcome.length : String(outcome).length;
-  return { ...question, bytes: decisionBytes + (question.bytes ?? 0) + held, outcome };
-}
-
-function hasOutcome(decision: Decision, value: unknown): boolean {
-  const [before, now] = [decision.outcome, decision.outcomeOf(value)];
-  if (typeof before !== 'object' || typeof now !== 'object') return before === now;
-  return before.length === now.length && before.every((each, at) => each === now[at]);
 }

@@ -42,6 +42,8 @@ const countingLookupsMax = 50_000;
 const shortList = bound(16, { small: 1 });
 
 const emptyPrefix: ListPrefix = { edges: [], complete: true };
+/** A list that has no hidden edges either. It is the same for all clients, so a cached part needs no decision about it. */
+export const emptyForAll: ListPrefix = { edges: [], complete: true };
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
 type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
@@ -142,7 +144,7 @@ export class VisibleGraph implements GraphReader {
     const list = yield* this.#visibleList(from, type);
     if (list === null) return 0;
     if (list.isWhole) return yield* waitFor(this.#reader.count(from, type));
-    if (list.named !== null) return (yield* this.#edgesTo(list, list.named)).length;
+    if (list.named !== null) return (yield* this.#edgesTo(list, list.named)).edges.length;
     return yield* waitFor(this.#counts.get(`${from} ${type}`, () => perform(this.#countOf(list))));
   }
 
@@ -155,7 +157,7 @@ export class VisibleGraph implements GraphReader {
   *#list(from: EntityId, type: AssociationType, length: number): Waiting<ListPrefix> {
     const list = yield* this.#visibleList(from, type);
     if (list === null) return emptyPrefix;
-    if (list.named !== null) return { edges: yield* this.#edgesTo(list, list.named), complete: true };
+    if (list.named !== null) return yield* this.#edgesTo(list, list.named);
     const read = (wanted: number): MaybePromise<ListPrefix> => this.#reader.list(from, type, wanted);
     if (list.isWhole) return this.#allowed(yield* waitFor(read(length)), list, length);
     return yield* this.#firstEdges(list, length, read, (edges) => edges);
@@ -239,11 +241,12 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** The visible edges to these entities. */
-  *#edgesTo(list: List, ends: readonly EntityId[]): Waiting<readonly Association[]> {
-    if (ends.length === 0) return [];
+  *#edgesTo(list: List, ends: readonly EntityId[]): Waiting<ListPrefix> {
+    if (ends.length === 0) return emptyPrefix;
     const { edges, complete } = yield* waitFor(this.#reader.list(list.from, list.association, shortList));
+    if (complete && edges.length === 0) return emptyForAll;
     const found = complete ? edges.filter(({ to }) => ends.includes(to)) : yield* this.#lookedUp(list, ends);
-    return found.length === 0 ? found : yield* waitFor(this.#edgesOf(list, found));
+    return found.length === 0 ? emptyPrefix : { edges: yield* waitFor(this.#edgesOf(list, found)), complete: true };
   }
 
   /** The edges to these entities, hidden ones too, in the order of the list. */
@@ -282,7 +285,7 @@ export class VisibleGraph implements GraphReader {
     const list = yield* this.#visibleList(query.from, query.type);
     if (list === null) return nothingFor(query);
     if (list.isWhole) return yield* waitFor(this.#reader.query(query));
-    if (list.named !== null) return pageOfList(yield* this.#edgesTo(list, list.named), query);
+    if (list.named !== null) return pageOfList((yield* this.#edgesTo(list, list.named)).edges, query);
     const read = (length: number): MaybePromise<ListPrefix> =>
       andThen(this.#reader.query({ ...query, length }), (result) => (result.kind === 'page' ? result : emptyPrefix));
     const partOf = (all: readonly Association[]) => pageOfList(all, { ...query, length: checkedMax }).edges;

@@ -1,0 +1,144 @@
+/** What the rules have decided within a cached part. A decision outlives its operation, so it must not refer to anything of it. */
+import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { FindQuery } from '#server/graph/query/word-search.ts';
+import type { Rule } from '#server/graph/rules/access-rules.ts';
+import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import type { VisibleEntity } from './read-authorizer.ts';
+import { unreadableOf } from './visible-entities.ts';
+import type { PagePlan, VisibleGraph } from './visible-graph.ts';
+
+export interface Decision {
+  readonly bytes: number;
+  /** Whether it has the same outcome for the client of this graph. Undefined: that is not known at once. */
+  holdsIn(graph: VisibleGraph): boolean | undefined;
+}
+
+/** All that may differ between clients about a value. */
+type Outcome = boolean | number | string | readonly number[];
+
+export interface Question<Value> {
+  readonly ask: (graph: VisibleGraph) => MaybePromise<Value>;
+  readonly outcomeOf: (value: Value) => Outcome;
+  /** The memory of its arguments, if they can be large. */
+  readonly bytes?: number;
+}
+
+/** The memory of a decision with small arguments, without its outcome. */
+const decisionBytes = 200;
+/** With the spare capacity of an array that has grown. */
+const idBytes = 12;
+
+const itself = (value: Outcome): Outcome => value;
+const shownOf = (entity: VisibleEntity | null): Outcome => entity !== null && unreadableOf(entity);
+const endsOf = ({ edges, complete }: ListPrefix): Outcome =>
+  edges.length === 0 ? complete : [Number(complete), ...edges.map(({ to }) => to)];
+const bytesOf = (value: object): number => 4 * JSON.stringify(value).length;
+
+export const questions = {
+  entity: (id: EntityId): Question<VisibleEntity | null> => ({ ask: (graph) => graph.entity(id), outcomeOf: shownOf }),
+  allows: (rule: Rule, id: EntityId): Question<boolean> => ({
+    ask: (graph) => graph.allows(rule, id),
+    outcomeOf: itself,
+  }),
+  count: (from: EntityId, type: AssociationType): Question<number> => ({
+    ask: (graph) => graph.count(from, type),
+    outcomeOf: itself,
+  }),
+  list: (from: EntityId, type: AssociationType, length: number): Question<ListPrefix> => ({
+    ask: (graph) => graph.list(from, type, length),
+    outcomeOf: endsOf,
+  }),
+  asSeen: (where: Conditions): Question<Conditions> => ({
+    ask: (graph) => graph.asSeen(where),
+    outcomeOf: JSON.stringify,
+    bytes: bytesOf(where),
+  }),
+  planOf: (query: IndexedQuery | FindQuery): Question<PagePlan> => ({
+    ask: (graph) => graph.planOf(query),
+    outcomeOf: itself,
+    bytes: bytesOf(query),
+  }),
+  withRules: (query: IndexedQuery | FindQuery): Question<StoreResult> => ({
+    ask: (graph) => graph.withRules(query),
+    outcomeOf: JSON.stringify,
+    bytes: bytesOf(query),
+  }),
+  query: (query: StoreQuery): Question<StoreResult> => ({
+    ask: (graph) => graph.query(query),
+    outcomeOf: JSON.stringify,
+    bytes: bytesOf(query),
+  }),
+};
+
+export class ValueDecision<Value> implements Decision {
+  readonly bytes: number;
+  readonly #question: Question<Value>;
+  readonly #outcome: Outcome;
+
+  constructor(question: Question<Value>, value: Value) {
+    const outcome = question.outcomeOf(value);
+    const held = typeof outcome === 'object' ? 8 * outcome.length : String(outcome).length;
+    this.bytes = decisionBytes + (question.bytes ?? 0) + held;
+    this.#question = question;
+    this.#outcome = outcome;
+  }
+
+  holdsIn(graph: VisibleGraph): boolean | undefined {
+    const value = this.#question.ask(graph);
+    if (isPromise(value)) return undefined;
+    const [before, now] = [this.#outcome, this.#question.outcomeOf(value)];
+    if (typeof before !== 'object' || typeof now !== 'object') return before === now;
+    return before.length === now.length && before.every((each, at) => each === now[at]);
+  }
+}
+
+/** How an entity is checked: by itself, as a public one, or with its association from the owner of a list. */
+export type VisibilityCheck =
+  | { readonly kind: 'entity' | 'public'; readonly type: EntityType; readonly from: null }
+  | { readonly kind: 'listed'; readonly type: AssociationType; readonly from: EntityId };
+
+export function isVisibleBy(check: VisibilityCheck, id: EntityId, graph: VisibleGraph): MaybePromise<boolean> {
+  switch (check.kind) {
+    case 'entity':
+      return graph.isVisible(id, check.type);
+    case 'public':
+      return graph.isPublicVisible(id, check.type);
+    case 'listed':
+      return graph.sees({ from: check.from, type: check.type, to: id });
+  }
+}
+
+/** The same check with the same outcome for several entities, such as those of a page. A decision for each would take more memory than their JSON. */
+export class VisibilityDecision implements Decision {
+  readonly #check: VisibilityCheck;
+  readonly #areVisible: boolean;
+  readonly #ids: EntityId[];
+
+  constructor(check: VisibilityCheck, id: EntityId, isVisible: boolean) {
+    this.#check = check;
+    this.#areVisible = isVisible;
+    this.#ids = [id];
+  }
+
+  get bytes(): number {
+    return decisionBytes + idBytes * this.#ids.length;
+  }
+
+  /** Adds an entity if it has the same check and outcome, and returns whether it has. */
+  add({ kind, type, from }: VisibilityCheck, id: EntityId, isVisible: boolean): boolean {
+    const own = this.#check;
+    const isSame = isVisible === this.#areVisible && kind === own.kind && type === own.type && from === own.from;
+    if (isSame) this.#ids.push(id);
+    return isSame;
+  }
+
+  holdsIn(graph: VisibleGraph): boolean | undefined {
+    for (const id of this.#ids) {
+      const isVisible = isVisibleBy(this.#check, id, graph);
+      if (isVisible !== this.#areVisible) return isPromise(isVisible) ? undefined : false;
+    }
+    return true;
+  }
+}
