@@ -132,3 +132,19 @@ test('a page runs once when a public entity enters it, which stays hidden from s
   }
   expect(hits() - before).toBe(2);
 });
+
+test('the first vote on a shared page is shown only to its voter', async () => {
+  const { alone, create, change, notes } = await forum();
+  const readers = ['dan', 'eve', 'fay', 'gus'];
+  const ids = await create(readers.map((login) => ({ createPerson: { login } })));
+  const { hold, hits } = liveGateway(alone.node);
+  const all = readers.map((login) => hold(login, '{ notes { nodes { voters { nodes { login } } } } }'));
+  // The hidden note is no part of the answer. So the page runs again, and consists of cached parts.
+  for (const stars of [7, 8, 9]) {
+    await change({ updateNote: { id: notes[1], stars } });
+    for (const { answer } of all) await answer();
+  }
+  expect(hits()).toBeGreaterThan(0);
+  await change({ addAssociation: { from: notes[0], type: 'votedby', to: ids[1], properties: { value: 1 } } });
+  for (const { subject, answer } of all) expect((await answer()).includes('eve')).toBe(subject === 'eve');
+});
