@@ -9,6 +9,7 @@ import { verifiedTokensFor } from '#server/config/memory.ts';
 import { isPromise } from '../context/maybe-promise.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
+import { recordingLog } from '../testing/test-gateway.ts';
 import { TokenVerifier } from './json-web-tokens.ts';
 
 const issuer = 'https://issuer.example';
@@ -282,4 +283,19 @@ test('the tokens that were used last are not verified again, and a large cache h
   }
   expect(areVerified).toEqual([true, true, false, true, false, true]);
   expect([2 ** 27, 2 ** 30].map(verifiedTokensFor)).toEqual([10_000, 65_536]);
+});
+
+test.each<[unknown, string | null]>([
+  ['ada', 'ada'],
+  [42, '42'],
+  [2 ** 53, null],
+  [1.5, null],
+  [['ada'], null],
+  [{ id: 42 }, null],
+])('a token with the sub %j has the subject %j', async (sub, subject) => {
+  const config = { key: bySecret, issuer, audience, roleClaim: 'roles', rolePrefix: '' };
+  const claims: Record<string, unknown> = { sub, iss: issuer, aud: audience, roles: ['write'] };
+  const unsigned = new SignJWT(claims).setProtectedHeader({ alg: 'HS256' }).setExpirationTime('1h');
+  const token = await unsigned.sign(Buffer.from(secret));
+  expect(await new TokenVerifier(config, recordingLog(), 1).clientOf(token)).toMatchObject({ role: 'write', subject });
 });

@@ -74,7 +74,7 @@ export class TokenVerifier {
     // Operations are counted by subject, so a new token does not bring a new allowance.
     const name = claims.sub === undefined ? digest : `subject ${claims.sub}`;
     const expiresAtMs = (claims.exp + clockToleranceSeconds) * 1_000;
-    const subject = claims.sub ?? null;
+    const subject = subjectOf(claims.sub);
     const client: KnownClient = { name, owner: ownerOf(claims), subject, role, problem: null, expiresAtMs };
     this.#known.set(digest, client);
     return client;
@@ -99,6 +99,11 @@ async function verifyWithEach(
       }
     throw new errors.JWSSignatureVerificationFailed();
   }
+}
+
+/** jose does not check the type of `sub`. Some issuers send a number, and a very large one may have been rounded to that of somebody else. */
+function subjectOf(sub: unknown): string | null {
+  return typeof sub === 'string' || Number.isSafeInteger(sub) ? String(sub) : null;
 }
 
 /** The owner of idempotency keys: the subject, or else the program that the token was issued to. Both outlast the token. */
