@@ -139,7 +139,7 @@ test('the first vote on a shared page is shown only to its voter', async () => {
   const ids = await create(readers.map((login) => ({ createPerson: { login } })));
   const { hold, hits } = liveGateway(alone.node);
   const all = readers.map((login) => hold(login, '{ notes { nodes { voters { nodes { login } } } } }'));
-  // The hidden note is no part of the answer. So the page runs again, and consists of cached parts.
+  // Changing a hidden note makes the page run again, while its parts stay cached.
   for (const stars of [7, 8, 9]) {
     await change({ updateNote: { id: notes[1], stars } });
     for (const { answer } of all) await answer();

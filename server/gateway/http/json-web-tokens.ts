@@ -101,7 +101,7 @@ async function verifyWithEach(
   }
 }
 
-/** jose does not check the type of `sub`. Some issuers send a number, and a very large one may have been rounded to that of somebody else. */
+/** jose does not check the type of `sub`. A number counts only if it is a safe integer, since a rounded one could name another person. */
 function subjectOf(sub: unknown): string | null {
   return typeof sub === 'string' || Number.isSafeInteger(sub) ? String(sub) : null;
 }

@@ -25,7 +25,7 @@ import { emptyForAll, VisibleGraph, type PagePlan } from './visible-graph.ts';
 
 interface RecordedPart {
   readonly decisions: Decision[];
-  /** The last one of its own about visibility. Adopted decisions also belong to other parts, and must not change. */
+  /** The last decision about visibility that this part has recorded itself. Adopted decisions also belong to other parts, and must not change. */
   lastVisibility: VisibilityDecision | null;
   /** The entities that the decisions show to be visible, if they have one of these types. */
   readonly visible: Map<EntityId, string>;

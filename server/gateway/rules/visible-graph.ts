@@ -42,7 +42,7 @@ const countingLookupsMax = 50_000;
 const shortList = bound(16, { small: 1 });
 
 const emptyPrefix: ListPrefix = { edges: [], complete: true };
-/** A list that has no hidden edges either. It is the same for all clients, so a cached part needs no decision about it. */
+/** A list without any edges, visible or hidden. It is the same for all clients, so a cached part needs no decision about it. */
 export const emptyForAll: ListPrefix = { edges: [], complete: true };
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
