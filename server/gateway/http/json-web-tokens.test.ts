@@ -1,5 +1,5 @@
 /** Goal: a JSON Web Token is accepted only if everything about it is valid, and only until it expires. */
-import { createHmac, generateKeyPairSync, subtle } from 'node:crypto';
+import { createHmac, generateKeyPairSync, hash, subtle } from 'node:crypto';
 import { once } from 'node:events';
 import { SignJWT, UnsecuredJWT, type JWTPayload } from 'jose';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -292,10 +292,14 @@ test.each<[unknown, string | null]>([
   [1.5, null],
   [['ada'], null],
   [{ id: 42 }, null],
-])('a token with the sub %j has the subject %j', async (sub, subject) => {
+  [{ toString: 42 }, null],
+  [null, null],
+])('a token with the sub %j has the subject %j, and without one its own allowance', async (sub, subject) => {
   const config = { key: bySecret, issuer, audience, roleClaim: 'roles', rolePrefix: '' };
   const claims: Record<string, unknown> = { sub, iss: issuer, aud: audience, roles: ['write'] };
   const unsigned = new SignJWT(claims).setProtectedHeader({ alg: 'HS256' }).setExpirationTime('1h');
   const token = await unsigned.sign(Buffer.from(secret));
-  expect(await new TokenVerifier(config, recordingLog(), 1).clientOf(token)).toMatchObject({ role: 'write', subject });
+  const name = subject === null ? hash('sha256', token) : `subject ${subject}`;
+  const client = await new TokenVerifier(config, recordingLog(), 1).clientOf(token);
+  expect(client).toMatchObject({ role: 'write', subject, name });
 });

@@ -71,10 +71,10 @@ export class TokenVerifier {
     const role = roleIn(claims, { claim: roleClaim, prefix: rolePrefix });
     if (role === null) return 'TOKEN_ROLE_MISSING';
     if (claims.exp === undefined) return 'TOKEN_INCOMPLETE';
-    // Operations are counted by subject, so a new token does not bring a new allowance.
-    const name = claims.sub === undefined ? digest : `subject ${claims.sub}`;
-    const expiresAtMs = (claims.exp + clockToleranceSeconds) * 1_000;
     const subject = subjectOf(claims.sub);
+    // Operations are counted by subject, so a new token does not bring a new allowance.
+    const name = subject === null ? digest : `subject ${subject}`;
+    const expiresAtMs = (claims.exp + clockToleranceSeconds) * 1_000;
     const client: KnownClient = { name, owner: ownerOf(claims), subject, role, problem: null, expiresAtMs };
     this.#known.set(digest, client);
     return client;
