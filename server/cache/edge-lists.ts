@@ -25,7 +25,7 @@ const exactEdgesMax = 64;
 /** The most edges that are held of one list. When there are more, the oldest ones are dropped, several at a time. */
 export const edgesHeldMax = 12_288;
 /** More than the 10,000 edges that a path follows of one list, so that a path never needs the database for a list that is cached. */
-const edgesHeldAfterCut = 10_752;
+export const edgesHeldAfterCut = 10_752;
 /** The position of the empty list, which takes no memory. */
 const nowhere = -1;
 const empty: PackedEdges = [];

@@ -112,7 +112,9 @@ function dependenciesOfIndexed(query: AnyIndexedQuery, declarations: IndexDeclar
     return ofProperties(each.type, property && [property]);
   });
   const own = within === null ? ofProperties(type, []) : [ofList(within.from, within.association)];
-  return [...new Set([...touched, ...own])];
+  // Without an inverse, the deletion of a listed entity does not change the list.
+  const ofEnds = within === null || within.isIntact === true ? [] : [removals];
+  return [...new Set([...touched, ...own, ...ofEnds])];
 }
 
 /** Which entities exist or are being deleted, and these properties of them. Undefined: any property. */

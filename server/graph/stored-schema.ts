@@ -18,7 +18,7 @@ import type {
 } from './declarations.ts';
 import type { Entity, JsonValue } from './entity.ts';
 import { assert } from './errors.ts';
-import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
+import type { AssociationType, EntityId, EntityType, LogIndex } from './identifiers.ts';
 import { formerGuards, guardsOf, withFormerRules, type Guard } from './former-rules.ts';
 import { jsonEqual } from './json.ts';
 import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-inverses.ts';
@@ -69,10 +69,11 @@ export interface StoredSchema {
   readonly keys: ReadonlyMap<string, StoredKey>;
   /** The progress of each backfill (`backfillsOf`). */
   readonly computed: Progresses;
-  /** For mixed nodes of 0.3.0: such a leader drops this part when it changes the record. */
   readonly guards: readonly Guard[];
   /** The last declared `@default` of each property, by `defaultName`. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
+  /** For clients of 0.4.0: the log index at which a later release first led. It tells their cursors from newer ones. */
+  readonly upgradeIndex?: LogIndex;
 }
 
 export const emptyStoredSchema: StoredSchema = {
@@ -86,13 +87,14 @@ export const emptyStoredSchema: StoredSchema = {
 /** Reads the record from its entity. Null: nothing has been recorded yet. */
 export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): StoredSchema {
   if (entity === null) return emptyStoredSchema;
-  const { associations, keys, computed = {}, defaults = {}, guards = [] } = entity.properties;
+  const { associations, keys, computed = {}, defaults = {}, guards = [], upgradeIndex } = entity.properties;
   return {
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
     computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
     guards: Object.values(membersOf<Guard>(guards)),
     defaults: new Map(Object.entries(membersOf<JsonValue>(defaults))),
+    ...(typeof upgradeIndex === 'number' && { upgradeIndex: upgradeIndex as LogIndex }),
   };
 }
 
@@ -108,6 +110,7 @@ export function schemaProperties({
   computed,
   defaults,
   guards,
+  upgradeIndex,
 }: StoredSchema): Entity['properties'] {
   return {
     associations: Object.fromEntries(associations),
@@ -115,6 +118,7 @@ export function schemaProperties({
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),
+    ...(upgradeIndex !== undefined && { upgradeIndex }),
   };
 }
 

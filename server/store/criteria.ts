@@ -18,6 +18,8 @@ export type Criterion =
   | ValueCriterion
   | { readonly kind: 'listed' }
   | { readonly kind: 'deleting' }
+  /** The entity has not been deleted, and has one of these types. */
+  | { readonly kind: 'exists'; readonly types: readonly string[] }
   | Extract<Condition, { readonly kind: 'ids' | 'type' | 'time' }>
   | { readonly kind: 'any'; readonly of: readonly Criteria[] }
   | { readonly kind: 'not'; readonly criteria: Criteria }
@@ -134,6 +136,8 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
       return criterion.ids.length === 0 ? sql`1 = 0` : sql`${id} in (${sql.join(criterion.ids)})`;
     case 'type':
       return isAny(sql`entity as o`, [sql`o.id = ${id}`, sql`o.type = ${criterion.type}`]);
+    case 'exists':
+      return isAny(sql`entity as o`, [sql`o.id = ${id}`, sql`o.type in (${sql.join(criterion.types)})`]);
     case 'deleting':
       return isAny(sql`entity_deleting as o`, [sql`o.id = ${id}`]);
     case 'any': {

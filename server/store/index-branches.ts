@@ -13,11 +13,10 @@ import type {
   IndexedCountQuery,
   IndexedQuery,
   IndexOrder,
-  IndexPosition,
 } from '#server/graph/query/indexed-query.ts';
-import { absentValue } from '#server/graph/query/property-indexes.ts';
+import { absentValue, edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
 import { branchOf, columns } from './branch-templates.ts';
-import { criteriaOf, isOn, isRange, listMembership, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import { criteriaOf, edgeOf, isOn, isRange, listMembership, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewest, idsOf, isUnindexed, planOf } from './index-starts.ts';
@@ -91,7 +90,7 @@ export interface BoundedBranch {
 
 /** The branches for one page, in the order of the list. `counts`: the row of `conditionCounts`. */
 export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readonly number[]): readonly BoundedBranch[] {
-  const { after, length } = query;
+  const { length } = query;
   const [first = null, ...others] = ordersOf(query);
   const planned = sourceOf(on.flavour, query, counts);
   // Rules may hide a million entities in a row. A short read leaves those to a long one.
@@ -104,7 +103,7 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
   const byOthers = others.map((order, nth) => inOrder(sql.raw(`s${nth}.value`), order));
   const value = first === null ? {} : { t1: sql`cast(v.value as char)` };
   const rowsMax = on.isShort === true ? length + checkedAtFirstMax : checkedMax;
-  return rangesAfter(after, isDescending).map(({ pageRange, isOfTies }): BoundedBranch => {
+  return rangesAfter(query, isDescending).map(({ pageRange, isOfTies }): BoundedBranch => {
     // MariaDB sorts the whole range if the order names a binary column that has only one value in it.
     const byFirst = hasOneValue || isOfTies ? [] : [inOrder(sql`v.value`, first)];
     const sorted = sql.join([...byFirst, byId]);
@@ -234,6 +233,10 @@ function firstOrder(query: IndexedQuery): IndexOrder | null {
   return ordersOf(query)[0] ?? null;
 }
 
+function isByEdgeTime(query: IndexedQuery): boolean {
+  return firstOrder(query)?.property === edgeTime.name;
+}
+
 /** The criterion that all entities of the start meet. */
 function coveredBy(chosen: ReturnType<typeof fewest>): Criterion | null {
   return chosen?.starts.length === 1 ? (chosen.starts[0]?.meets ?? null) : null;
@@ -275,6 +278,12 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
     ...(criterion.isOfAssociation ? listMembership(criterion, entity.list, sql`v`) : [sql`v.type = ${type}`]),
     ...rowOf(criterion, sql`v`),
   ];
+  if (entity.list !== null && isByEdgeTime(query)) {
+    const listed = criteria.find((each) => each.kind === 'listed' || each.kind === 'time') ?? { kind: 'listed' };
+    const few = covered === listed ? null : fewIds(query, counts);
+    const rows = edgeRows(flavour, edgeOf(listed, entity.list, sql`a`), few);
+    return { ...source(rows, [sql`1 = 1`], [listed, few && covered]), sortsFirst: few !== null };
+  }
   if (own === null) {
     // Entities of several types are not in one range of ids, but those of a list are.
     const isListed = typesIn(type).length > 1 && chosen !== null;
@@ -293,6 +302,16 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   const joined = own.isOfAssociation ? joinInOrder(flavour) : sql`inner join`;
   const rows = sql`(${idsOf(chosen)}) as few ${joined} ${tableOf(own)} as v on v.id = few.id`;
   return { ...source(rows, range, [own, covered]), sortsFirst: ordersOf(query).length === 1 };
+}
+
+/** The edges of a list as rows `v`, whose value is their time. `few`: selects the only ends that count. */
+function edgeRows(flavour: Flavour, isListed: readonly Expression[], few: Expression | null): Expression {
+  const byTime = flavour === 'sqlite' ? sql`indexed by association_by_time` : sql`force index (association_by_time)`;
+  const edges =
+    few === null
+      ? sql`association as a ${byTime}`
+      : sql`(${few}) as few ${joinInOrder(flavour)} association as a on a.to_id = few.id`;
+  return sql`(select a.to_id as id, a.time as value from ${edges} where ${sql.join(isListed, sql` and `)}) as v`;
 }
 
 /** The conditions on the property of the order. */
@@ -360,13 +379,15 @@ function inOrder(value: Expression, { isDescending }: Pick<IndexOrder, 'isDescen
 
 /** The conditions of each branch: first the entities with the value of the position, then those after it. */
 function rangesAfter(
-  after: IndexPosition | null,
+  query: IndexedQuery,
   isDescending: boolean,
 ): readonly { readonly pageRange: readonly Expression[]; readonly isOfTies?: true }[] {
+  const { after } = query;
   if (after === null) return [{ pageRange: [] }];
   const beyond = isDescending ? sql`<` : sql`>`;
-  const { value, id } = after;
-  if (value === null) return [{ pageRange: [sql`v.id ${beyond} ${id}`] }];
+  const { id } = after;
+  if (after.value === null) return [{ pageRange: [sql`v.id ${beyond} ${id}`] }];
+  const value = isByEdgeTime(query) ? numberOf(String(after.value)) : after.value;
   return [
     { pageRange: [sql`v.value = ${value}`, sql`v.id ${beyond} ${id}`], isOfTies: true },
     { pageRange: [sql`v.value ${beyond} ${value}`] },

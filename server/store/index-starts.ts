@@ -3,6 +3,7 @@ import { sql } from 'kysely';
 import { typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { edgeTime } from '#server/graph/query/property-indexes.ts';
 import { narrowedType } from '#server/graph/query/touched-by.ts';
 import { criteriaOf, edgeOf, isRange, listMembership, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
@@ -27,8 +28,10 @@ export const planOf = oncePer((query: AnyIndexedQuery) => {
   // A row with the time or a property of the list's associations also shows that the entity is in the list.
   const isInList =
     own.some((criterion) => criterion.kind === 'time' || (criterion.kind === 'value' && criterion.isOfAssociation)) ||
-    orders.some(({ isOfAssociation }) => isOfAssociation === true);
-  const criteria: Criteria = within === null || isInList ? own : [{ kind: 'listed' }, ...own];
+    orders.some(({ isOfAssociation, property }) => isOfAssociation === true && property !== edgeTime.name);
+  const criteria: Criterion[] = within === null || isInList ? [...own] : [{ kind: 'listed' }, ...own];
+  // An edge without an inverse outlives the entity to which it leads.
+  if (within !== null && within.isIntact !== true) criteria.push({ kind: 'exists', types: typesIn(type) });
   const choices = choicesIn(criteria, { type, list: entityRowOf(query, sql`v.id`).list });
   return { criteria, choices, starts: startsIn(choices) };
 });
@@ -76,6 +79,7 @@ function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
           ? []
           : choicesIn(inner, { type, list: null }).map((choice) => ledFrom(choice, inverse, types));
       }
+      case 'exists':
       case 'not':
       case 'type':
         return [];
@@ -146,5 +150,7 @@ export function idsOf({ starts }: Pick<Chosen, 'starts'>): Expression {
 /** Whether some entity may have to be checked for this although no index says how many meet it. */
 export function isUnindexed(criterion: Criterion, query: AnyIndexedQuery): boolean {
   const { type } = query;
+  // Nearly all entries meet it, so it must not limit the length of a list.
+  if (criterion.kind === 'exists') return false;
   return choicesIn([criterion], { type, list: entityRowOf(query, sql`v.id`).list }).length === 0;
 }

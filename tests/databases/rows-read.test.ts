@@ -6,7 +6,7 @@ import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Condition, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { indexedProperties, indexValue } from '#server/graph/query/property-indexes.ts';
+import { edgeTime, indexedProperties, indexValue, listOrder } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
@@ -88,6 +88,12 @@ const friendOf = (id: EntityId): Condition => {
 const byLevel = { property: 'level', isDescending: true };
 const pagesOfFew: Readonly<Record<string, IndexedQuery>> = {
   'a sorted list of an entity': { ...listed, within: { from: middle, association: 'friend' }, order: byLevel },
+  'a filtered list of an entity': {
+    ...listed,
+    within: { from: middle, association: 'friend' },
+    order: listOrder,
+    where: [{ property: 'level', operator: '>', values: [value] }],
+  },
   'a condition on associations': { ...listed, where: [friendOf(middle)] },
   'a condition on associations, sorted': { ...listed, where: [friendOf(middle)], order: byLevel },
 };
@@ -157,6 +163,15 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
       expect(await rowsReadBy(query)).toBeLessThanOrEqual(rowsReadMax);
     });
   });
+
+  test.each([null, { value: indexValue(edgeTime, 5), id: middle }])(
+    'a long list with a condition is read in its order after %o',
+    async (after) => {
+      const [within, where] = [{ from: owner, association: 'friend' }, [{ ...ofLevel[0], operator: '>=' }]] as const;
+      // Up to 5,001 rows of the list and of the condition are counted first, and each of them is read twice.
+      expect(await rowsReadBy({ ...listed, within, where, order: listOrder, after })).toBeLessThanOrEqual(users / 2);
+    },
+  );
 
   test('a search for several words reads only the words of its candidates', async () => {
     expect(await rowsReadBy({ ...found, text: 'cyd dee eve fay' })).toBeLessThanOrEqual(30 * withSeveralWords);

@@ -15,7 +15,15 @@ import {
   type IndexOrder,
   reversed,
 } from '#server/graph/query/indexed-query.ts';
-import { entityTimes, indexedProperties, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import {
+  edgeTime,
+  entityTimes,
+  indexedProperties,
+  indexValue,
+  listOrder,
+  sortForm,
+  valueForm,
+} from '#server/graph/query/property-indexes.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
@@ -224,6 +232,12 @@ await describeEveryPrivateStore('a store', (databases) => {
             expect(await ask(store, next), JSON.stringify(next)).toEqual(expected(next));
             if (order === null)
               expect(await ask(store, reversed(next)), JSON.stringify(next)).toEqual(expected(reversed(next)));
+          }
+          for (const edge of within === null ? [] : [null, ...listOf(within.from, 'owns').slice(2, 4)]) {
+            const after = edge && { value: indexValue(edgeTime, edge.time), id: edge.to };
+            const listed = { ...page, order: listOrder, after };
+            for (const each of [listed, reversed(listed)])
+              expect(await ask(store, each), JSON.stringify(each)).toEqual(expected(each));
           }
           const count = { kind: 'count-indexed', type, within, where } as const;
           if (where.length > 0) expect(await ask(store, count), JSON.stringify(count)).toEqual(expected(count));

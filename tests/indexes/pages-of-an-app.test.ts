@@ -4,6 +4,7 @@ import { CachedIndexes } from '#server/cache/indexes/cached-indexes.ts';
 import { StoreReads } from '#server/cluster/leader/store-reads.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { prefixLengthMax } from '#server/gateway/resolvers/pages.ts';
 import { pictureLease } from '#server/modules/pictures/stored-pictures.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -118,6 +119,24 @@ test('sorted, filtered and searched lists come from memory', async () => {
     if (turn > 0) expect(reads()).toEqual([]);
   }
   expect(await metric(graph, 'cache_index_bytes')).toBeGreaterThan(0);
+});
+
+test('pages far from the head of a cached list come from memory', async () => {
+  await using graph = await startPatiently({ schema, memory: true, social: false, port: 0 });
+  const shelf = (await fillShelves(graph)).batch.ids[1];
+  const operations = Array.from({ length: 250 }, () => ({ createBook: { ...bookOf(1, 0), shelf } }));
+  for (let added = 0; added < prefixLengthMax; added += operations.length) await graph.mutate(batch, { operations });
+  await waitFor('a whole cache', async () => (await metric(graph, 'cache_whole')) > 0);
+  const page = async (range: string) => {
+    const query = `{ owner: shelf(name: "a") { list: books(${range}) { nodes { title } pageInfo { endCursor } } } }`;
+    const { data, extensions } = await graph.execute<Answer>(query);
+    expect(extensions).toMatchObject({ instaface: { databaseFetches: 0 } });
+    return data?.owner?.list ?? expect.unreachable();
+  };
+  const end = await page('last: 1');
+  const before = await page(`last: 1, before: "${end.pageInfo.endCursor}"`);
+  expect([...before.nodes, ...end.nodes]).toEqual([{ title: 'Volume 2' }, { title: 'Volume 0' }]);
+  expect(await page(`first: 5, after: "${before.pageInfo.endCursor}"`)).toEqual(end);
 });
 
 test('without a whole cache, a sorted path gets its index at the first read, which loads all entries anyway', async () => {

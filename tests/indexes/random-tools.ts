@@ -6,7 +6,7 @@ import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Condition, Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { entityTimes, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { edgeTime, entityTimes, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 
 function property(name: string, kind: PropertyDeclaration['kind'], drawn: readonly JsonValue[], more = {}) {
@@ -33,6 +33,7 @@ const associations: readonly AssociationDeclaration[] = [
   { fromType: 'Person', toType: 'Tool', type: 'owns', inverse: 'ownedby', single: false },
   { fromType: 'Tool', toType: 'Person', type: 'ratedby', inverse: 'rates', single: false, properties: rating },
   { fromType: 'Person', toType: 'Tool', type: 'rates', inverse: 'ratedby', single: false, properties: rating },
+  { fromType: 'Person', toType: 'Tool', type: 'wants', inverse: null, single: false },
 ];
 
 export const declarations = {
@@ -76,6 +77,7 @@ export class RandomTools {
         for (const edge of edges) this.#link(edge, false);
         this.#apply({ kind: 'entity-removed', id: tool.id, type: 'Tool' });
       };
+      if (this.random() < 0.3) this.#link({ from: person.id, type: 'wants', to: tool.id }, true);
       const update = () => this.#put('Tool', tool);
       return this.pick([own, own, rate, rate, update, update, remove, () => this.#put('Person', person)])();
     });
@@ -101,12 +103,20 @@ export class RandomTools {
   }
 
   #list(): IndexedQuery {
-    const association = this.pick(['', '', 'owns', 'rates']);
-    const within = association === '' ? null : { from: this.pick(this.#all('Person')).id, association };
+    const association = this.pick(['', '', '', 'owns', 'rates', 'wants']);
+    const within =
+      association === ''
+        ? null
+        : { from: this.pick(this.#all('Person')).id, association, isIntact: association !== 'wants' };
     const sortable = [name, state, price, entityTimes.updatedAt, ...(association === 'rates' ? [stars] : [])];
-    const sorted = [...new Set(this.#some(0, 2, () => this.pick(sortable)))];
+    const isInListOrder = within !== null && this.random() < 0.3;
+    const sorted = isInListOrder ? [edgeTime] : [...new Set(this.#some(0, 2, () => this.pick(sortable)))];
     const orders = sorted.map((each) => {
-      return { property: sortForm(each).key, isOfAssociation: each === stars, isDescending: this.random() < 0.5 };
+      return {
+        property: sortForm(each).key,
+        isOfAssociation: isInListOrder || each === stars,
+        isDescending: this.random() < 0.5,
+      };
     });
     const values = sorted.map((each) => sortForm(each).valueOf('drawn' in each ? this.pick(each.drawn) : this.#index));
     const position = { value: values.length > 1 ? values : (values[0] ?? null), id: this.pick(this.#all('Tool')).id };
@@ -174,7 +184,7 @@ export class RandomTools {
   #link({ from, type, to }: Pick<Association, 'from' | 'type' | 'to'>, exists: boolean): void {
     const properties = this.#properties(type === 'ratedby' ? [stars] : []);
     const back = { from: to, type: declarations.associations.get(type)?.inverse ?? '', to: from };
-    for (const edge of [{ from, type, to }, back]) {
+    for (const edge of [{ from, type, to }, ...(back.type === '' ? [] : [back])]) {
       const association = { ...edge, properties, time: this.#index, version: this.#index };
       this.#apply(exists ? { kind: 'association-put', association } : { kind: 'association-removed', ...edge });
       const count = this.graph.list(edge.from, edge.type, Infinity).edges.length;

@@ -12,6 +12,7 @@ type Chat @entity(key: "name") {
   name: String!
   messages: [Message!]! @association(type: "has", inverse: "in")
   pinned: [Message!]! @association(type: "pins", inverse: "pinnedin")
+  saved: [Message!]! @association(type: "saves")
   all: [Message!]! @through(paths: ["messages", "pinned"])
 }
 type Message @entity @deny(read: ["everybody"], where: { rank: { eq: 0 } }) {
@@ -119,6 +120,54 @@ describe.each([
   test.each(Object.entries(lists))('the pages of %s are those of the specification', async (_, field) => {
     await checkPages(graph, field);
     await checkPages(graph.as('ada'), field);
+  });
+
+  test.each(['', `since: "${iso(2)}", until: "${iso(190)}"`])(
+    'a condition keeps the order and the cursors %s',
+    async (span) => {
+      const filtered = ofChat('messages', `where: { rank: { gt: 0 } } ${span}`);
+      const visible = await allCursors(graph.as('ada'), ofChat('messages', span));
+      expect(await allCursors(graph, filtered)).toEqual(visible);
+      expect(await allCursors(graph.as('ada'), filtered)).toEqual(visible);
+    },
+  );
+
+  test('the cursor of a filtered list stays in its place when its entry moves', async () => {
+    const message = { createMessage: { rank: 1, text: '' } };
+    const [, to, from] = await write(graph, [
+      message,
+      message,
+      { createChat: { name: 'moved', messages: ['#0', '#1'] } },
+    ]);
+    const field = lists['a filtered list'].replace('main', 'moved');
+    const [before] = await allCursors(graph, field);
+    await write(graph, [{ addAssociation: { from, type: 'has', to, time: iso(Date.now() + 1_000) } }]);
+    expect((await ask(graph, field, { before })).countBefore).toBe(1);
+  });
+
+  test('filtered and sorted lists without an inverse leave out deleted entities', async () => {
+    const saved = await write(
+      graph,
+      [1, 2, 3, 4, 5].map((rank) => ({ createMessage: { rank, text: '' } })),
+    );
+    await write(graph, [{ createChat: { name: 'saving', saved } }]);
+    const query = `{ chat(name: "saving") {
+      filtered: saved(first: 1, where: { not: { id: { in: [] } } }) { totalCount nodes { rank } }
+      sorted: saved(first: 1, orderBy: { rank: DESC }) { totalCount nodes { rank } }
+      savedAggregate { count } } }`;
+    const expectLeft = async (count: number): Promise<void> => {
+      const list = { totalCount: count, nodes: [{ rank: count }] };
+      for (const client of [graph, graph.as('ada')])
+        expect(await client.query(query)).toEqual({
+          chat: { filtered: list, sorted: list, savedAggregate: { count } },
+        });
+    };
+    await expectLeft(5);
+    await write(
+      graph,
+      saved.slice(2).map((id) => ({ deleteMessage: { id } })),
+    );
+    await expectLeft(2);
   });
 
   test('`before` alone gives the 20 entries next to it', async () => {

@@ -15,6 +15,7 @@ import type { Setup } from './site/site.ts';
 import { clientSessionSteps } from './steps/client-sessions.ts';
 import { deletedDataSteps } from './steps/deleted-data.ts';
 import { fileSteps } from './steps/files.ts';
+import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { operationSteps } from './steps/operations.ts';
@@ -39,6 +40,7 @@ const closingSteps = {
   ...answerSteps,
   ...pictureSteps,
   ...aggregateSteps,
+  ...filteredListSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(

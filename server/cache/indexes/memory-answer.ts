@@ -1,10 +1,13 @@
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { pageInPrefix, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
+import { edgesHeldAfterCut, edgesHeldMax } from '../edge-lists.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
 import { countOfList, idsOfList, plans } from './list-query.ts';
 import { rankedPositions } from './rank-query.ts';
@@ -20,6 +23,8 @@ export interface MemoryAnswer {
 
 /** The steps of a condition for each entity. `contains` folds a whole text. */
 const weights = { comparison: 1 / 4, contains: 4 };
+/** Unpacking so many edges of a list is one step. */
+const edgesPerStep = 16;
 
 /** Answers a query of the database from the indexes in memory, with the same result. */
 export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAnswer {
@@ -51,7 +56,7 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
       return { ...rest, result: result && { kind: 'number', value: idsIn(result).length } };
     }
     case 'page':
-      return refused(graph, reasons.beyondHead);
+      return answerPage(graph, query);
     case 'groups':
     case 'random':
     case 'most-connected':
@@ -76,6 +81,19 @@ function answerList(graph: IndexedGraph, query: IndexedQuery | IndexedCountQuery
     if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
   }
   return { ...refused(graph, reasons.tooMany), steps };
+}
+
+/** A page far from the head of its list. So long a prefix is used if it is cached, but it is not loaded. */
+function answerPage(graph: IndexedGraph, query: PageQuery): MemoryAnswer {
+  const { from, type } = query;
+  const prefix = graph.view.list(from, type, edgesHeldMax) ?? graph.view.list(from, type, edgesHeldAfterCut);
+  if (prefix === undefined) return refused(graph, reasons.beyondHead);
+  const steps = prefix.edges.length / edgesPerStep;
+  const result = pageInPrefix(prefix, query);
+  if (result === undefined) return { ...refused(graph, reasons.beyondHead), steps };
+  const read = new IndexRead(graph, 0);
+  read.ofValues.push(dependencyOnKey({ kind: 'list', from, type, length: prefix.edges.length }));
+  return { result, read, steps };
 }
 
 function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): MemoryAnswer {

@@ -94,9 +94,9 @@ export class SchemaChanges implements OwnEntries {
     const { stored } = schema;
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
     const recorded = recordDefaults(recordTypes(stored, declarations), declarations);
-    if (recorded !== stored) {
+    if (recorded !== stored || stored.upgradeIndex === undefined) {
       this.#logChangedDefaults(stored, recorded);
-      return this.#encode(entry, recorded, []);
+      return this.#encode(entry, { upgradeIndex: entry.index, ...recorded }, []);
     }
     const begun = withBegunChanges(stored, declarations, (entry.index * idsPerEntryMax) as EntityId);
     if (begun !== stored && isDeclaredByAll() === true) return this.#encode(entry, begun, []);

@@ -36,7 +36,7 @@ const isSentValue: is.Check<SentValue> = is.variants('kind', {
 const isFindPosition = is.fields({ stage: is.oneOf(findStages), by: is.count, word: is.string, id: isEntity });
 const isSample = is.fields({ entities: is.count, words: is.count, having: is.listOf(is.count) });
 const isRankPosition = is.fields({ score: is.count, id: isEntity, sample: isSample });
-const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string }));
+const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string, isIntact: is.optional(is.flag) }));
 const isIndexCondition = is.fields({
   kind: (value): value is undefined => value === undefined,
   property: is.string,

@@ -1,6 +1,7 @@
 import type { GraphQLResolveInfo, ResponsePath } from 'graphql';
 import type { ClientRole } from '#server/config/config.ts';
 import type { Computation, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { isCreation, type Command, type Operation, type Session } from '#server/graph/evaluation/command.ts';
 import type { Association } from '#server/graph/entity.ts';
@@ -275,6 +276,11 @@ export class OperationContext {
    */
   isPaired(type: string): boolean {
     return this.#options.service.isPaired(type);
+  }
+
+  /** Null: this node has not read the record yet. */
+  storedSchema(): StoredSchema | null {
+    return this.#options.service.storedSchema();
   }
 
   /** Whether a single association has been a list. The same caution applies. */

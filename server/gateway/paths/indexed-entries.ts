@@ -2,7 +2,7 @@ import { bound } from '#server/graph/bound.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
-import { edgeTime, indexValue } from '#server/graph/query/property-indexes.ts';
+import { edgeTime, indexValue, listOrder } from '#server/graph/query/property-indexes.ts';
 import { allOf, andThen, waitFor, type Waiting } from '../context/maybe-promise.ts';
 import type { Reader } from '../context/reader.ts';
 import { entryOf, type Entry, type List, type Position, type Sorted } from './entries.ts';
@@ -14,8 +14,6 @@ const listsMax = 32;
 const fewEntries = bound(32, { small: 1 });
 /** The most entries that one page reads in this way. Beyond them, most are hidden or fail other conditions. */
 const entriesMax = bound(2_000, { small: 40 });
-
-const newestFirst: IndexOrder = { property: edgeTime.name, isOfAssociation: true, isDescending: true };
 
 interface Wanted {
   readonly where: Conditions;
@@ -64,7 +62,7 @@ export class IndexedEntries {
       kind: 'indexed',
       type,
       where: [...wanted.where, ...inTime(wanted)],
-      order: [...wanted.orders, newestFirst],
+      order: [...wanted.orders, listOrder],
     };
   }
 

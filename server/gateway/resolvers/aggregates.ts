@@ -11,7 +11,7 @@ import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
 import { numberIn } from './connections.ts';
-import { filterableOf } from './filterable.ts';
+import { filterableOf, indexedListOf } from './filterable.ts';
 import { available, tooMany } from './filtered-list.ts';
 import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
 
@@ -66,7 +66,7 @@ export function aggregateOfList(name: string): Resolver {
   return ({ id: from }: Entity, { where }: Filtered, context, info) => {
     const association = declaredAssociation(context.declarations, name);
     const list = { type: association.toType, association };
-    const within = { from, association: association.type };
+    const within = indexedListOf(context, from, association);
     return new Aggregation(context, { ...list, within }, filterableOf(context, info, list), where ?? {});
   };
 }
@@ -149,9 +149,12 @@ class Aggregation implements Summary {
   count(): MaybePromise<number> {
     const { type, within } = this.#list;
     const where = this.#where;
-    if (within !== null && where.length === 0) return this.#context.reader.count(within.from, within.association);
+    if (within?.isIntact === true && where.length === 0)
+      return this.#context.reader.count(within.from, within.association);
     const query: StoreQuery =
-      where.length === 0 ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
+      where.length === 0 && within === null
+        ? { kind: 'count-of-type', type }
+        : { kind: 'count-indexed', type, within, where };
     return andThen(this.#ask(query), numberIn);
   }
 

@@ -1,6 +1,9 @@
 /** What `where` can ask of the entities of a list, in one operation. */
 import type { GraphQLResolveInfo } from 'graphql';
 import { filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
+import type { AssociationDeclaration } from '#server/graph/declarations.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import type { IndexedList } from '#server/graph/query/indexed-query.ts';
 import type { Filterable } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfType } from './arguments.ts';
@@ -23,4 +26,14 @@ export function filterableOf(
     },
     list,
   );
+}
+
+/** The list of an entity, as queries name it. */
+export function indexedListOf(
+  context: Pick<OperationContext, 'isPaired' | 'storedSchema'>,
+  from: EntityId,
+  { type, inverse, toType }: AssociationDeclaration,
+): IndexedList {
+  const hadOtherTypes = (context.storedSchema()?.associations.get(type)?.toType ?? toType) !== toType;
+  return { from, association: type, isIntact: inverse !== null && context.isPaired(type) && !hadOtherTypes };
 }

@@ -1,6 +1,7 @@
 /** Lists with `where`, `orderBy` and `thenBy`: conditions on their entities, and the properties by which they are sorted. */
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import {
+  comparePositions,
   decodeCursor,
   decodeIndexCursor,
   encodeCursor,
@@ -14,6 +15,7 @@ import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/gra
 import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { compareValues } from '#server/graph/query/scan.ts';
 import { extended } from '#server/graph/payload/large-properties.ts';
+import { edgeTime, indexValue, listOrder, numberOf } from '#server/graph/query/property-indexes.ts';
 import { sortForm, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { propertyName, valueIn } from '#server/graph/schema-names.ts';
 import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty } from '#server/graph/query/where.ts';
@@ -24,7 +26,8 @@ import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { declaredAssociation, declaredEntity } from './arguments.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
 import type { Connection, Edge } from './connections.ts';
-import { filterableOf, type SchemaOfList } from './filterable.ts';
+import { filterableOf, indexedListOf, type SchemaOfList } from './filterable.ts';
+import { withFormerCursors } from './former-cursors.ts';
 import type { Page } from './pages.ts';
 import type { PagingArguments, TwoWayList } from './paging.ts';
 
@@ -80,7 +83,7 @@ export function filteredAssociations(
   const asked = filterableOf(context, schema, { type, association: declaration });
   const { since = null, until = null } = args;
   const inTime: Conditions = since === null && until === null ? [] : [{ kind: 'time', since, until }];
-  const list = { type, within: { from, association }, asked, inTime };
+  const list = { type, within: indexedListOf(context, from, declaration), asked, inTime };
   return indexedList(context, args, list, ({ id }) => context.reader.association(from, association, id));
 }
 
@@ -99,7 +102,10 @@ type EdgeOf = (entity: Entity) => MaybePromise<Edge | null>;
 function indexedList(context: OperationContext, args: ListArguments, list: List, edgeOf: EdgeOf): Connection | null {
   const sorted = wantedOf(args, list, sortForm);
   if (sorted.where.length === list.inTime.length && sorted.orders.length === 0) return null;
-  return twoWayConnection(new FilteredList(context, args, list, { sorted, edgeOf }), args);
+  const filtered = new FilteredList(context, args, list, { sorted, edgeOf });
+  const connect = (paging: PagingArguments): Connection => twoWayConnection(filtered, paging);
+  if (list.within === null || sorted.orders.length > 0) return connect(args);
+  return withFormerCursors(context, list.within, args, connect);
 }
 
 class FilteredList implements TwoWayList<Edge, IndexCursor> {
@@ -126,7 +132,10 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
 
   positionOf(cursor: string, argument: string): IndexCursor {
     const { orders } = this.#sorted;
-    if (orders.length === 0) return { value: null, id: decodeCursor(cursor).to };
+    if (orders.length === 0) {
+      const { time, to } = decodeCursor(cursor);
+      return { value: this.#list.within && indexValue(edgeTime, time), id: to };
+    }
     const position = decodeIndexCursor(cursor);
     const isOfThisOrder = position.order === undefined ? orders.length === 1 : position.order === orderKey(orders);
     if (isOfThisOrder && [position.value].flat().length === orders.length) return position;
@@ -135,7 +144,8 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
 
   compare(edge: Edge, position: IndexCursor): number {
     const { orders } = this.#sorted;
-    if (orders.length === 0) return position.id - edge.to;
+    if (position.value === null) return position.id - edge.to;
+    if (orders.length === 0) return comparePositions(edge, { time: numberOf(String(position.value)), to: position.id });
     const own = decodeIndexCursor(this.cursor(edge));
     if (own.order !== position.order) throw ofAnotherOrder('the end of the page');
     const [values, others] = [[own.value].flat(), [position.value].flat()];
@@ -159,17 +169,20 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const { type, within } = this.#list;
     const countedBy = (wanted: Wanted): Conditions =>
       rightsOf(declarations).guardsOf(this.#query(wanted, null, 0)).length > 0 ? readable(wanted) : wanted.where;
-    if (countedBy(this.#sorted).length === 0 && within !== null) return reader.count(within.from, within.association);
+    if (countedBy(this.#sorted).length === 0 && within?.isIntact === true)
+      return reader.count(within.from, within.association);
     const countOf = (wanted: Wanted): StoreQuery => {
       const where = countedBy(wanted);
-      return where.length === 0 ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
+      return where.length === 0 && within === null
+        ? { kind: 'count-of-type', type }
+        : { kind: 'count-indexed', type, within, where };
     };
     return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
   };
 
   #query({ where, orders }: Wanted, start: IndexCursor | null, length: number): IndexedQuery {
     const { type, within } = this.#list;
-    const order = orders.length > 1 ? orders : (orders[0] ?? null);
+    const order = orders.length > 1 ? orders : (orders[0] ?? (within && listOrder));
     return {
       kind: 'indexed',
       type,
@@ -202,7 +215,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const sorted = this.#sorted;
     const byValue = (): Wanted => wantedOf(this.#args, this.#list, valueForm);
     const ask = (wanted: Wanted): MaybePromise<Answer> =>
-      andThen(this.#context.reader.query(queryOf(wanted)), (result) =>
+      andThen(resultOf(this.#context, queryOf(wanted)), (result) =>
         result.kind === 'index-missing' && wanted === sorted && start?.order === undefined
           ? ask(byValue())
           : { result: available(result, this.#list.asked), wanted },
@@ -225,6 +238,15 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   }
 }
 
+/** For mixed nodes of 0.4.0: such a leader cannot sort by the time of associations. It is asked for its own order, by id. */
+function resultOf({ reader }: OperationContext, query: StoreQuery): MaybePromise<StoreResult> {
+  return andThen(reader.query(query), (result) => {
+    if (query.kind !== 'indexed' || result.kind !== 'index-missing' || result.property !== edgeTime.name) return result;
+    const after = query.after && { value: null, id: query.after.id };
+    return reader.query({ ...query, order: null, after, isOldestFirst: hasAscendingIds(query) });
+  });
+}
+
 /** A sorted list lacks entities whose value the client may not read. These conditions hold for all others. */
 function readable({ where, orders }: Wanted): Conditions {
   const conditions = orders.map(({ property, isOfAssociation = false }): Condition => {
@@ -235,7 +257,7 @@ function readable({ where, orders }: Wanted): Conditions {
 
 /** Returns the cursor of an entity in the list. */
 function cursorsOf(asked: Filterable, { orders, formOf }: Wanted): (entity: Entity, edge: Edge) => string {
-  if (orders.length === 0) return ({ id, createdAt }) => encodeCursor({ time: createdAt, to: id });
+  if (orders.length === 0) return (_, edge) => encodeCursor(edge);
   const valuesOf = orders.map(({ property: key, isOfAssociation = false }) => {
     const found = [...asked.properties.values()].find(
       (each) => formOf(each.property).key === key && each.isOfAssociation === isOfAssociation,

@@ -2,7 +2,7 @@ import type { ListPrefix, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { pageOfList } from '#server/graph/query/page-of-list.ts';
+import { pageInPrefix } from '#server/graph/query/page-of-list.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 
@@ -18,7 +18,7 @@ export interface Page<Item> {
   readonly firstChecked?: Item | undefined;
 }
 
-/** The longest prefix, from the head of a list, that is cached to answer a page. */
+/** The longest prefix, from the head of a list, that is loaded to answer a page. */
 export const prefixLengthMax = 2_000;
 /** By what factor a longer prefix is requested if the page begins at an unknown distance after the end of the prefix. */
 const growth = 4;
@@ -36,7 +36,8 @@ interface PageRequest {
 
 /**
  * Reads a page of an association list. If the cached prefix at the head of the list covers the page, it is answered from there. If the
- * page begins just after the end of the prefix, a longer prefix is loaded. A page far beyond it comes from the database.
+ * page begins just after the end of the prefix, a longer prefix is loaded. A page far beyond it is a query, which
+ * goes to the database unless the cache holds that much of the list.
  *
  * A cursor holds the time and id of an edge, so it stays valid while the list changes.
  */
@@ -51,11 +52,10 @@ export function readPage(reader: GraphReader, request: PageRequest): MaybePromis
 export function readPageBackwards(reader: GraphReader, request: PageRequest): MaybePromise<Page<Association>> {
   const { from, type, first, after, since = null, until = null } = request;
   const query = { kind: 'page', from, type, after, since, until, length: first + 1, isOldestFirst: true } as const;
-  const isPastStart = (edge: Association | undefined): boolean =>
-    edge !== undefined && ((after !== null && comparePositions(edge, after) >= 0) || edge.time < (since ?? edge.time));
   const within = (length: number): MaybePromise<StoreResult> =>
-    andThen(reader.list(from, type, length), ({ edges, complete }) => {
-      if (complete || isPastStart(edges.at(-1))) return pageOfList(edges, query);
+    andThen(reader.list(from, type, length), (prefix) => {
+      const page = pageInPrefix(prefix, query);
+      if (page !== undefined) return page;
       return length < prefixLengthMax ? within(Math.min(growth * length, prefixLengthMax)) : reader.query(query);
     });
   return andThen(within(first + 1), (result) => pageIn(result, first, after !== null));

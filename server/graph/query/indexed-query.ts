@@ -77,6 +77,8 @@ export interface IndexPosition {
 export interface IndexedList {
   readonly from: EntityId;
   readonly association: AssociationType;
+  /** Each association is known to lead to an existing entity of the right type, so the database need not check that. */
+  readonly isIntact?: boolean;
 }
 
 interface Asked {

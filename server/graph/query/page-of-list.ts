@@ -2,7 +2,7 @@ import type { ListPrefix, StoreQuery } from '../cache-key.ts';
 import type { Association, ListPosition } from '../entity.ts';
 import { comparePositions } from '../opaque-text.ts';
 
-type PageQuery = Extract<StoreQuery, { kind: 'page' }>;
+export type PageQuery = Extract<StoreQuery, { kind: 'page' }>;
 
 /** Compares positions in the direction in which a page is read. */
 export function orderOfPage({
@@ -19,4 +19,18 @@ export function pageOfList(edges: readonly Association[], query: PageQuery): Lis
     .filter((edge) => after === null || compare(edge, after) > 0)
     .filter((edge) => (since === null || edge.time >= since) && (until === null || edge.time < until));
   return { kind: 'page', edges: found.slice(0, length), complete: found.length <= length };
+}
+
+/** The same from the newest edges of a list. Undefined: older edges may belong to the page. */
+export function pageInPrefix(
+  { edges, complete }: ListPrefix,
+  query: PageQuery,
+): ReturnType<typeof pageOfList> | undefined {
+  const { after, since, isOldestFirst = false } = query;
+  const oldest = edges.at(-1);
+  if (complete || (oldest !== undefined && since !== null && oldest.time < since)) return pageOfList(edges, query);
+  if (isOldestFirst)
+    return oldest && after && comparePositions(oldest, after) >= 0 ? pageOfList(edges, query) : undefined;
+  const page = pageOfList(edges, query);
+  return page.complete ? undefined : page;
 }

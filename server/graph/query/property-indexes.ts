@@ -51,8 +51,11 @@ export const entityTimes = {
   updatedAt: timeNamed('@updated', 'updatedAt'),
 } as const;
 
-/** The time of the association by which an entity is listed. Only indexes in memory sort by it. */
+/** The time of the association by which an entity is listed. The database takes it only as the sole order of a query. */
 export const edgeTime = timeNamed('@time', 'time');
+
+/** The order of a list of associations: the newest first. */
+export const listOrder = { property: edgeTime.name, isOfAssociation: true, isDescending: true } as const;
 
 function timeNamed(name: string, renamed: string): PropertyDeclaration {
   return { name, renamed, kind: 'DateTime', list: false, required: true, defaultValue: undefined, isIndexed: true };

@@ -294,12 +294,21 @@ function isInTime(edge: Association | null, { since, until }: TimeCondition): bo
 
 function isInRange(value: string | undefined, { operator, values }: IndexCondition): boolean {
   if (value === undefined) return false;
-  if (operator === '=') return values.includes(value);
   const [bound = ''] = values;
-  if (operator === 'contains') return value.includes(bound);
-  const order = compareValues(value, bound);
-  if (order === 0) return operator.endsWith('=');
-  return order < 0 === operator.startsWith('<');
+  switch (operator) {
+    case '=':
+      return values.includes(value);
+    case 'contains':
+      return value.includes(bound);
+    case '<':
+      return compareValues(value, bound) < 0;
+    case '<=':
+      return compareValues(value, bound) <= 0;
+    case '>':
+      return compareValues(value, bound) > 0;
+    case '>=':
+      return compareValues(value, bound) >= 0;
+  }
 }
 
 /** As databases compare them: by their UTF-8. */

@@ -2,6 +2,7 @@ import { typesIn } from '../declarations.ts';
 import type { AssociationType } from '../identifiers.ts';
 import { deletingType, ordersOf } from './indexed-query.ts';
 import type { AnyIndexedQuery, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
+import { edgeTime } from './property-indexes.ts';
 
 /** Something that a query depends on. */
 export type Touched =
@@ -24,7 +25,7 @@ export function touchedBy(query: AnyIndexedQuery): readonly Touched[] {
   const { type, within, where } = query;
   const scope = { type, association: within?.association ?? '', isOfAssociated: false };
   const keys = query.kind === 'groups' ? [...query.by, ...(query.of === null ? [] : [query.of])] : [];
-  const orders = query.kind === 'indexed' ? ordersOf(query) : [];
+  const orders = query.kind === 'indexed' ? ordersOf(query).filter(({ property }) => property !== edgeTime.name) : [];
   return [...touchedIn(where, scope), ...[...orders, ...keys.map((property) => ({ property }))].map(propertyIn(scope))];
 }
 

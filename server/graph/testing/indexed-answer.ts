@@ -12,7 +12,14 @@ import {
   type IndexedList,
 } from '../query/indexed-query.ts';
 import { touchedBy } from '../query/touched-by.ts';
-import { absentValue, indexedProperties, numberOf, type IndexDeclarations } from '../query/property-indexes.ts';
+import {
+  absentValue,
+  edgeTime,
+  indexedProperties,
+  indexValue,
+  numberOf,
+  type IndexDeclarations,
+} from '../query/property-indexes.ts';
 import { compareValues, indexedValue, Scan, type Scanned, type ScannedGraph } from '../query/scan.ts';
 
 const noOthers: ScannedGraph = {
@@ -62,7 +69,11 @@ export function indexedAnswer(
   const rest: Position[] = [];
   for (const each of found) {
     const position = {
-      values: orders.map((order) => indexedValue(declarations, each, order) ?? ''),
+      values: orders.map((order) =>
+        order.property === edgeTime.name
+          ? indexValue(edgeTime, each.edge?.time)
+          : (indexedValue(declarations, each, order) ?? ''),
+      ),
       id: each.entity.id,
     };
     if (start === null || compare(position, start) > 0) rest.push(position);
