@@ -1,5 +1,5 @@
 import { isTypeDefinitionNode, isTypeExtensionNode, Kind, visit } from 'graphql';
-import type { DefinitionNode, DocumentNode, FieldDefinitionNode, NamedTypeNode, NameNode, Source } from 'graphql';
+import type { DefinitionNode, FieldDefinitionNode, NamedTypeNode, NameNode, Source } from 'graphql';
 import { directiveOf, directiveText, isEntityType, namedType } from './type-nodes.ts';
 import type { KnownDefinitions } from './typed/known-definitions.ts';
 
@@ -10,8 +10,11 @@ import type { KnownDefinitions } from './typed/known-definitions.ts';
  */
 const prefix = 'Instaface';
 
-/** The later files that `besideOthers` has seen. Their names would not tell them from the files of an app. */
-const laterSources = new WeakSet<Source>();
+/** The built-in files that `leavingCommonNames` has seen. Their names would not tell them from the files of an app. */
+const builtInSources = new WeakSet<Source>();
+
+/** The commands and the page need these fields, so their files stay, and an app that declares one is refused. */
+const neededFields: ReadonlySet<string> = new Set(['Query.declared', 'Query.undeclared']);
 
 /**
  * The definitions of a later file, with a prefix for type names that the other files use. Empty if the file must be left out. `all`: the
@@ -22,16 +25,15 @@ export function besideOthers(
   others: readonly DefinitionNode[],
   all = later,
 ): readonly DefinitionNode[] {
-  for (const { loc } of later) if (loc) laterSources.add(loc.source);
   const taken = new Set(others.filter(isTypeDefinitionNode).map(({ name }) => name.value));
   const own = all.filter(isTypeDefinitionNode).map(({ name }) => name.value);
   // An entity type that the app has renamed with `@was` is still stored under its former name.
   const stored = new Set(others.filter(isEntityType).map((type) => directiveText(directiveOf(type, 'was'), 'name')));
   const takenInStore = all.filter(isEntityType).flatMap(({ name }) => (stored.has(name.value) ? name.value : []));
   const renamed = new Set([...own.filter((name) => taken.has(name)), ...takenInStore]);
-  const definitions = withPrefix(later, renamed);
+  const definitions = withPrefix(later, renamed, taken.union(stored));
   const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
-  return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
+  return declaredIn(extensions).difference(neededFields).isDisjointFrom(declaredIn(others)) ? definitions : [];
 }
 
 /**
@@ -56,13 +58,25 @@ export function leavingCommonNames(
   builtIn: readonly DefinitionNode[],
   ofApp: readonly DefinitionNode[],
 ): readonly DefinitionNode[] {
+  for (const { loc } of builtIn) if (loc) builtInSources.add(loc.source);
   const taken = new Set(ofApp.filter(isTypeDefinitionNode).map(({ name }) => name.value));
-  return withPrefix(builtIn, commonNames.intersection(taken));
+  return withPrefix(builtIn, commonNames.intersection(taken), taken);
 }
 
-function withPrefix(definitions: readonly DefinitionNode[], renamed: ReadonlySet<string>): readonly DefinitionNode[] {
+/** The name of a built-in type, with the prefix as often as it takes to find a free one. */
+export function freeName(name: string, taken: TakenNames): string {
+  return taken.has(name) ? freeName(prefix + name, taken) : name;
+}
+
+type TakenNames = Pick<ReadonlySet<string>, 'has'>;
+
+function withPrefix(
+  definitions: readonly DefinitionNode[],
+  renamed: ReadonlySet<string>,
+  taken: TakenNames,
+): readonly DefinitionNode[] {
   const named = <Named extends { readonly name: NameNode }>(node: Named): Named =>
-    renamed.has(node.name.value) ? { ...node, name: { ...node.name, value: `${prefix}${node.name.value}` } } : node;
+    renamed.has(node.name.value) ? { ...node, name: { ...node.name, value: freeName(node.name.value, taken) } } : node;
   const references = { [Kind.NAMED_TYPE]: (node: NamedTypeNode) => named(node) };
   return definitions.map((definition) =>
     renamed.size === 0
@@ -74,18 +88,27 @@ function withPrefix(definitions: readonly DefinitionNode[], renamed: ReadonlySet
   );
 }
 
-/** Takes the resolvers of later fields, and leaves out those whose field the app declares itself. Generated fields are in no file. */
-export function besideApp<Resolver>(
-  known: KnownDefinitions,
-  type: string,
-  resolvers: Readonly<Record<string, Resolver>>,
-): Readonly<Record<string, Resolver>> {
-  const isBuiltIn = (field?: FieldDefinitionNode) => field && (!field.loc || isInLaterFile(field));
-  return Object.fromEntries(Object.entries(resolvers).filter(([name]) => isBuiltIn(known.field(type, name))));
+type ByField<Resolver> = Readonly<Record<string, Readonly<Record<string, Resolver>>>>;
+
+/**
+ * Fits the resolvers of built-in fields to the schema of an app. Their types get the names that they have there. A
+ * resolver is dropped if its field was left out or belongs to the app.
+ */
+export function besideApp<Resolver>(known: KnownDefinitions, resolvers: ByField<Resolver>): ByField<Resolver> {
+  return Object.fromEntries(
+    Object.entries(resolvers).map(([name, fields]) => {
+      const type = presentName(known, name);
+      return [
+        type,
+        Object.fromEntries(Object.entries(fields).filter(([field]) => isBuiltIn(known.field(type, field)))),
+      ];
+    }),
+  );
 }
 
-export function isInLaterFile(node: Pick<DefinitionNode, 'loc'> | null | undefined): boolean {
-  return node?.loc !== undefined && laterSources.has(node.loc.source);
+/** Whether a type or a field is from a built-in file. What modules generate is in no file, and counts too. */
+export function isBuiltIn(node: Pick<DefinitionNode, 'loc'> | null | undefined): boolean {
+  return node ? node.loc === undefined || builtInSources.has(node.loc.source) : false;
 }
 
 /** Leaves out the paths of `@through` that need an association which `all` definitions lack. Its file may be left out. */
@@ -128,21 +151,16 @@ export function withOwnDirectives<File extends { readonly definitions: readonly 
 
 /** The name that a built-in type has without such a prefix. */
 export function builtInName(type: string): string {
-  return type.startsWith(prefix) ? type.slice(prefix.length) : type;
+  return type.startsWith(prefix) ? builtInName(type.slice(prefix.length)) : type;
 }
 
-/** Renames the keys of `ofTypes` to the names that these types have in the schema. The values are, for example, resolvers. */
-export function byPresentName<Value>(
-  schema: DocumentNode,
-  ofTypes: Readonly<Record<string, Value>>,
-): Readonly<Record<string, Value>> {
-  const types = new Set(schema.definitions.filter(isTypeDefinitionNode).map(({ name }) => name.value));
-  return Object.fromEntries(
-    Object.entries(ofTypes).map(([type, value]) => [types.has(prefix + type) ? prefix + type : type, value]),
-  );
+/** The name that a built-in type has in this schema. */
+export function presentName(known: KnownDefinitions, name: string): string {
+  const types = known.all.filter(isTypeDefinitionNode);
+  return types.find((type) => builtInName(type.name.value) === name && isBuiltIn(type))?.name.value ?? name;
 }
 
-/** The names of declared fields (`Status.replies`) and association types (`@repliedby`). */
+/** The names of declared fields (`Status.replies`) and association types (`@repliedby`), former ones included. */
 function declaredIn(definitions: readonly DefinitionNode[]): ReadonlySet<string> {
   const names = new Set<string>();
   for (const definition of definitions) {
@@ -151,6 +169,8 @@ function declaredIn(definitions: readonly DefinitionNode[]): ReadonlySet<string>
     for (const field of [...(definition.fields ?? []), ...inherited]) {
       names.add(`${definition.name.value}.${field.name.value}`);
       const association = directiveOf(field, 'association');
+      const former = directiveText(directiveOf(field, 'was'), 'name');
+      if (former !== null) names.add(association ? `@${former}` : `${definition.name.value}.${former}`);
       for (const argument of ['type', 'inverse']) {
         const type = directiveText(association, argument);
         if (type !== null) names.add(`@${type}`);

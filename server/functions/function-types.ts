@@ -8,7 +8,7 @@ import {
   type TypeNode,
 } from 'graphql';
 import { memberTypes } from '#server/declarations/expand-interfaces.ts';
-import { byPresentName, builtInName } from '#server/declarations/later-files.ts';
+import { builtInName, presentName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
 import { allOperations, isAbsentOr, nameFor, personOperations } from '#server/declarations/typed/entity-operations.ts';
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
@@ -64,8 +64,8 @@ class FunctionTypes {
   constructor(typeDefs: DocumentNode, modules: readonly GatewayModule[]) {
     const resolvers = resolversOf(typeDefs, modules);
     this.#references = scalarsOf(modules);
-    const [job] = Object.keys(byPresentName(typeDefs, { Job: null }));
     this.#known = new KnownDefinitions(typeDefs.definitions);
+    const job = presentName(this.#known, 'Job');
     this.#operations = allOperations(this.#known).filter(({ type }) => type !== job);
     this.#members = memberTypes(typeDefs.definitions);
     this.#enums = new Map(

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { Cron } from 'croner';
 import { impossible } from '#consensus/core/assert.ts';
 import type { FieldDefinitionNode } from 'graphql';
-import { byPresentName } from '#server/declarations/later-files.ts';
+import { presentName } from '#server/declarations/later-files.ts';
 import { allOperations } from '#server/declarations/typed/entity-operations.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
@@ -32,7 +32,7 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
     Object.entries(mutations).flatMap(([name, { readInput }]) => (readInput ? [[name, readInput] as const] : [])),
   );
   const known = new KnownDefinitions(typeDefs.definitions);
-  const [jobType] = Object.keys(byPresentName(typeDefs, { Job: null }));
+  const jobType = presentName(known, 'Job');
   const jobs =
     allOperations(known).find(({ type }) => type === jobType) ?? impossible('functions bring the type of jobs');
   const ofApp = ['Query', 'Mutation'].flatMap((type) =>

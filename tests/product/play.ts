@@ -18,6 +18,7 @@ import { fileSteps } from './steps/files.ts';
 import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
+import { namesakeSteps } from './steps/namesakes.ts';
 import { operationSteps } from './steps/operations.ts';
 import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
@@ -41,6 +42,7 @@ const closingSteps = {
   ...pictureSteps,
   ...aggregateSteps,
   ...filteredListSteps,
+  ...namesakeSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(

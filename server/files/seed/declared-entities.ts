@@ -14,10 +14,11 @@ export function kindOfValue({ type, values }: DeclaredProperty): ValueKind {
 
 export type DeclaredType = DeclaredEntityType;
 
+// A fragment would have to name the type, which gets a prefix if the app uses its name.
+const properties = 'properties { name type values isList isRequired isUnique isComputed defaultValue }';
 const document = `query Declared { declared { entityTypes {
-  type key singular plural update properties { ...Property } renamed { property value was }
-  associations { field input type inverse isList isRequired to properties { ...Property } } } } }
-  fragment Property on DeclaredProperty { name type values isList isRequired isUnique isComputed defaultValue }`;
+  type key singular plural update ${properties} renamed { property value was }
+  associations { field input type inverse isList isRequired to ${properties} } } } }`;
 
 export async function askForDeclaredTypes(client: Client): Promise<readonly DeclaredType[]> {
   const { declared } = await client.query<{ readonly declared: { readonly entityTypes: readonly DeclaredType[] } }>(

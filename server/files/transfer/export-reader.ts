@@ -158,19 +158,16 @@ export class ExportReader implements GraphPages<ReadEdge> {
     const isDeclared = positions.map(({ type }) => !this.#raw.associations.has(type));
     const lists = positions.map((_, nth) => {
       const list = `associations(from: $f${nth}, type: $t${nth}, after: $a${nth}, first: ${edgesPerPage})`;
-      return isDeclared[nth] ? `l${nth}: ${list} { ...List }` : `l${nth}: ${rawField} { ${list} { ...Undeclared } }`;
+      const page = `${list} { edges { time properties ${isDeclared[nth] ? 'node { id }' : 'to'} } pageInfo { hasNextPage endCursor } }`;
+      return `l${nth}: ${isDeclared[nth] ? page : `${rawField} { ${page} }`}`;
     });
     const variables = positions.flatMap(({ from, type, after }, nth) => [
       [`f${nth}`, from],
       [`t${nth}`, type],
       [`a${nth}`, after],
     ]);
-    const fragments = [
-      'fragment List on AssociationConnection { edges { time properties node { id } } pageInfo { hasNextPage endCursor } }',
-      'fragment Undeclared on UndeclaredAssociationConnection { edges { time properties to } pageInfo { hasNextPage endCursor } }',
-    ].filter((_, nth) => isDeclared.includes(nth === 0));
     const data = await this.client.query<Readonly<Record<string, ReadList>>>(
-      `query Lists(${parameters.join(', ')}) { ${lists.join(' ')} } ${fragments.join(' ')}`,
+      `query Lists(${parameters.join(', ')}) { ${lists.join(' ')} }`,
       Object.fromEntries(variables),
     );
     return positions.map((of, nth) => {

@@ -1,5 +1,5 @@
 import type { DocumentNode } from 'graphql';
-import { byPresentName } from '#server/declarations/later-files.ts';
+import { besideApp } from '#server/declarations/later-files.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { GatewayModule } from '../gateway-module.ts';
 import { changeResolvers } from './changes.ts';
@@ -21,6 +21,8 @@ const ofEngine = [
   clusterResolvers,
   declaredResolvers,
   undeclaredResolvers,
+  purgeResolvers,
+  migrationResolvers,
 ];
 
 /**
@@ -29,14 +31,9 @@ const ofEngine = [
  */
 export function resolversOf(typeDefs: DocumentNode, modules: readonly GatewayModule[]): ResolverMap {
   const known = new KnownDefinitions(typeDefs.definitions);
-  const written = joined(
-    ...ofEngine,
-    purgeResolvers(known),
-    migrationResolvers(known),
-    ...modules.map(({ resolvers = {} }) => resolvers),
-  );
-  const own = joined(typedResolvers(known), byPresentName(typeDefs, written));
+  const written = joined(...ofEngine, ...modules.map(({ resolvers = {} }) => resolvers));
+  const own = joined(typedResolvers(known), besideApp(known, written));
   const derived = modules.map((module) => module.derivedResolvers?.(known, own['Mutation'] ?? {}) ?? {});
-  const all = joined(...derived.map((resolvers) => byPresentName(typeDefs, resolvers)), own);
+  const all = joined(...derived, own);
   return joined(all, functionCalls(known, all));
 }

@@ -1,15 +1,6 @@
 /** The fields of `schema/functions/migrations.graphql`. Only apps with functions have them. */
-import { besideApp } from '#server/declarations/later-files.ts';
-import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { callKey, type MigrationStart } from '../context/async-functions.ts';
 import { forOperators, withTraits, type ResolverMap } from './resolver.ts';
-
-export function migrationResolvers(known: KnownDefinitions): ResolverMap {
-  return {
-    Query: besideApp(known, 'Query', { migrationProgress }),
-    Mutation: besideApp(known, 'Mutation', { startMigration }),
-  };
-}
 
 const migrationProgress = withTraits(
   { ...forOperators, isAsync: true },
@@ -22,3 +13,5 @@ const startMigration = withTraits(forOperators, (_, start: Omit<MigrationStart, 
     context.asyncFunctions.startMigration({ ...start, key: callKey(context.idempotencyKeyOf(info, null), []) }),
   ),
 );
+
+export const migrationResolvers: ResolverMap = { Query: { migrationProgress }, Mutation: { startMigration } };

@@ -1,7 +1,5 @@
 /** `purgeType`: deletes the stored data of a type that the schema no longer declares, one page in each commit. */
 import type { MutationPurgeTypeArgs } from '#schema/generated/server.ts';
-import { besideApp } from '#server/declarations/later-files.ts';
-import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import { inverseTypes } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -12,10 +10,6 @@ import { associationName, typeNamed } from '#server/graph/schema-names.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { allOfType, entitiesOf } from './connections.ts';
 import { withTraits, type Resolver, type ResolverMap } from './resolver.ts';
-
-export function purgeResolvers(known: KnownDefinitions): ResolverMap {
-  return { Mutation: besideApp(known, 'Mutation', { purgeType: withTraits({ role: 'operate' }, purgeType) }) };
-}
 
 /** The next operations. Null: nothing is left. */
 type NextPage = (context: OperationContext, type: string, first: number) => Promise<readonly Operation[] | null>;
@@ -89,3 +83,5 @@ const nextAssociations: NextPage = async ({ reader }, type, first) => {
   );
   return lists.flat().map(({ from, to }) => ({ kind: 'remove-association', from, type, to }));
 };
+
+export const purgeResolvers: ResolverMap = { Mutation: { purgeType: withTraits({ role: 'operate' }, purgeType) } };

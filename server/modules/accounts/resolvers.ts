@@ -2,7 +2,8 @@
 import { besideApp } from '#server/declarations/later-files.ts';
 import { personOperations } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
-import { withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
+import { isAsync } from '#server/gateway/resolvers/function-calls.ts';
+import { joined, withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import { hashCommand, type PropertyChanges } from '#server/graph/evaluation/command.ts';
@@ -52,11 +53,13 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   const resolver = person && mutations[person.create];
   const create = resolver?.readInput;
   if (create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
-  return {
-    Query: { me: (_, _args, context) => personOf(context), ...besideApp(known, 'Query', { myEmail, rolesOfAccounts }) },
+  const resolvers = besideApp<Resolver>(known, {
+    Query: { myEmail, rolesOfAccounts },
     Mutation: {
-      ...besideApp(known, 'Mutation', { ...linkMutations, deleteAccount }),
-      ...besideApp(known, 'Mutation', { ...openIdMutations, signUpWithOpenId: forVisitors(signUpWith(create)) }),
+      ...linkMutations,
+      ...openIdMutations,
+      deleteAccount,
+      signUpWithOpenId: forVisitors(signUpWith(create)),
       signUp: forVisitors(signUpWith(create)),
       signIn: forVisitors(
         accountMutation((accounts, caller, { name, password }: Password & { readonly name: string }) =>
@@ -93,7 +96,10 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
         return payloadEntity('person')(session, args, context, info);
       },
     },
-  };
+  });
+  // An app may declare `me` and leave the answer to the accounts.
+  const me = known.field('Query', 'me');
+  return me && isAsync(me) ? resolvers : joined(resolvers, { Query: { me: (_, _args, context) => personOf(context) } });
 }
 
 const myEmail: Resolver = (_, _args, context, info) =>

@@ -1,5 +1,6 @@
 /** The queries and mutations of accounts, for clusters that sign people in themselves. */
 import { Kind, parse, type DocumentNode } from 'graphql';
+import { freeName } from '#server/declarations/later-files.ts';
 import { personOperations } from '#server/declarations/typed/entity-operations.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 
@@ -10,12 +11,15 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
   const known = new KnownDefinitions(schema.definitions);
   const person = personOperations(known);
   if (person === undefined) return schema;
-  const session = known.has('AccountSession') ? 'InstafaceAccountSession' : 'AccountSession';
-  const text = operationsText(person, session) + sessionText(person.type, session);
-  for (const definition of parse(text, { noLocation: true }).definitions)
-    if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(definition);
-  for (const definition of parse(linksText(session) + openIdText(person, session) + deletionText, { noLocation: true })
-    .definitions) {
+  const session = freeName('AccountSession', known);
+  const texts = [
+    operationsText(person, session),
+    sessionText(person.type, session),
+    linksText(session),
+    openIdText(person, session),
+    deletionText,
+  ];
+  for (const definition of parse(texts.join(''), { noLocation: true }).definitions) {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) continue;
     const { fields = [], name: type } = definition;
     known.extend({ ...definition, fields: fields.filter(({ name }) => !known.field(type.value, name.value)) });

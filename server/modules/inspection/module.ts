@@ -1,5 +1,5 @@
 import type { DeclaredDeletionArgs } from '#schema/generated/server.ts';
-import { builtInName, isInLaterFile } from '#server/declarations/later-files.ts';
+import { builtInName, isBuiltIn } from '#server/declarations/later-files.ts';
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import type { FieldInfo } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -41,7 +41,6 @@ function subjectOf(declarations: Declarations) {
 }
 
 function jobTypeOf({ entities }: Declarations, { schema }: FieldInfo): string | null {
-  const isOfJobs = (type: string): boolean =>
-    builtInName(type) === 'Job' && isInLaterFile(schema.getType(type)?.astNode);
+  const isOfJobs = (type: string): boolean => builtInName(type) === 'Job' && isBuiltIn(schema.getType(type)?.astNode);
   return entities.keys().find(isOfJobs) ?? null;
 }

@@ -1,6 +1,6 @@
 /** The fields of properties that hold pictures: signed addresses for private ones, and `NAMEDetails` for all. */
 import { Kind, parse, type DocumentNode, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { builtInName } from '#server/declarations/later-files.ts';
+import { builtInName, presentName } from '#server/declarations/later-files.ts';
 import { isEntityType, itemOf, namedType } from '#server/declarations/type-nodes.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
@@ -36,7 +36,7 @@ function pictureProperties(known: KnownDefinitions) {
 /** A field of the app that has the same name stays as it is. */
 export function withPictureDetails(typeDefs: DocumentNode): DocumentNode {
   const known = new KnownDefinitions(typeDefs.definitions);
-  const present = (name: string): string => (known.has(`Instaface${name}`) ? `Instaface${name}` : name);
+  const present = (name: string): string => presentName(known, name);
   for (const { type, field, name } of pictureProperties(known)) {
     if (known.field(type.name.value, `${name}Details`) !== undefined) continue;
     const [item, details] = [itemOf(field.type), present('PictureDetails')];

@@ -1,5 +1,4 @@
 import type { MutationUndeleteEntitiesArgs } from '#schema/generated/server.ts';
-import { besideApp } from '#server/declarations/later-files.ts';
 import { forOperators, withTraits } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
 import { readRows, undeleteOperation } from './evaluate-undelete.ts';
@@ -20,8 +19,5 @@ const undeleteNeeds = withTraits(forOperators, (_, _arguments, context) => neede
 export const undelete: Module = {
   laterFiles: ['server/modules/undelete/undelete.graphql'],
   operations: { undelete: undeleteOperation, 'undelete-with-needs': undeleteOperation },
-  derivedResolvers: (known) => ({
-    Query: besideApp(known, 'Query', { undeleteNeeds }),
-    Mutation: besideApp(known, 'Mutation', { undeleteEntities }),
-  }),
+  resolvers: { Query: { undeleteNeeds }, Mutation: { undeleteEntities } },
 };

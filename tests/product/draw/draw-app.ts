@@ -1,3 +1,4 @@
+import { freeTypes } from '#tests/support/graphs/built-in-names.ts';
 import {
   fieldsOf,
   longText,
@@ -36,6 +37,7 @@ export function drawApp(draws: Draws, bounds: Bounds): App {
     fields,
     throughs: isSocial ? [notices(hasAccounts)] : [],
     renamed: [],
+    namesakes: [],
   };
   if (draws.chance(0.6)) app = withSymmetric(app, draws.pick([person, 'Tool']));
   // The last type may be purged, so it is a member of no abstract type.
@@ -49,7 +51,21 @@ export function drawApp(draws: Draws, bounds: Bounds): App {
     app = withType(app, name, ({ properties }) => ({
       guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
     }));
-  return app;
+  return { ...app, namesakes: drawNamesakes(draws.aside, app) };
+}
+
+/** Few are entity types, since each of these slows down the start of a node. */
+function drawNamesakes(draws: Draws, { isSocial }: App): App['namesakes'] {
+  // Requests name the generated inputs of users and statuses.
+  const names = draws.some(
+    0.5,
+    freeTypes.filter((name) => !isSocial || !/User|Status/.test(name)),
+  );
+  const entities = new Set(['Job', draws.pick(names), draws.pick(names)]);
+  return names.map((name) => ({
+    name,
+    kind: entities.has(name) ? 'entity' : draws.pick(['type', 'input', 'enum'] as const),
+  }));
 }
 
 /** The ways in which the author of an app changes its schema. */

@@ -121,6 +121,8 @@ export interface App {
   readonly fields: readonly Field[];
   readonly throughs: readonly Through[];
   readonly renamed: readonly string[];
+  /** Further types, which have the names of built-in ones. Their entities exist only during one step. */
+  readonly namesakes: readonly { readonly name: string; readonly kind: 'entity' | 'type' | 'input' | 'enum' }[];
 }
 
 export const shades = ['LOW', 'MID', 'HIGH'];

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fieldOf, fieldsOf, typeOf, lengthMax, refusedSize, shades } from '../model/app.ts';
 import type { AbstractType, App, Condition, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
 import { filterOf, literal } from './documents.ts';
-import { withNewNames } from './names.ts';
+import { builtInType, withNewNames } from './names.ts';
 
 /** Writes the schema and the functions of an app, as its author would. */
 export function writeApp(folder: string, app: App): void {
@@ -24,7 +24,8 @@ export function schemaOf(app: App): string {
     ...app.abstractTypes.map((type) => abstractText(app, type)),
     `enum Shade { ${values.join(' ')} }`,
     standing,
-    withNewNames(app, `extend type ${app.person} { portrait: PrivatePicture }`),
+    withNewNames(app, `extend type ${app.person} { portrait: ${builtInType(app, 'PrivatePicture')} }`),
+    ...app.namesakes.map((each) => namesakeText(app, each)),
     fixedPart,
   ].join('\n');
 }
@@ -44,6 +45,11 @@ extend type Mutation {
   describe(query: String!, id: ID!, fields: [String!]!): Boolean
   orderJobs(jobs: JSON!): Boolean
 }`;
+
+function namesakeText(app: App, { name, kind }: App['namesakes'][number]): string {
+  if (kind === 'entity') return `type ${name} @entity { logo: ${builtInType(app, 'Picture')} }`;
+  return `${kind} ${name} { ${kind === 'enum' ? 'OWN' : 'own: Int'} }`;
+}
 
 function guardOf({ guard, name }: EntityType): string[] {
   if (guard === undefined) return [];
@@ -66,7 +72,7 @@ function abstractText(app: App, { name, kind, members }: AbstractType): string {
 
 function linesOf(app: App, properties: readonly Property[], fields: readonly Field[]): string[] {
   return [
-    ...properties.map((each) => declared(app, each.name, propertyText(each))),
+    ...properties.map((each) => declared(app, each.name, propertyText(app, each))),
     ...fields.map((field) => declared(app, field.association, fieldText(app, field))),
   ];
 }
@@ -98,11 +104,11 @@ function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityT
   return `${declared(app, name, head.join(''))} {\n  ${lines.join('\n  ')}\n}`;
 }
 
-function propertyText(property: Property): string {
+function propertyText(app: App, property: Property): string {
   const { name, kind, computed, max, maxLength, read, write, default: fallback } = property;
   const source = computed && `${computed.by}: "${computed.list}${computed.by === 'count' ? '' : '.size'}"`;
   return [
-    `${name}: ${kind}${property.isRequired ? '!' : ''}`,
+    `${name}: ${builtInType(app, kind)}${property.isRequired ? '!' : ''}`,
     property.isUnique ? ' @unique' : '',
     property.isIndexed ? ' @index' : '',
     property.isSearched ? ' @search' : '',

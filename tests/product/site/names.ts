@@ -27,6 +27,11 @@ export function withNewNames({ renamed }: App, text: string): string {
   }, text);
 }
 
+/** The name of a built-in type in the schema of this app. */
+export function builtInType({ namesakes }: App, type: string): string {
+  return namesakes.some(({ name }) => name === type) ? `Instaface${type}` : type;
+}
+
 export function uncapitalized(name: string): string {
   return name.charAt(0).toLowerCase() + name.slice(1);
 }

@@ -11,7 +11,7 @@ import type { Change } from '../model/changes.ts';
 import { write, writeInFunction } from '../model/writes.ts';
 import { shortened, sorted, visitor, type Run } from '../run.ts';
 import { mutationRequest, typedOperation, withPositions } from '../site/documents.ts';
-import { uncapitalized, withNewNames } from '../site/names.ts';
+import { builtInType, uncapitalized, withNewNames } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -186,7 +186,8 @@ async function runJobs(run: Run, draws: Draws, trouble: 'none' | 'throws' | 'exi
   if (faults.length === 0) run.history.expectEarly(after);
   if (trouble === 'killed') await site.killLeader();
   const isDone = async (): Promise<boolean> => {
-    const { data } = await site.ask(site.operator, { query: '{ jobs { totalCount } }' });
+    const query = `{ jobs: ${uncapitalized(builtInType(run.app, 'Job'))}s { totalCount } }`;
+    const { data } = await site.ask(site.operator, { query });
     return JSON.stringify(data) === '{"jobs":{"totalCount":0}}';
   };
   await waitFor('the jobs to be done', isDone, waitMsMax);
