@@ -1,5 +1,5 @@
 /** What a single text of a file can mean. What it does mean depends on the rest of its column. */
-import { isKept } from '#schema/exact-numbers.ts';
+import { isKept, roundedNumber } from '#schema/exact-numbers.ts';
 import { FormatError } from './format-error.ts';
 
 /** Only lines of JSON and dictionaries of Python have objects as values. */
@@ -196,4 +196,15 @@ export function dictionaryIn(text: string): PropertyValue | null {
 
 function unescaped(text: string): string {
   return text.replaceAll(/\\(.)/g, (_, sign: string) => (sign === 'n' ? '\n' : sign === 't' ? '\t' : sign));
+}
+
+/** `otherwise`: the result if the text is no JSON. Throws FormatError if a number in it would lose digits. */
+export function jsonIn(text: string, otherwise: string | null): PropertyValue | null {
+  const rounded = roundedNumber(text);
+  if (rounded !== null) throw new FormatError(rounded);
+  try {
+    return JSON.parse(text) as PropertyValue | null;
+  } catch {
+    return otherwise;
+  }
 }

@@ -1,13 +1,26 @@
-import { isKept, roundedNumber } from '#schema/exact-numbers.ts';
-import { beginningOf, ordersOf, timeIn, TimesSeen, type Example } from './cell-times.ts';
+import { isKept } from '#schema/exact-numbers.ts';
+import { bracketedItems, hasBrackets, refuseList } from './cell-lists.ts';
+import { beginningOf, timeText, TimesSeen, type Example } from './cell-times.ts';
 import { booleanIn, dictionaryIn, exactNumberIn, isMissing, isSurelyMissing, lookOf, numberIn } from './cell-values.ts';
-import { numberWith, refuseSpreadsheetError, withPlainDigits, type Look, type PropertyValue } from './cell-values.ts';
+import {
+  jsonIn,
+  numberWith,
+  refuseSpreadsheetError,
+  withPlainDigits,
+  type Look,
+  type PropertyValue,
+} from './cell-values.ts';
 import { FormatError } from './format-error.ts';
+import { plainValue, statedTimeMs, stringOrJson } from './json-values.ts';
 import { LiteralText } from './quoted-cells.ts';
 
-/** The kind of a value. `texts` and `numbers` are lists, in JSON or with semicolons between the items. `given`: as JSON has it.
- * `json`: a cell of a table that holds JSON, or else a text. */
-export type ValueKind = 'given' | 'json' | 'text' | 'number' | 'boolean' | 'time' | 'dictionary' | 'texts' | 'numbers';
+const itemKinds = ['given', 'text', 'number', 'boolean', 'time'] as const;
+
+/** The kind of a single value of a declared property. `given`: as JSON has it. */
+export type ItemKind = (typeof itemKinds)[number];
+
+/** The kind of a value. `json`: a cell of a table that holds JSON, or else a string. */
+export type ValueKind = ItemKind | `${ItemKind}[]` | 'json' | 'dictionary';
 
 /** How a file writes its values. */
 export interface Writing {
@@ -28,6 +41,8 @@ export interface Habits {
   /** Backslashes begin escapes, because a database wrote the file. */
   readonly hasEscapes: boolean;
 }
+
+export const noHabits: Habits = { missingWords: new Set(), hasEscapes: false };
 
 /** GraphML, GEXF and JSON lines: programs write numbers for programs. */
 export const writtenByPrograms: Writing = {
@@ -86,12 +101,16 @@ export class Column {
   /** The words that may stand for a missing value, each with its first line. */
   readonly #missing = new Map<string, number>();
   readonly #times = new TimesSeen();
+  /** For a declared list: the items of all its values, which decide together. */
+  readonly #items: Column | null;
   #hasOtherBackslashes = false;
   #hasMinus = false;
   #known: Meaning | null = null;
 
   constructor(form: ColumnForm) {
     this.form = form;
+    const kind = itemKinds.find((each) => form.isDeclared === true && form.kind === `${each}[]`);
+    this.#items = kind === undefined ? null : new Column({ ...form, kind, writing: writtenByPrograms });
   }
 
   /** Throws FormatError if the value must be refused. */
@@ -102,9 +121,10 @@ export class Column {
       return isText ? undefined : this.see(value.text.trim(), line);
     }
     if (writing.isTable && typeof value === 'string') refuseSpreadsheetError(value);
-    if (isDeclared && kind !== 'text') this.#declaredValue(value, { isKnown: false });
+    if (this.#items !== null) for (const item of this.#itemsIn(value, noHabits) ?? []) this.#items.see(item, line);
+    else if (isDeclared && kind !== 'text') this.#declaredValue(value, { isKnown: false });
     const hasTimes = isOfTime || kind === 'time';
-    const text = hasTimes && typeof value === 'number' ? String(value) : value;
+    const text = hasTimes ? timeText(value) : value;
     const isCertain = kind === 'given' || kind === 'json' || (kind === 'text' && !writing.isTable);
     if (typeof text !== 'string' || text === '' || (isCertain && !isOfTime)) return;
     if (hasTimes && this.#times.see(beginningOf(text), line) === 'date') return;
@@ -127,8 +147,9 @@ export class Column {
 
   /** After the first reading: a value that a declared type does not take, because the whole column leaves its meaning open. */
   get refusal(): { readonly line: number; readonly cause: string } | null {
+    if (this.#items !== null) return this.#items.refusal;
     if (this.form.isDeclared !== true || this.form.kind === 'text') return null;
-    for (const example of [this.#looks.get('1,234'), this.#looks.get('1.234'), this.#times.openDate]) {
+    for (const example of [this.#looks.get('1,234'), this.#looks.get('1.234'), ...this.#times.open]) {
       if (!example) continue;
       try {
         this.#declaredValue(example.text, { isKnown: true });
@@ -147,17 +168,14 @@ export class Column {
   #declaredValue(value: unknown, { isKnown }: { readonly isKnown: boolean }): PropertyValue | undefined {
     const { kind } = this.form;
     if (value === null || value === undefined || value === '') return undefined;
-    const text = typeof value === 'number' && (kind === 'time' || kind === 'boolean') ? String(value) : value;
-    if (typeof text !== 'string') return value as PropertyValue;
+    if (kind === 'given') return value as PropertyValue;
+    const plain = kind === 'time' ? timeText(value) : plainValue(value);
+    const text = typeof plain === 'number' && kind === 'boolean' ? String(plain) : plain;
+    if (typeof text !== 'string') return text as PropertyValue;
     if (kind === 'json')
       return isSurelyMissing(text) ? undefined : (jsonIn(text, withoutApostrophe(text)) ?? undefined);
-    const list = (kind === 'texts' || kind === 'numbers') && text.startsWith('[') ? jsonIn(text, null) : null;
-    if (list !== null) return list;
-    if (kind === 'texts') return text.split(';');
-    if (kind === 'numbers')
-      return text.split(';').map((item) => (/^-?\d+$/.test(item) && !isKept(item) ? null : numberIn(item)) ?? item);
     if (isMissing(text) || isSurelyMissing(text)) return undefined;
-    if (kind === 'time') return timeIn(text, isKnown ? this.#times.order : (ordersOf(text)?.[0] ?? null));
+    if (kind === 'time') return this.#times.declaredTime(text, { isKnown });
     const shown = JSON.stringify(text.slice(0, 60));
     if (kind === 'boolean') return booleanIn(text) ?? refuse(`${shown} is neither true nor false`);
     const look = this.#lookOf(text);
@@ -173,6 +191,41 @@ export class Column {
       (isNumber ? numberWith(text, sign) : numberIn(ungrouped, this.form.writing.hasDecimalCommas)) ??
       refuse(`${shown} is no number`)
     );
+  }
+
+  /** The items of a declared list. Undefined: the list is missing. Throws FormatError. */
+  #itemsIn(value: unknown, habits: Habits): readonly unknown[] | undefined {
+    const { kind } = this.form;
+    const isAbsent = (each: unknown): boolean =>
+      each === null || (kind !== 'text[]' && typeof each === 'string' && (isMissing(each) || isSurelyMissing(each)));
+    if (value === undefined || value === 'null' || isAbsent(value)) return undefined;
+    if (typeof value === 'string' && (isSurelyMissing(value) || habits.missingWords.has(value))) return undefined;
+    const items = typeof value === 'string' ? this.#split(value, habits) : [value].flat();
+    if (kind === 'given[]') return items;
+    if (items.some(isAbsent))
+      refuse(`${stringOrJson(value).slice(0, 60)} has a missing value, which a list cannot hold`);
+    const isNested = (item: unknown): boolean => typeof plainValue(item) === 'object' && statedTimeMs(item) === null;
+    return items.some(isNested) ? refuseList(stringOrJson(value)) : items;
+  }
+
+  #split(text: string, habits: Habits): readonly unknown[] {
+    const { kind, writing } = this.form;
+    if (hasBrackets(text)) {
+      const read = (form: string) => bracketedItems(form, { areJson: kind === 'given[]' });
+      // The first reading does not know yet whether the file has escapes, so both readings accept both forms.
+      const [plain, other] = [read(text), writing.mayHaveEscapes ? read(unescaped(text)) : null];
+      return (habits.hasEscapes ? (other ?? plain) : (plain ?? other)) ?? refuseList(text);
+    }
+    // `100,200,300` may be one number or three.
+    if (kind === 'number[]' && /,|\d\s+\d/.test(text)) refuseList(text);
+    const items = this.#textOf(text, habits).split(';');
+    return kind === 'text[]' ? items : items.map((item) => item.trim());
+  }
+
+  /** Unlike an empty cell, an empty string in a list is a value. */
+  #itemOf(item: unknown): PropertyValue {
+    if (this.form.kind === 'text') return stringOrJson(plainValue(item));
+    return this.#declaredValue(item, { isKnown: true }) ?? (item as PropertyValue);
   }
 
   /** The decimal sign that other values of the column show. Null: none of them does, or they contradict each other. */
@@ -203,18 +256,23 @@ export class Column {
     if (value === null || value === undefined || value === '') return undefined;
     if (value instanceof LiteralText) {
       if (kind === 'json') return jsonIn(value.text, withoutApostrophe(value.text)) ?? undefined;
+      if (kind === 'text[]' && /^(?:NULL|null|NaN)$/.test(value.text)) return [value.text];
       const isText = (kind === 'text' || kind === null) && this.#meaning.are === 'texts';
       return isText ? this.#textOf(value.text, habits) : this.valueOf(value.text.trim(), habits);
     }
     if (kind === 'given') return value as PropertyValue;
-    if (isDeclared && kind !== 'text') return this.#declaredValue(value, { isKnown: true });
-    if (typeof value !== 'string') return kind === 'text' ? JSON.stringify(value) : (value as PropertyValue);
+    const items = this.#items;
+    if (items !== null) return this.#itemsIn(value, habits)?.map((item) => items.#itemOf(item));
+    const isEscapedJson = kind === 'json' && habits.hasEscapes && typeof value === 'string' && escaped.test(value);
+    if (isDeclared && kind !== 'text')
+      return (isEscapedJson ? jsonIn(unescaped(value), null) : null) ?? this.#declaredValue(value, { isKnown: true });
+    if (typeof value !== 'string') return kind === 'text' ? stringOrJson(plainValue(value)) : (value as PropertyValue);
     const { are } = this.#meaning;
     if (writing.isTable && (isSurelyMissing(value) || habits.missingWords.has(value))) return undefined;
     if (this.#hasWordsForMissing() && isMissing(value)) return undefined;
     if (kind === 'dictionary') return dictionaryIn(value) ?? value;
-    if (kind === 'texts') return value.split(';');
-    if (kind === 'numbers') return value.split(';').map((item) => exactNumberIn(item) ?? item);
+    if (kind === 'text[]') return value.split(';');
+    if (kind === 'number[]') return value.split(';').map((item) => exactNumberIn(item) ?? item);
     if (kind === 'boolean') return booleanIn(value) ?? value;
     if (are === 'booleans') return value.toLowerCase() === 'true';
     return (are === 'numbers' ? this.#numberOf(value) : null) ?? this.#textOf(value, habits);
@@ -223,7 +281,7 @@ export class Column {
   /** The time of an edge as ISO 8601. Undefined: it is missing. Null: the value is no time, or not surely one. */
   timeOf(value: unknown): string | null | undefined {
     if (value instanceof LiteralText) return this.timeOf(value.text.trim());
-    const text = typeof value === 'string' ? value : JSON.stringify(value ?? '');
+    const text = timeText(value);
     return isMissing(text) || isSurelyMissing(text) ? undefined : this.#times.timeOf(beginningOf(text));
   }
 
@@ -295,21 +353,12 @@ export class Column {
   /** An export of tables puts an apostrophe before texts that a spreadsheet would take for a formula. */
   #textOf(text: string, { hasEscapes }: Habits): string {
     if (!this.form.writing.isTable) return text;
-    return withoutApostrophe(
-      hasEscapes ? text.replaceAll(/\\(.)/gs, (_, sign: string) => escapes.get(sign) ?? sign) : text,
-    );
+    return withoutApostrophe(hasEscapes ? unescaped(text) : text);
   }
 }
 
-/** `otherwise`: the result if the text is no JSON. Throws FormatError if a number in it would lose digits. */
-function jsonIn(text: string, otherwise: string | null): PropertyValue | null {
-  const rounded = roundedNumber(text);
-  if (rounded !== null) refuse(rounded);
-  try {
-    return JSON.parse(text) as PropertyValue | null;
-  } catch {
-    return otherwise;
-  }
+function unescaped(text: string): string {
+  return text.replaceAll(/\\(.)/gs, (_, sign: string) => escapes.get(sign) ?? sign);
 }
 
 function refuse(cause: string): never {

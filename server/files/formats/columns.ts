@@ -243,7 +243,7 @@ function formOfProperty(
     return { title, name, kind: 'text', isLabel: true, writing };
   if (!writing.isTable) return { title, name, kind: 'given', writing };
   const stated = kindNamed(type.toLowerCase());
-  const statedKind = list === undefined ? stated : stated === 'number' ? 'numbers' : 'texts';
+  const statedKind = list === undefined ? stated : stated === 'number' ? 'number[]' : 'text[]';
   const kind =
     name === 'weight' ? 'number' : (statedKind ?? (areDictionaries(samples[index] ?? []) ? 'dictionary' : null));
   return { title, name, kind, writing };

@@ -6,6 +6,7 @@ import { columnsNamedBy, columnsOf, neo4jRoles, partsOfName, type NamedColumns }
 import { orUnread, type PlainRecord } from './graph-record.ts';
 import { type FormatOptions } from './format-options.ts';
 import { type FileValues } from './file-values.ts';
+import { isObject, plainValue, statedTimeMs } from './json-values.ts';
 import { RowRecords } from './table-rows.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -16,7 +17,8 @@ const kindsOfExport: ReadonlySet<unknown> = new Set(['graph', 'entity', 'associa
 export function isOtherJsonLine(line: string): boolean {
   const found = objectIn(line);
   if (found === null || kindsOfExport.has(found['kind'])) return false;
-  const lists = Object.keys(found).filter((name) => isObject((found[name] as readonly unknown[] | null)?.[0]));
+  const isRow = (item: unknown): boolean => isObject(plainValue(item)) && statedTimeMs(item) === null;
+  const lists = Object.keys(found).filter((name) => isRow((found[name] as readonly unknown[] | null)?.[0]));
   if (lists.length > 0 && !isOfNeo4j(found))
     throw new FormatError(
       `one JSON object holds everything: one object a line is wanted, which \`jq -c '${lists.map((name) => `.${/^\w+$/.test(name) ? name : JSON.stringify(name)}[]`).join(', ')}' FILE\` writes`,
@@ -31,10 +33,6 @@ function objectIn(text: string): JsonObject | null {
   } catch {
     return null;
   }
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export async function* readJsonLines(

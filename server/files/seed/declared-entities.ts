@@ -1,10 +1,10 @@
 /** The entity types that the nodes declare, and what their fields take. */
 import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
 import type { Client } from '#server/client/client.ts';
-import type { ValueKind } from '#server/files/formats/column.ts';
+import type { ItemKind } from '#server/files/formats/column.ts';
 
 /** What a single value of the property is. Enums and all other scalars are written as text. */
-export function kindOfValue({ type, values }: DeclaredProperty): ValueKind {
+export function kindOfValue({ type, values }: DeclaredProperty): ItemKind {
   if (values !== null) return 'text';
   if (type === 'JSON') return 'given';
   if (type === 'DateTime') return 'time';

@@ -1,7 +1,8 @@
 /** Finds the entities of a seed that the graph has already, so that a seed that runs twice writes nothing twice. */
 import type { Client } from '#server/client/client.ts';
 import { matchEqual, type Neighbours } from './equal-entities.ts';
-import { isObject, SeedError } from './seed-forms.ts';
+import { isObject } from '#server/files/formats/json-values.ts';
+import { SeedError } from './seed-forms.ts';
 import type { SeedEntity, SeedLink } from './seed-entities.ts';
 import type { SeedProperty, SeedType } from './seed-types.ts';
 import { chunks, fittingPage, lookUp, readLists, type Found, type UniqueValue } from './look-up.ts';

@@ -1,20 +1,12 @@
-import { type PropertyValue } from '#server/files/formats/cell-values.ts';
+import { jsonIn, type PropertyValue } from '#server/files/formats/cell-values.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import type { JsonObject, LocatedJson } from './located-json.ts';
-import {
-  endsIn,
-  groupsIn,
-  isObject,
-  isOfCluster,
-  itemsIn,
-  entityParts,
-  SeedError,
-  stringOrJson,
-} from './seed-forms.ts';
+import { isObject, stringOrJson } from '#server/files/formats/json-values.ts';
+import { endsIn, groupsIn, isOfCluster, itemsIn, entityParts, SeedError } from './seed-forms.ts';
 import type { SeedItem } from './seed-forms.ts';
 import { namedIn, type SeedAssociation, type SeedProperty, type SeedType } from './seed-types.ts';
-import { SeedValues } from './seed-values.ts';
+import { inLine, SeedValues } from './seed-values.ts';
 
 /** Values by the names of declared properties. Null clears one. */
 type Values = Map<string, PropertyValue | null>;
@@ -51,7 +43,7 @@ export interface SeedFile extends LocatedJson {
 export class SeedReader {
   readonly #file: SeedFile;
   readonly entities: SeedEntity[] = [];
-  /** Fields that are left out, because the cluster sets them. */
+  /** Fields that are left out, because the cluster sets them or they number the rows. */
   readonly leftOut = new Set<string>();
   /** By type and name: what the file calls an entity, and the values of its unique properties. */
   readonly #named = new Map<string, SeedEntity>();
@@ -120,14 +112,21 @@ export class SeedReader {
     const given = new Map<string, string>();
     const further: Values = new Map();
     const links: (readonly [SeedAssociation, unknown])[] = [];
-    for (const [field, value] of values) {
+    // Supabase numbers the rows in `idx`, and writes the values of JSON columns as strings.
+    const isOfSupabase = Number.isInteger(fields['idx']) && namedIn(type.properties, 'idx') === undefined;
+    for (const [field, written] of values) {
       const property = namedIn(type.properties, field);
+      const value =
+        isOfSupabase && property?.kind === 'given'
+          ? inLine({ name: field, line }, () => unquotedJson(written))
+          : written;
       const other = given.get(property?.name ?? '');
       if (other !== undefined) this.#refuse(line, `${other} and ${field} both stand for ${property?.name}`);
       if (property !== undefined) given.set(property.name, field);
       if (property === undefined && field === 'properties' && isObject(value))
         for (const [name, each] of Object.entries(value)) further.set(name, each as PropertyValue | null);
       else if (property !== undefined) this.#setValue(properties, property, value, line);
+      else if (isOfSupabase && field === 'idx') this.leftOut.add(field);
       else {
         const association = this.#associationOf(type, field, line);
         if (association !== null) links.push([association, value]);
@@ -265,6 +264,10 @@ export class SeedReader {
   #refuse(line: number, cause: string): never {
     throw new SeedError(`${this.#file.file}, line ${line}: ${cause}. Nothing was written.`);
   }
+}
+
+function unquotedJson(value: unknown): unknown {
+  return typeof value === 'string' && /^[[{]/.test(value) ? jsonIn(value, value) : value;
 }
 
 function lookupKeyOf(type: string, name: string): string {

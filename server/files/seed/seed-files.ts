@@ -1,7 +1,8 @@
 /** The files that a seed brings along in `$files`: data URLs by their addresses. An address follows from the bytes, so it holds in any cluster. */
 import type { Client } from '#server/client/client.ts';
 import type { SeedFile } from './seed-entities.ts';
-import { isObject, filesMember, SeedError } from './seed-forms.ts';
+import { isObject } from '#server/files/formats/json-values.ts';
+import { filesMember, SeedError } from './seed-forms.ts';
 
 const lookMsMax = 10_000;
 

@@ -1,5 +1,6 @@
 /** The forms in which people write entities in JSON, and in which exports of Firebase, Prisma, Supabase and MongoDB have them. */
 import { ofEveryEntity, plain } from '#server/files/formats/columns.ts';
+import { isObject, plainValue, stringOrJson } from '#server/files/formats/json-values.ts';
 import { isComment, type JsonObject } from './located-json.ts';
 
 /** Beside the types: the files to which entities refer. */
@@ -14,10 +15,6 @@ export class SeedError extends Error {
 export interface SeedItem {
   readonly name?: string;
   readonly fields: JsonObject;
-}
-
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 const fieldsOfCluster = new Set([...ofEveryEntity].map(plain));
@@ -75,18 +72,4 @@ export function endsIn(value: unknown, isList: boolean): readonly (string | Seed
   // Firebase writes `{ ada: true, bob: true }`.
   if (members.every(([, each]) => each === true)) return members.map(([name]) => name);
   return namedItems(given) ?? [{ fields: given }];
-}
-
-export function stringOrJson(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value);
-}
-
-/** What exports write as an object because JSON has no form for it: times, ids and references. */
-export function plainValue(value: unknown): unknown {
-  if (!isObject(value)) return value;
-  const { __datatype__: kind, value: inner } = value;
-  if (kind === 'timestamp' && isObject(inner)) return Number(inner['_seconds']) * 1000;
-  if (kind === 'documentReference') return stringOrJson(inner).split('/').at(-1);
-  const [[name, only] = [''], ...others] = Object.entries(value);
-  return others.length === 0 && /^\$(?:oid|date|number\w+)$/.test(name) ? plainValue(only) : value;
 }

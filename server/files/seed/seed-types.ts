@@ -1,12 +1,12 @@
 /** The types of an app as a seed needs them: what their entities take, and by what they are found. */
 import type { Client } from '#server/client/client.ts';
-import type { ValueKind } from '#server/files/formats/column.ts';
+import type { ItemKind } from '#server/files/formats/column.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import { askForDeclaredTypes, kindOfValue, type DeclaredType } from './declared-entities.ts';
 
 export interface SeedProperty {
   readonly name: string;
-  readonly kind: ValueKind;
+  readonly kind: ItemKind;
   readonly isList: boolean;
   /** Null: there is none. */
   readonly defaultValue: unknown;

@@ -1,13 +1,13 @@
 /** Gives the values of a seed their meaning with the reader of `import`: all values of a property are one column, and decide together. */
-import { Column, writtenByPrograms, type Habits } from '#server/files/formats/column.ts';
+import { hasBrackets } from '#server/files/formats/cell-lists.ts';
+import { Column, noHabits, writtenByPrograms } from '#server/files/formats/column.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import type { PropertyValue } from '#server/files/formats/cell-values.ts';
-import { plainValue, stringOrJson } from './seed-forms.ts';
+import { plainValue, stringOrJson } from '#server/files/formats/json-values.ts';
 import type { SeedProperty } from './seed-types.ts';
 
 /** People type numbers into texts as they would into a spreadsheet. */
 const writing = { ...writtenByPrograms, hasDecimalCommas: true, hasGroupingDots: true };
-const habits: Habits = { missingWords: new Set(), hasEscapes: false };
 
 /** All functions throw FormatError, with the line and the name of the property. */
 export class SeedValues {
@@ -15,22 +15,18 @@ export class SeedValues {
 
   /** Notes a value. The returned function reads it, after all values are noted and `check` has passed. Null: there is none. */
   see(property: SeedProperty, given: unknown, line: number): () => PropertyValue | null {
-    if (!property.isList || given === null) return this.#seeItem(property, given, line);
-    const items = [given].flat().map((item) => this.#seeItem(property, item, line));
-    return () => items.map((read) => read()).filter((item) => item !== null);
-  }
-
-  #seeItem(property: SeedProperty, given: unknown, line: number): () => PropertyValue | null {
-    const { name, kind } = property;
-    if (kind === 'given') return () => given as PropertyValue | null;
-    const value = plainValue(given);
-    if (value === null) return () => null;
-    // Unlike an empty cell, an empty text in JSON is a value.
-    if (kind === 'text') return () => stringOrJson(value);
+    const { name, isList } = property;
+    const kind = isList ? (`${property.kind}[]` as const) : property.kind;
+    if (given === null || kind === 'given') return () => given as PropertyValue | null;
+    // Unlike an empty cell, an empty string in JSON is a value.
+    if (kind === 'text') return () => stringOrJson(plainValue(given));
+    // Unlike in a cell, semicolons do not separate strings.
+    const isOneString = (kind === 'text[]' || kind === 'given[]') && typeof given === 'string' && !hasBrackets(given);
+    const value = isOneString ? [given] : given;
     const column = this.#columns.get(property) ?? new Column({ title: name, name, kind, isDeclared: true, writing });
     this.#columns.set(property, column);
     inLine({ name, line }, () => column.see(value, line));
-    return () => inLine({ name, line }, () => column.valueOf(value, habits) ?? null);
+    return () => inLine({ name, line }, () => column.valueOf(value, noHabits) ?? null);
   }
 
   /** Refuses a value whose meaning the other values of its property leave open. */
@@ -41,11 +37,14 @@ export class SeedValues {
 
   /** Values that were read in one of two possible ways. */
   get doubts(): readonly string[] {
-    return [...this.#columns.values()].flatMap((column) => column.doubts(habits));
+    return [...this.#columns.values()].flatMap((column) => column.doubts(noHabits));
   }
 }
 
-function inLine<Result>({ name, line }: { readonly name: string; readonly line: number }, read: () => Result): Result {
+export function inLine<Result>(
+  { name, line }: { readonly name: string; readonly line: number },
+  read: () => Result,
+): Result {
   try {
     return read();
   } catch (error) {

@@ -155,7 +155,7 @@ function kindsIn(properties: DeclaredType['properties']): ReadonlyMap<string, Va
   return new Map(
     properties.flatMap((property): readonly (readonly [string, ValueKind])[] => {
       const kind = kindOfValue(property);
-      if (property.isList) return [[property.name, kind === 'number' ? 'numbers' : 'texts']];
+      if (property.isList) return [[property.name, `${kind}[]`]];
       return [[property.name, kind === 'given' ? 'json' : kind]];
     }),
   );
