@@ -146,29 +146,31 @@ export type BatchInput = {
 /** One operation of a batch. In place of an id, `#0`, `#1` … refer to the entity that the operation at that position creates. Give the idempotency key with the batch, not with its operations (BAD_INPUT). */
 export type BatchOperation =
   /** Adds or changes an association. */
-  { readonly addAssociation: AssociationInput; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation: AssociationInput; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Creates an entity. */
-  { readonly addAssociation?: never; readonly createEntity: CreateEntityInput; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity: CreateEntityInput; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Creates a Status. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus: CreateStatusInput; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus: CreateStatusInput; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Creates a User. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser: CreateUserInput; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser: CreateUserInput; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Deletes an entity. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity: DeleteInput; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity: DeleteInput; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Deletes a Status. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus: DeleteInput; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus: DeleteInput; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Deletes a User. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser: DeleteInput; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser: DeleteInput; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Removes an association. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation: RemoveAssociationInput; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation: RemoveAssociationInput; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  |  /** Sets a single association, in place of the one that the entity has. If it is the same, it keeps what is not given. It counts as two operations. */
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation: AssociationInput; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Changes an entity. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity: UpdateEntityInput; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity: UpdateEntityInput; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Changes a Status. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus: UpdateStatusInput; readonly updateUser?: never; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus: UpdateStatusInput; readonly updateUser?: never; readonly upsertUser?: never; }
   |  /** Changes a User. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser: UpdateUserInput; readonly upsertUser?: never; }
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser: UpdateUserInput; readonly upsertUser?: never; }
   |  /** Creates a User, or changes the one that has its handle. */
-  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser: CreateUserInput; };
+  { readonly addAssociation?: never; readonly createEntity?: never; readonly createStatus?: never; readonly createUser?: never; readonly deleteEntity?: never; readonly deleteStatus?: never; readonly deleteUser?: never; readonly removeAssociation?: never; readonly setAssociation?: never; readonly updateEntity?: never; readonly updateStatus?: never; readonly updateUser?: never; readonly upsertUser: CreateUserInput; };
 
 /** The result of a batch. */
 export type BatchPayload = {
@@ -611,6 +613,8 @@ export type Consistency =
 
 /** A new entity. */
 export type CreateEntityInput = {
+  /** For imports: when the entity was created elsewhere. Default: the time of the commit. FORBIDDEN for clients that rules bind. */
+  readonly createdAt?: InputMaybe<Scalars['DateTime']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
   /** Its key-value properties. */
@@ -719,6 +723,8 @@ export type Declared = {
   readonly functionLog: Maybe<ReadonlyArray<FunctionLogLine>>;
   /** The entity type of jobs. Null if the app has no functions. */
   readonly jobType: Maybe<Scalars['String']['output']>;
+  /** Whether the rules let this client give `createdAt` to `createEntity` and `updateEntity`. */
+  readonly maySetCreatedAt: Scalars['Boolean']['output'];
   /** The mutations that functions of the app answer. */
   readonly mutations: ReadonlyArray<DeclaredMutation>;
   /**
@@ -2612,6 +2618,8 @@ export type UnlikeInput = {
 
 /** Only the given properties change. Null removes a property. */
 export type UpdateEntityInput = {
+  /** For imports: when the entity was created elsewhere. Default: it stays. FORBIDDEN for clients that rules bind. */
+  readonly createdAt?: InputMaybe<Scalars['DateTime']['input']>;
   /** The entity. */
   readonly id: Scalars['ID']['input'];
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */

@@ -69,7 +69,10 @@ async function seedCommand(file: string, flags: ClusterFlags & { readonly type?:
   const summary = await seedGraph({ ...flags, file });
   const { created, present, leftOut, doubts, commitIndex } = summary;
   for (const doubt of doubts) process.stderr.write(`${file}, ${doubt}\n`);
-  const left = leftOut.length === 0 ? '' : `Left out, because the cluster sets them: ${leftOut.join(', ')}\n`;
+  const left =
+    leftOut.length === 0
+      ? ''
+      : `Left out, because the cluster sets them or they number the rows: ${leftOut.join(', ')}\n`;
   const text = `${file}: ${created} entities created, ${present} were there already; last commit ${commitIndex}\n${left}`;
   process.stdout.write(flags.json ? `${JSON.stringify(summary)}\n` : text);
 }

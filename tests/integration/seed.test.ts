@@ -430,3 +430,26 @@ test('single associations are replaced in any number, also those that were lists
       data: { user: { pupils: { totalCount } } },
     });
 });
+
+test('the rows of Supabase may be numbered, and have lists and JSON as strings', async () => {
+  const into = await startPatiently({
+    schema: 'type Item @entity { tags: [String!] meta: JSON }',
+    social: false,
+    memory: true,
+    port: 0,
+  });
+  onTestFinished(() => into.stop());
+  const rows = [
+    { idx: 0, id: 7, tags: '["sea","boat"]', meta: '{"a": 1}' },
+    { tags: 'a;b', meta: '{}' },
+  ];
+  expect(await seed(rows, { name: 'items_rows.json', into })).toMatchObject({ created: 2, leftOut: ['idx'] });
+  expect(await into.query('{ items(first: 9) { nodes { tags meta } } }')).toEqual({
+    items: {
+      nodes: [
+        { tags: ['a;b'], meta: '{}' },
+        { tags: ['sea', 'boat'], meta: { a: 1 } },
+      ],
+    },
+  });
+});

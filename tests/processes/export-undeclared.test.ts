@@ -39,8 +39,20 @@ test('an export contains stored entities of types that are no longer declared', 
     .trim()
     .split('\n')
     .map((line) => readLine(line));
-  expect(lines).toContainEqual({ kind: 'entity', id: a, type: 'Photo', properties: { url: 'a' } });
-  expect(lines).toContainEqual({ kind: 'entity', id: b, type: 'Photo', properties: { url: 'b' } });
+  expect(lines).toContainEqual({
+    kind: 'entity',
+    id: a,
+    type: 'Photo',
+    properties: { url: 'a' },
+    createdAt: expect.any(String),
+  });
+  expect(lines).toContainEqual({
+    kind: 'entity',
+    id: b,
+    type: 'Photo',
+    properties: { url: 'b' },
+    createdAt: expect.any(String),
+  });
   const edge = { kind: 'association', from: ada, type: 'owns', to: a, properties: { since: 1 } };
   expect(lines).toContainEqual(expect.objectContaining(edge));
 

@@ -122,7 +122,7 @@ test('a table of a declared type has a column with the name of its key, and can 
   expect(await instaface('import', films, '--type', 'Film')).toMatchObject({ people: 2, peopleCreated: 2 });
   const exported = join(folder, 'exported-films.csv');
   await instaface('export', exported, '--type', 'Film');
-  expect(readFileSync(exported, 'utf8')).toMatch(/^\uFEFFcode,title,source\n/);
+  expect(readFileSync(exported, 'utf8')).toMatch(/^\uFEFFcode,title,source,createdAt\n/);
   expect(await instaface('import', exported, '--type', 'Film')).toMatchObject({ people: 2, peopleCreated: 0 });
   expect(await instaface('import', exported, '--type', 'Film', '--dry-run')).toMatchObject({ entities: 2 });
   expect(await ask('{ film(code: "2") { title source } }')).toEqual({
@@ -139,7 +139,7 @@ test('a table that was imported before takes effect again after another one', as
 test('a table of a type without entities has only the names of its columns', async () => {
   const empty = join(folder, 'empty.csv');
   expect(await instaface('export', empty, '--type', 'Series')).toMatchObject({ entities: 0 });
-  expect(readFileSync(empty, 'utf8')).toBe('\uFEFFname\n');
+  expect(readFileSync(empty, 'utf8')).toBe('\uFEFFname,createdAt\n');
 });
 
 test('people whose names stand for the same handle are one person', async () => {

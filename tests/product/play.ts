@@ -14,7 +14,7 @@ import { schemaOf } from './site/app-files.ts';
 import type { Setup } from './site/site.ts';
 import { clientSessionSteps } from './steps/client-sessions.ts';
 import { deletedDataSteps } from './steps/deleted-data.ts';
-import { fileSteps } from './steps/files.ts';
+import { creationTimeSteps, fileSteps } from './steps/files.ts';
 import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
@@ -43,6 +43,7 @@ const closingSteps = {
   ...aggregateSteps,
   ...filteredListSteps,
   ...namesakeSteps,
+  ...creationTimeSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(

@@ -45,3 +45,11 @@ test('what the leader finds invalid, and the node that was asked does not, is a 
   const ofClock = { ...answer, message: 'the key is from the future', details: { logTimeMs: 7 } };
   expect([forOtherNode(ofClock), readCommandAnswer(ofClock)]).toEqual([ofClock, ofClock]);
 });
+
+test('an operation with createdAt is sent as a kind that a leader of 0.4.0 refuses', () => {
+  const dated = { kind: 'create-entity', type: 'Status', properties: {}, createdAt: 0 } as const;
+  for (const request of [asked({ operations: [dated] }), asked({ operations: [dated, ...operations] })]) {
+    expect(sentForm(request)).toHaveProperty('request.command.operations.0.kind', 'dated');
+    expect(readForwardRequest(structuredClone(sentForm(request)))).toEqual(request);
+  }
+});

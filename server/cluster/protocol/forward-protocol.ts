@@ -6,6 +6,7 @@ import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import type { Commit, MutationStatusAnswer } from '../node-service.ts';
+import { withDatedKinds, withoutDatedKinds } from './dated-operations.ts';
 import { isWhere } from './fill-protocol.ts';
 
 const shortCharactersMax = 64;
@@ -36,7 +37,7 @@ export type ForwardRequest = is.Checked<typeof isRequest>;
 /** A request as it is sent to another node. For mixed nodes of 0.3.0: they expect the operations of a command with an actor under another name. */
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
-  const { operations, intent: _, ...rest } = asked.request.command;
+  const { operations, intent: _, ...rest } = withDatedKinds(asked.request.command);
   const command = rest.actor === undefined ? { ...rest, operations } : { ...rest, judgedOperations: operations };
   return { ...asked, request: { ...asked.request, command } };
 }
@@ -122,7 +123,7 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
   const waitMs = Math.max(0, Math.min(60_000, payload.waitMs));
   if (payload.kind === 'status') return { ...payload, waitMs };
   const requestId = payload.requestId?.slice(0, shortCharactersMax) ?? null;
-  return { ...payload, request: receivedCommand(payload.request), requestId, waitMs };
+  return { ...payload, request: receivedCommand(withoutDatedKinds(payload.request)), requestId, waitMs };
 }
 
 export function readCommandAnswer(payload: unknown): CommandAnswer {

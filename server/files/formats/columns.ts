@@ -47,7 +47,7 @@ const ofNoUse = { edges: namesOf('id edgeid'), nodes: namesOf('timeset interval'
 const partsOfNames = [namesOf('firstname givenname'), namesOf('lastname familyname surname')];
 /** What Gephi writes into the column `Type` of an edge. In other files, that column has the kind of the relationship. */
 const gephiDirection = /^(?:un)?directed$|^mutual$/i;
-/** Fields of each entity that the cluster sets. A column with such a title becomes an undeclared property. */
+/** Fields of each entity that the cluster sets. Operators can import `createdAt`. */
 export const ofEveryEntity = namesOf('id createdAt updatedAt version');
 /** Properties that other programs also write with a capital letter, such as Gephi's `Weight`. The keys are in lower case. */
 const propertyNames = namesOf('weight label name bio');
@@ -295,7 +295,9 @@ function declaredName(
   of: { readonly titles: readonly string[]; readonly kinds: ReadonlyMap<string, ValueKind> },
 ): string {
   if (of.kinds.has(name)) return name;
-  const declared = [...of.kinds.keys()].find((each) => !ofEveryEntity.has(each) && plain(each) === plain(name));
+  const declared = [...of.kinds.keys()].find(
+    (each) => (each === 'createdAt' || !ofEveryEntity.has(each)) && plain(each) === plain(name),
+  );
   return declared === undefined || of.titles.includes(declared) ? name : declared;
 }
 

@@ -267,7 +267,7 @@ test('a column stands for a declared property however its title is written', asy
   ] as const);
   const table = 'CODE,Published At,MINUTES,Created At,Remark\nx1,2026-01-03,007,2026-01-04,new\n';
   expect(await graphOf(table, { kinds, key: 'code' })).toEqual([
-    'x1 publishedAt="2026-01-03T00:00:00.000Z" minutes=7 Created At="2026-01-04" Remark="new"',
+    'x1 publishedAt="2026-01-03T00:00:00.000Z" minutes=7 createdAt="2026-01-04T00:00:00.000Z" Remark="new"',
   ]);
   expect(await graphOf('code,Minutes,minutes\nx1,5,7\n', { kinds, key: 'code' })).toEqual(['x1 Minutes=5 minutes=7']);
 });

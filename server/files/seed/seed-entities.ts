@@ -21,6 +21,8 @@ export interface SeedEntity {
   /** Properties that the type need not declare: those in the field `properties`. */
   readonly further: Values;
   links: SeedLink[];
+  /** ISO 8601. */
+  createdAt?: string;
   /** It is named by its id in a graph. Another graph may use the id for another entity, so the time must fit too. */
   readonly existing?: { readonly id: string; readonly createdAt: string };
 }
@@ -35,6 +37,7 @@ export interface SeedLink {
 export interface SeedFile extends LocatedJson {
   readonly file: string;
   readonly types: ReadonlyMap<string, SeedType>;
+  readonly maySetCreatedAt: boolean;
   /** The type of the entities in a plain list, as the user names it. */
   readonly type?: string | undefined;
 }
@@ -52,6 +55,8 @@ export class SeedReader {
   /** Each joins an entity with one that the file names, maybe further below. */
   readonly #references: (() => void)[] = [];
 
+  /** The creation times of each type are read like a property of it. */
+  readonly #createdAtOf = new Map<SeedType, SeedProperty>();
   readonly #values = new SeedValues();
   /** Each gives an entity or an association a value, in the order of the file. */
   readonly #readings: (() => void)[] = [];
@@ -112,6 +117,7 @@ export class SeedReader {
     const given = new Map<string, string>();
     const further: Values = new Map();
     const links: (readonly [SeedAssociation, unknown])[] = [];
+    let createdAt: unknown = null;
     // Supabase numbers the rows in `idx`, and writes the values of JSON columns as strings.
     const isOfSupabase = Number.isInteger(fields['idx']) && namedIn(type.properties, 'idx') === undefined;
     for (const [field, written] of values) {
@@ -126,6 +132,7 @@ export class SeedReader {
       if (property === undefined && field === 'properties' && isObject(value))
         for (const [name, each] of Object.entries(value)) further.set(name, each as PropertyValue | null);
       else if (property !== undefined) this.#setValue(properties, property, value, line);
+      else if (this.#file.maySetCreatedAt && plain(field) === 'createdat') createdAt = value;
       else if (isOfSupabase && field === 'idx') this.leftOut.add(field);
       else {
         const association = this.#associationOf(type, field, line);
@@ -136,6 +143,7 @@ export class SeedReader {
     if (key !== undefined && name !== undefined && !properties.has(key)) properties.set(key, name);
     const names = [name, id].filter((each) => typeof each === 'string');
     const entity = this.#register({ type, line, isMentioned: false, properties, further, links: [] }, names, isNested);
+    this.#setCreatedAt(entity, createdAt, line);
     for (const [association, value] of links) this.#link(entity, association, value, line);
     return entity;
   }
@@ -167,6 +175,21 @@ export class SeedReader {
     const read = this.#values.see(property, given, line);
     if (property.kind === 'text') values.set(property.name, read());
     else this.#readings.push(() => values.set(property.name, read()));
+  }
+
+  #setCreatedAt(entity: SeedEntity, given: unknown, line: number): void {
+    const property = this.#createdAtOf.get(entity.type) ?? {
+      name: 'createdAt',
+      kind: 'time',
+      isList: false,
+      defaultValue: null,
+    };
+    this.#createdAtOf.set(entity.type, property);
+    const read = this.#values.see(property, given, line);
+    this.#readings.push(() => {
+      const time = read();
+      if (typeof time === 'string') entity.createdAt = time;
+    });
   }
 
   /** Tables call the association `owner` also `ownerId` or `owner_id`. Null: the cluster sets the field. */

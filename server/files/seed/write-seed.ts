@@ -1,4 +1,5 @@
 import type { Client } from '#server/client/client.ts';
+import { maySetCreatedAt } from './declared-entities.ts';
 import type { LocatedJson } from './located-json.ts';
 import { findPresent, findReplaced, uniqueOf, withoutGone, type PresentEntity } from './present-entities.ts';
 import { SeedReader, type SeedEntity, type SeedLink } from './seed-entities.ts';
@@ -25,7 +26,7 @@ export interface SeedSummary {
   readonly created: number;
   /** Entities that the graph had already. */
   readonly present: number;
-  /** Fields that were left out, because the cluster sets them. */
+  /** Fields that were left out, because the cluster sets them or they number the rows. */
   readonly leftOut: readonly string[];
   /** Values that were read in one of two possible ways, each with its line. */
   readonly doubts: readonly string[];
@@ -34,8 +35,12 @@ export interface SeedSummary {
 
 /** Writes the entities of a file that the graph lacks, and gives the others the values of the file. Throws SeedError, with the line. */
 export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSummary> {
-  const { entities, leftOut, doubts } = new SeedReader({ ...file, types: await askForSeedTypes(client) });
-  const inOrder = othersFirst(await withoutGone(client, entities));
+  const { entities, leftOut, doubts } = new SeedReader({
+    ...file,
+    types: await askForSeedTypes(client),
+    maySetCreatedAt: await maySetCreatedAt(client),
+  });
+  const inOrder = othersFirst(oldestFirst(await withoutGone(client, entities)));
   const present = await findPresent(client, inOrder);
   const missing = inOrder.find((entity) => entity.isMentioned && !present.has(entity));
   if (missing !== undefined) {
@@ -51,6 +56,13 @@ export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSu
   const { created, commitIndex } = writer;
   const count = inOrder.filter((entity) => !entity.isMentioned).length;
   return { created, present: count - created, leftOut: [...leftOut], doubts, commitIndex: String(commitIndex) };
+}
+
+/** The list of a type is in the order in which its entities were written. Those without a time are created now. */
+function oldestFirst(entities: readonly SeedEntity[]): readonly SeedEntity[] {
+  const timeOf = ({ createdAt }: SeedEntity): number =>
+    createdAt === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(createdAt);
+  return entities.toSorted((one, other) => timeOf(one) - timeOf(other));
 }
 
 /** Each entity after those to which its single associations lead, because it may need them. */
@@ -71,6 +83,7 @@ function othersFirst(entities: readonly SeedEntity[]): readonly SeedEntity[] {
 class SeedWriter {
   readonly #send: SendSeed;
   readonly #operationsMax: number;
+  readonly #present: ReadonlyMap<SeedEntity, PresentEntity>;
   readonly #replaced: ReadonlyMap<SeedLink, readonly string[]>;
   /** An id, or the position of the operation that creates the entity: `#3`. */
   readonly #ids: Map<SeedEntity, string>;
@@ -87,6 +100,7 @@ class SeedWriter {
   ) {
     this.#operationsMax = operationsMax;
     this.#send = send;
+    this.#present = present;
     this.#replaced = replaced;
     this.#ids = new Map([...present].map(([entity, { id }]) => [entity, id]));
   }
@@ -108,17 +122,17 @@ class SeedWriter {
   }
 
   #writeEntity(entity: SeedEntity): void {
-    const { type, isMentioned } = entity;
+    const { type, isMentioned, createdAt } = entity;
     const properties = [...entity.properties, ...entity.further];
     const id = this.#ids.get(entity);
     if (id === undefined) {
       const given = properties.filter(([, value]) => value !== null);
       this.#ids.set(entity, `#${this.#lines.length}`);
-      this.#add(entity, { createEntity: { type: type.type, properties: Object.fromEntries(given) } });
+      this.#add(entity, { createEntity: { type: type.type, properties: Object.fromEntries(given), createdAt } });
       this.created += 1;
     } else if (!isMentioned && uniqueOf(entity) !== null)
       // Without a unique value, it was found by having these properties.
-      this.#add(entity, { updateEntity: { id, properties: Object.fromEntries(properties) } });
+      this.#add(entity, { updateEntity: { id, properties: Object.fromEntries(properties), createdAt } });
   }
 
   #operationsFor(links: readonly SeedLink[]): number {
@@ -131,7 +145,19 @@ class SeedWriter {
     for (const before of this.#replaced.get(link) ?? [])
       this.#add(entity, { removeAssociation: { ...ends, to: before } });
     const given = properties.size === 0 ? {} : { properties: Object.fromEntries(properties) };
-    this.#add(entity, { addAssociation: { ...ends, ...given } });
+    this.#add(entity, { addAssociation: { ...ends, ...given, time: this.#timeOf(entity, link) } });
+  }
+
+  /**
+   * The time of an association, by which lists and feeds are ordered. A single one is as old as its entity, and any
+   * other as the younger of its ends that have a time. Undefined: it keeps its time, or gets that of the commit.
+   */
+  #timeOf(entity: SeedEntity, { association, to }: SeedLink): string | undefined {
+    const isNew = (end: SeedEntity): boolean => !this.#present.has(end);
+    if (!association.isList) return isNew(entity) || uniqueOf(entity) !== null ? entity.createdAt : undefined;
+    return [entity, to].some(isNew)
+      ? oldestFirst([entity, to].filter(({ createdAt }) => createdAt)).at(-1)?.createdAt
+      : undefined;
   }
 
   #add({ line }: SeedEntity, operation: object): void {

@@ -33,6 +33,8 @@ export interface ImportKinds {
   readonly isSymmetric: boolean;
   /** The declared properties of `from`, with the kind of their values. */
   readonly properties: ReadonlyMap<string, ValueKind>;
+  /** Whether the column `createdAt` sets that field. Otherwise it becomes an undeclared property. */
+  readonly setsCreatedAt?: boolean;
   /** Those of the association. */
   readonly edgeProperties: ReadonlyMap<string, ValueKind>;
   /** The fields of `from` that are associations. */
@@ -52,10 +54,11 @@ export const friends: ImportKinds = {
   to: user,
   association: 'friend',
   isSymmetric: true,
-  properties: new Map([
+  properties: new Map<string, ValueKind>([
     ['handle', text],
     ['name', text],
     ['bio', text],
+    ['createdAt', 'time'],
   ]),
   edgeProperties: new Map(),
   associationFields: [],
@@ -66,7 +69,6 @@ export const friends: ImportKinds = {
 /** Tables of an app's types often have these columns. They become undeclared properties, since the cluster sets the fields. */
 const ofEveryEntity: ReadonlyMap<string, ValueKind> = new Map([
   ['id', 'text'],
-  ['createdAt', 'time'],
   ['updatedAt', 'time'],
 ]);
 
@@ -119,7 +121,7 @@ function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): Import
     to: kind,
     association: null,
     isSymmetric: false,
-    properties: kindsIn(owner.properties),
+    properties: new Map([...kindsIn(owner.properties), ['createdAt', 'time']]),
     edgeProperties: new Map(),
     associationFields: owner.associations,
     foreignKeys: new Map(foreignKeys),

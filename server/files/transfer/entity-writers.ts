@@ -17,7 +17,7 @@ import type { AssociationRecord, EntityRecord, SentRecord } from './import-recor
 import { sendPictures } from './send-pictures.ts';
 
 /** An entity that a file names, with its properties there. */
-interface NamedEntity extends Pick<SentRecord, 'line' | 'text' | 'properties'> {
+interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' | 'createdAt'> {
   readonly kind: NamedKind;
   readonly name: string;
   /** Unlike the name, it is unique among the entities of both types. */
@@ -84,10 +84,12 @@ export class NamedEntities extends EntityWriter {
     return ids;
   }
 
-  operationOf({ type, name, properties }: EntityRecord, id: string | undefined): object | null {
+  operationOf({ type, name, properties, createdAt }: EntityRecord, id: string | undefined): object | null {
     if (id === undefined)
-      return { createEntity: { type, properties: propertiesOf({ kind: this.#kinds.from, name, properties }) } };
-    return Object.keys(properties ?? {}).length === 0 ? null : { updateEntity: { id, properties } };
+      return {
+        createEntity: { type, properties: propertiesOf({ kind: this.#kinds.from, name, properties }), createdAt },
+      };
+    return hasValues({ properties, createdAt }) ? { updateEntity: { id, properties, createdAt } } : null;
   }
 
   async commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer> {
@@ -129,7 +131,8 @@ export class NamedEntities extends EntityWriter {
       const properties = given === null ? null : { ...known?.properties, ...given };
       const { line, text } = record;
       const mustExist = record.kind === 'edge' && record.foreignKey !== undefined;
-      wanted.set(key, { line, text, kind, name, key, properties, mustExist });
+      const createdAt = (record.kind === 'node' ? record.createdAt : undefined) ?? known?.createdAt;
+      wanted.set(key, { line, text, kind, name, key, properties, createdAt, mustExist });
     };
     for (const record of records) {
       if (record.kind === 'node') add(record, from, record.name);
@@ -167,7 +170,9 @@ export class NamedEntities extends EntityWriter {
     const all = entities.map((entity) => ({
       ...entity,
       entity,
-      operation: { createEntity: { type: entity.kind.type, properties: propertiesOf(entity) } },
+      operation: {
+        createEntity: { type: entity.kind.type, properties: propertiesOf(entity), createdAt: entity.createdAt },
+      },
     }));
     await eachInFlight(this.#sending.target.clients, batchesOf(all, this.#sending.target), async (batch, client) => {
       let lines = batch;
@@ -206,12 +211,12 @@ export class NamedEntities extends EntityWriter {
 
   async #change(entities: readonly NamedEntity[], ids: ReadonlyMap<string, string>): Promise<void> {
     const { clients, startIndex } = this.#sending.target;
-    const changes = entities
-      .filter(({ properties }) => Object.keys(properties ?? {}).length > 0)
-      .map((entity) => ({
-        ...entity,
-        operation: { updateEntity: { id: ids.get(entity.key), properties: entity.properties } },
-      }));
+    const changes = entities.filter(hasValues).map((entity) => ({
+      ...entity,
+      operation: {
+        updateEntity: { id: ids.get(entity.key), properties: entity.properties, createdAt: entity.createdAt },
+      },
+    }));
     await eachInFlight(clients, batchesOf(changes, this.#sending.target), async (lines, client) => {
       // An earlier import may have sent the same changes, and others may have been made since. So the key is new for each import.
       await this.#send(client, lines, { again: `:${startIndex}` });
@@ -229,6 +234,10 @@ export class NamedEntities extends EntityWriter {
     this.commitIndex = Math.max(this.commitIndex, answer.index);
     return answer;
   }
+}
+
+function hasValues({ properties, createdAt }: Pick<EntityRecord, 'properties' | 'createdAt'>): boolean {
+  return createdAt !== undefined || Object.keys(properties ?? {}).length > 0;
 }
 
 /** The name as a key without spaces. In one file, `Ada Lovelace` and `Ada.Lovelace` are names of the same entity. */
@@ -327,8 +336,8 @@ export class CopiedEntities extends EntityWriter {
     return ids;
   }
 
-  operationOf({ type, properties }: EntityRecord): object {
-    return { createEntity: { type, properties } };
+  operationOf({ type, properties, createdAt }: EntityRecord): object {
+    return { createEntity: { type, properties, ...(this.#sending.target.maySetCreatedAt && { createdAt }) } };
   }
 
   commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer> {

@@ -94,7 +94,9 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
   do {
     const { items, next, totalCount } = await reader.entities(entity.type, after);
     const kept = items.filter((item) => !isScheduledJob(item));
-    stage.addEntities(kept.map(({ id, type, properties }) => ({ kind: 'entity', id, type, properties })));
+    stage.addEntities(
+      kept.map(({ id, type, properties, createdAt }) => ({ kind: 'entity', id, type, properties, createdAt })),
+    );
     if (stage.form.holdsPictures)
       for (const address of pictureAddressesIn(JSON.stringify(items)))
         if (!stage.hasPicture(address)) stage.addPicture(address, await reader.picture(address));

@@ -12,6 +12,7 @@ import { UsageError } from '#server/config/usage-error.ts';
 export interface ReadEntity {
   readonly type: string;
   readonly id: string;
+  readonly createdAt: string;
   readonly properties: Readonly<Record<string, unknown>>;
 }
 
@@ -140,7 +141,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
   async #entityPage(type: string, after: string | null, first: number): Promise<EntityPage> {
     const isDeclared = !this.#raw.entities.has(type);
     const list = `entities(type: $type, first: ${first}, after: $after) {
-      totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id properties } pageInfo { hasNextPage endCursor } }`;
+      totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id createdAt properties } pageInfo { hasNextPage endCursor } }`;
     const data = await this.client.query<Partial<Record<'entities' | 'undeclared', unknown>>>(
       `query Entities($type: String!, $after: String) { ${isDeclared ? list : `${rawField} { ${list} }`} }`,
       { type, after },

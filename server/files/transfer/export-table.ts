@@ -84,13 +84,17 @@ function csvForm(
       for (const name of Object.keys(properties)) titles.add(name);
     },
     begin: () => {
+      if (holds === 'entities') titles.add('createdAt');
       const first = holds === 'entities' ? [[...keys.values()][0] ?? 'id'] : ['from', 'to', 'time'];
       return `${byteOrderMark}${rows([[...first, ...titles]])}`;
     },
     entities: (text) => {
       const lines = holds === 'entities' ? text.trimEnd().split('\n') : [];
       const entities = lines.map((line) => readLine(line)).filter((line) => line.kind === 'entity');
-      return rows(entities.map((line) => [nameOf(line), ...cellsOf(line.properties)]));
+      // An undeclared property `createdAt` wins: it holds the time that an import could not set.
+      return rows(
+        entities.map((line) => [nameOf(line), ...cellsOf({ createdAt: line.createdAt, ...line.properties })]),
+      );
     },
     association: ({ time, properties }, { from, to }) => rows([[from, to, time, ...cellsOf(properties)]]),
     end: () => '',

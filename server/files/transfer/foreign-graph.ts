@@ -1,4 +1,4 @@
-import type { GraphRecord } from '#server/files/formats/graph-record.ts';
+import type { GraphRecord, NodeRecord } from '#server/files/formats/graph-record.ts';
 import type { FileValues } from '#server/files/formats/file-values.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import { plain } from '#server/files/formats/columns.ts';
@@ -43,6 +43,7 @@ export async function checkForeignGraph(
     found,
     ofExport: null,
     foreignKeys,
+    hasCreatedAt: graph.values.hasOfNodes('createdAt'),
     header: graph.header,
     columnTitle: (property) => graph.values.otherTitle(property),
     progress: { stage: 'friendships', total: found.associations + nodes + survey.loops },
@@ -174,7 +175,7 @@ async function* recordsToSend(
   let edges = 0;
   for await (const some of records) {
     yield some.map((record) => {
-      if (record.kind === 'node') return survey.sumRows.leftOut.has(record.line) ? null : { ...record, type };
+      if (record.kind === 'node') return survey.sumRows.leftOut.has(record.line) ? null : entityOf(record, kinds);
       if (record.kind === 'unread') return record;
       // An edge from an entity to itself is not sent, but its entity is.
       if (survey.isLoop(record)) return { ...record, kind: 'node', type, name: record.from, properties: null };
@@ -182,6 +183,13 @@ async function* recordsToSend(
       return survey.isWanted(edges - 1, record) ? { ...record, type: association } : null;
     });
   }
+}
+
+function entityOf(record: NodeRecord, { from: { type }, setsCreatedAt }: ImportKinds): EntityRecord {
+  const { createdAt, ...properties } = record.properties;
+  return setsCreatedAt && typeof createdAt === 'string'
+    ? { ...record, type, properties, createdAt }
+    : { ...record, type };
 }
 
 function describeRecord(record: GraphRecord): string {

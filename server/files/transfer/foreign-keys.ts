@@ -7,18 +7,18 @@ import { keyWithoutSpaces, lookUpNames } from './entity-writers.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
 import { inRequests } from '#server/files/seed/look-up.ts';
 
-/** The entity without its foreign keys, and the associations that they stand for. */
+/** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
 export function splitForeignKeys(
   record: EntityRecord,
   { foreignKeys }: ImportKinds,
 ): { readonly entity: EntityRecord; readonly associations: readonly AssociationRecord[] } {
-  const { line, text, name: from, properties } = record;
+  const { line, text, name: from, properties, createdAt: time = null } = record;
   const all = Object.entries(properties ?? {});
   const associations = all.flatMap(([name, to]): readonly AssociationRecord[] => {
     const foreignKey = foreignKeys.get(name);
     if (foreignKey === undefined || String(to).trim() === '') return [];
     const { type } = foreignKey;
-    return [{ kind: 'edge', line, text, from, type, to: String(to), time: null, properties: null, foreignKey }];
+    return [{ kind: 'edge', line, text, from, type, to: String(to), time, properties: null, foreignKey }];
   });
   if (associations.length === 0) return { entity: record, associations };
   const own = Object.fromEntries(all.filter(([name]) => !foreignKeys.has(name)));
@@ -69,7 +69,8 @@ export function missingEnd({ foreignKey, to }: Pick<AssociationRecord, 'foreignK
 /** Sets a foreign key, or adds any other association. */
 export function associationOperation(edge: AssociationRecord, from: string, to: string): object {
   const { type, time, properties, foreignKey } = edge;
-  if (foreignKey !== undefined) return foreignKey.operation(from, to);
+  if (foreignKey !== undefined)
+    return time === null ? foreignKey.operation(from, to) : { setAssociation: { from, type, to, time } };
   const more = { ...(time === null ? {} : { time }), ...(properties === null ? {} : { properties }) };
   return { addAssociation: { from, type, to, ...more } };
 }

@@ -6,6 +6,7 @@
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
+import { isDateTime } from '#server/graph/date-time.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import {
   UnreadLines,
@@ -32,6 +33,8 @@ export interface EntityLine {
   readonly id: string;
   readonly type: string;
   readonly properties: Readonly<Record<string, unknown>>;
+  /** For stored data of 0.4.0: its exports lack it. */
+  readonly createdAt?: string;
   /** The files in base64, by their addresses, which the properties contain. Missing: no entity before lacked any. */
   readonly pictures?: Readonly<Record<string, string>>;
 }
@@ -64,7 +67,7 @@ const fieldsOf: Readonly<Record<string, Readonly<Record<string, 'text' | 'number
 /** Checks the form of a line; the cluster checks its values. Throws UsageError, or TextFileError with the column. `location`: for that error. */
 export function readLine(text: string, location = { file: 'graph', line: 1 }): GraphLine {
   const line = parse(text, location.file, location.line);
-  const { kind, version } = line;
+  const { kind, version, createdAt } = line;
   const fields = typeof kind === 'string' && Object.hasOwn(fieldsOf, kind) ? fieldsOf[kind] : undefined;
   if (fields === undefined)
     throw new UsageError(`expected a graph, an entity, an association or the end, found ${shown(text)}`);
@@ -77,6 +80,8 @@ export function readLine(text: string, location = { file: 'graph', line: 1 }): G
       `${name} must be ${wanted === 'object' ? 'an' : 'a'} ${wanted}${example}, not ${shown(line[name])}`,
     );
   }
+  if (createdAt !== undefined && (typeof createdAt !== 'string' || !isDateTime(createdAt)))
+    throw new UsageError(`createdAt must be a time such as "2026-11-22T09:41:08.120Z", not ${shown(createdAt)}`);
   const files = line['pictures'];
   if (files !== undefined && kindOf(files) !== 'object')
     throw new UsageError(`pictures must be an object, not ${shown(files)}`);
@@ -127,9 +132,11 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
   };
   let entities = 0;
   let associations = 0;
+  let hasCreatedAt = false;
   try {
     for await (const records of read(onProgress)) {
       for (const record of records) {
+        hasCreatedAt ||= record?.kind === 'node' && record.createdAt !== undefined;
         if (record?.kind === 'node') entities += 1;
         else if (record?.kind === 'edge') associations += 1;
         else if (record !== null) unread.add(record);
@@ -155,6 +162,7 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
     found,
     ofExport: content,
     foreignKeys: [],
+    hasCreatedAt,
     header: null,
     progress: { stage: 'entities and associations', total: entities + associations },
     records: () => read(),
@@ -222,8 +230,8 @@ class ExportLines {
       if (line.kind === 'picture') return [];
       if (line.kind === 'entity') {
         this.#entities += 1;
-        const { id: name, pictures: files, properties, type } = line;
-        return [{ ...origin, kind: 'node', type, name, properties, ...(files && { pictures: files }) }];
+        const { id: name, pictures: files, properties, type, createdAt } = line;
+        return [{ ...origin, kind: 'node', type, name, properties, createdAt, ...(files && { pictures: files }) }];
       }
       if (line.kind === 'association') {
         this.#associations += 1;

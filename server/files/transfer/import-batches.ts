@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
 import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
-import { askForDeclaredTypes } from '#server/files/seed/declared-entities.ts';
+import { askForDeclaredTypes, maySetCreatedAt } from '#server/files/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/files/seed/send-lines.ts';
 import type { BatchAnswer, BatchTarget, LineOperation } from '#server/files/seed/send-lines.ts';
 import { anyRead, type ImportKinds } from './declared-types.ts';
@@ -51,6 +51,7 @@ export async function openTarget(urls: readonly string[]) {
     /** Everything that was acknowledged before the import began is in a commit up to this one. */
     startIndex: first.connection.seen,
     ...(await askForBatchOptions(first)),
+    maySetCreatedAt: await maySetCreatedAt(first),
     clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, nth) => clientOf(nth + 1))] as const,
   };
 }

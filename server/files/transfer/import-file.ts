@@ -35,7 +35,10 @@ export async function importFile(options: FileImportOptions): Promise<ImportSumm
     const format = await formatOf(source, options);
     const startedAt = performance.now();
     const target = await openTarget(options.urls);
-    const kinds = format === 'jsonl' ? null : await kindsOf(target.clients[0], options);
+    const kinds =
+      format === 'jsonl'
+        ? null
+        : { ...(await kindsOf(target.clients[0], options)), setsCreatedAt: target.maySetCreatedAt };
     const notes = openNotes(source.notes);
     try {
       const summary = await importFrom({ source, options, target, notes, kinds }, startedAt);
@@ -58,6 +61,10 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
   try {
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
+    if (graph.hasCreatedAt && !target.maySetCreatedAt)
+      options.onNotice?.(
+        'Attention: new entities get the time of the import: only operators may set createdAt, at nodes from 0.5.0 on.',
+      );
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, target.clients[0], options.file);
     for await (const line of graph.largePictures?.() ?? []) await sendPictures(target.clients[0], options.file, line);

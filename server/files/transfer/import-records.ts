@@ -9,6 +9,8 @@ type Properties = Readonly<Record<string, unknown>> | null;
 export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   readonly type: string;
   readonly properties: Properties;
+  /** ISO 8601. */
+  readonly createdAt?: string | undefined;
   /** Files that the cluster must have before the entity (`EntityLine`). */
   readonly pictures?: Readonly<Record<string, string>>;
 }
@@ -56,6 +58,8 @@ export interface CheckedGraph {
   readonly ofExport: ExportContent | null;
   /** The fields of the associations that columns of entities hold. */
   readonly foreignKeys: readonly string[];
+  /** Whether the file says when entities were created. */
+  readonly hasCreatedAt: boolean;
   /** The line that names the columns. */
   readonly header: string | null;
   /** The title of the column with this property, if the file calls it differently. */

@@ -117,7 +117,8 @@ export class GraphSender {
       onLeftOut: (record, cause) => this.#leaveOut(record, cause),
       onSent: (count, answer) => this.#countAssociations(count, answer),
     });
-    const clients = this.#graph.ofExport !== null || staged.hasInnerEdges() ? [target.clients[0]] : target.clients;
+    const isInOrder = this.#graph.ofExport !== null || hiding.isOldestFirst || staged.hasInnerEdges();
+    const clients = isInOrder ? [target.clients[0]] : target.clients;
     const batches = inBatches(staged.groups(), target, sizeOf);
     for (let seen = 0; ;) {
       const step = clients.map(() => batches.next()).flatMap(({ done, value }) => (done ? [] : [value]));

@@ -83,6 +83,14 @@ function batchOperations(
     const added = addAssociation(operation.addAssociation, declarations);
     return [mergeAssociations === true ? { ...added, ifPresent: 'merge' } : added];
   }
+  if (operation.setAssociation) {
+    const added = addAssociation(operation.setAssociation, declarations);
+    const { from, type, to, properties } = added;
+    return [
+      { kind: 'set-association', from, type, to, properties },
+      { ...added, ifPresent: 'merge' },
+    ];
+  }
   if (operation.removeAssociation) return [removeAssociation(operation.removeAssociation, declarations)];
   const read: InputIds['read'] = (id, type, name) => createdReference(id) ?? idOfType(id, type, name, declarations);
   for (const [name, given] of Object.entries(operation) as readonly (readonly [string, unknown])[]) {

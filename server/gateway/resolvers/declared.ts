@@ -35,6 +35,7 @@ export const declaredResolvers: ResolverMap = {
     }),
   },
   Declared: {
+    maySetCreatedAt: (_, _args, { isRestricted }) => !isRestricted,
     rights: (_, { id: text }: DeclaredRightsArgs, context, { schema }) => {
       const { id, type } = decodeGlobalId(text, 'id');
       return andThen(context.reader.entity(id), (entity) =>

@@ -46,7 +46,7 @@ async function makeBench() {
   const { appliedIndex } = gateway.node.state;
   const scalars: Readonly<Record<string, readonly unknown[]>> = {
     ID: ['n1', ada, bob, status, ...others],
-    String: ['User', 'likes', 'posted', 'a text'],
+    String: ['User', 'likes', 'posted', 'postedby', 'a text'],
     JSONObject: [{ handle: 'new', name: 'New' }, { mood: 'good' }],
     LogIndex: [String(appliedIndex), '1', '2', '3'],
     Sequence: ['2', '3'],

@@ -58,12 +58,22 @@ export function versionOf(input: { readonly ifVersion?: number | null }): LogInd
 export function createEntity(input: CreateEntityInput, { entities }: Declarations): OperationOf<'create-entity'> {
   // The graph rejects types that are not declared.
   const type = typeNamed(entities, input.type)?.type ?? input.type;
-  return { kind: 'create-entity', type, properties: propertiesOf({}, input.properties) };
+  return { kind: 'create-entity', type, properties: propertiesOf({}, input.properties), ...createdAtOf(input) };
 }
 
 export function updateEntity(input: UpdateEntityInput): OperationOf<'update-entity'> {
   const properties = propertiesOf({}, input.properties);
-  return { kind: 'update-entity', ...targetOf(input.id), properties, ifVersion: versionOf(input) };
+  return {
+    kind: 'update-entity',
+    ...targetOf(input.id),
+    properties,
+    ifVersion: versionOf(input),
+    ...createdAtOf(input),
+  };
+}
+
+function createdAtOf({ createdAt = null }: CreateEntityInput | UpdateEntityInput) {
+  return createdAt === null ? {} : { createdAt };
 }
 
 export function deleteEntity(input: DeleteInput): Operation {

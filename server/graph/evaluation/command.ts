@@ -23,15 +23,17 @@ interface Creation {
   readonly properties: PropertyChanges;
 }
 
-/** For imports. A property that has left the schema may still have a long text, which an export contains. */
-interface ImportedTexts {
+/** What only imports give. A property that has left the schema may still have a long text, which an export contains. */
+interface Imported {
+  /** When the entity was created elsewhere. A command with an actor must not have it. */
+  readonly createdAt?: TimeMs;
   /** The undeclared properties that are stored as long texts. For mixed nodes of 0.3.0: such a leader refuses them as too large. */
   readonly longTexts?: readonly string[];
 }
 
 export type Operation =
   | (Creation &
-      ImportedTexts & {
+      Imported & {
         readonly kind: 'create-entity';
         /** For imports: later commands add the associations that the type requires. */
         readonly isIncomplete?: boolean;
@@ -39,7 +41,7 @@ export type Operation =
   /** If an entity has the unique value already, it is changed instead. */
   | (Creation & { readonly kind: 'put-entity' })
   | (Target &
-      ImportedTexts & {
+      Imported & {
         readonly kind: 'update-entity';
         readonly properties: PropertyChanges;
         readonly ifVersion: LogIndex | null;
@@ -197,6 +199,8 @@ const identifies: Readonly<Record<Field, boolean>> = {
   properties: true,
   isIncomplete: false,
   longTexts: false,
+  // Only operations that state it have this field, so the hashes of others stay the same.
+  createdAt: true,
   id: true,
   expectedType: true,
   ifVersion: true,

@@ -36,7 +36,7 @@ export function createEntity(
     id,
     type,
     properties,
-    createdAt: draft.now,
+    createdAt: ('createdAt' in operation ? operation.createdAt : undefined) ?? draft.now,
     updatedAt: draft.now,
     version: draft.index,
     deletingKey: null,
@@ -50,21 +50,23 @@ export function updateEntity(operation: OperationOf<'update-entity'>, context: E
   const { draft } = context;
   const entity = existingEntity(context, operation.id, operation.expectedType);
   refuseOtherVersion(draft, entity, operation.ifVersion);
+  const createdAt = operation.createdAt ?? entity.createdAt;
+  const hasSameTime = createdAt === entity.createdAt;
   // It is only named because its associations change.
-  if (Object.keys(operation.properties).length === 0) return unchanged;
+  if (hasSameTime && Object.keys(operation.properties).length === 0) return unchanged;
   const declaration = withImportedTexts(declarationOf(draft, entity.type), operation);
   // If the client named no type, the required properties are known only now.
   checkEntityProperties({ properties: operation.properties, declaration, create: false, path: 'properties' });
   const changes = replacingNewNames(withClearedDefaults(operation.properties, declaration), declaration.properties);
   const after = mergeProperties(entity.properties, withStoredKeys(declaration, changes));
   const properties = storeTexts(context, declaration, { before: entity.properties, after });
-  if (jsonEqual(properties, entity.properties)) return unchanged;
+  if (hasSameTime && jsonEqual(properties, entity.properties)) return unchanged;
   checkPropertiesSize(withoutAccumulators(properties), 'properties');
 
   const keys = { declaration, id: entity.id, before: entity.properties, after: properties };
   refuseTakenKeys(draft, keys);
   changeKeys(draft, keys);
-  draft.putEntity({ ...entity, properties, updatedAt: draft.now, version: draft.index }, { created: false });
+  draft.putEntity({ ...entity, properties, createdAt, updatedAt: draft.now, version: draft.index }, { created: false });
   return { id: null, changed: true, type: null };
 }
 

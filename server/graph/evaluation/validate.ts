@@ -56,6 +56,8 @@ export function validateCommand(command: Command, declarations: Declarations): v
       throw operations.length === 1 ? error : withDetails(error, { position });
     }
   }
+  if (command.actor !== undefined && operations.some((operation: Operation) => 'createdAt' in operation))
+    throw new GraphError('FORBIDDEN', 'only operators may set createdAt');
   // The node that was asked has rules, and this one cannot apply them.
   if (command.actor !== undefined && declarations.rules === undefined)
     throw new GraphError(
@@ -73,6 +75,7 @@ function checkOperation(check: Check): void {
     case 'put-entity': {
       const { properties, type, kind } = operation;
       const declaration = withImportedTexts(declaredEntity(check, type), operation);
+      if ('createdAt' in operation) checkTime(check, operation.createdAt);
       if (kind === 'put-entity') refuseAfterMovedKeys(check, declaration);
       return checkEntityProperties({ properties, declaration, create: true, path: path(check, 'properties') });
     }
@@ -151,6 +154,7 @@ function checkOfModule(check: Check, { name, input }: OperationOf<'module'>): vo
 
 function checkUpdate(check: Check, operation: OperationOf<'update-entity'>): void {
   checkVersion(check, operation.ifVersion);
+  checkTime(check, operation.createdAt ?? null);
   const type = targetType(check, operation);
   const { properties } = operation;
   // Without a type, only the graph knows what the entity is. `evaluate` checks the declared properties then.

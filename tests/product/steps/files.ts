@@ -7,8 +7,10 @@ import { abstractOf, fieldOf, typeOf, type App, type Value } from '../model/app.
 import type { Change, Link } from '../model/changes.ts';
 import type { Graph } from '../model/graph.ts';
 import { write } from '../model/writes.ts';
+import { idOf } from '../model/reads.ts';
 import type { Run } from '../run.ts';
 import { inputOf } from '../site/documents.ts';
+import { plural, uncapitalized } from '../site/names.ts';
 import { drawUpsert } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -42,6 +44,32 @@ export const fileSteps = {
     },
   },
 } satisfies Steps;
+
+export const creationTimeSteps = {
+  'a file sets a creation time': { weight: 1, play: setCreationTime },
+} satisfies Steps;
+
+/** The model has no clock, so the step itself asks each node for the entities of that time, before and after. */
+async function setCreationTime(run: Run, draws: Draws): Promise<void> {
+  const entity = draws.among(run.graph.all(run.app.person));
+  if (entity === undefined) throw new NotApplicable();
+  const { type, tag, values } = entity;
+  const createdAt = new Date((draws.below(2e9) - 1e9) * 1000).toISOString();
+  const query = `{ it: ${uncapitalized(plural(type))}(first: 9, where: { createdAt: { eq: "${createdAt}" } }) { nodes { id createdAt } } }`;
+  const expectFound = async (nodes: readonly object[]): Promise<void> => {
+    for (const node of run.site.urls.keys())
+      run.compare(await run.ask(run.operator(), { query }, { node }), run.operator(), () => ({ nodes }));
+  };
+  await expectFound([]);
+  const rows = JSON.stringify({ handle: values['handle'], createdAt });
+  const [command, text] = draws.pick([
+    ['seed', `[${rows}]`],
+    ['import', rows],
+  ] as const);
+  deepStrictEqual(await runWith(run, 'times.json', text, command, '--type', run.site.translate(type)), null);
+  await run.commit(run.graph);
+  await expectFound([{ id: idOf(tag), createdAt }]);
+}
 
 /** In a seed, a list takes over an entity that can be in only one such list. */
 function withMoves(app: App, change: Change): Change[] {

@@ -44,28 +44,30 @@ export type BatchInput = {
 /** One operation of a batch. In place of an id, `#0`, `#1` … refer to the entity that the operation at that position creates. Give the idempotency key with the batch, not with its operations (BAD_INPUT). */
 export type BatchOperation =
   {   /** Adds or changes an association. */
-  addAssociation: AssociationInput; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  addAssociation: AssociationInput; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never;   /** Creates an entity. */
-  createEntity: CreateEntityInput; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  createEntity: CreateEntityInput; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never; createEntity?: never;   /** Creates a Status. */
-  createStatus: CreateStatusInput; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  createStatus: CreateStatusInput; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never; createEntity?: never; createStatus?: never;   /** Creates a User. */
-  createUser: CreateUserInput; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  createUser: CreateUserInput; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never;   /** Deletes an entity. */
-  deleteEntity: DeleteInput; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  deleteEntity: DeleteInput; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never;   /** Deletes a Status. */
-  deleteStatus: DeleteInput; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  deleteStatus: DeleteInput; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never;   /** Deletes a User. */
-  deleteUser: DeleteInput; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  deleteUser: DeleteInput; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
   |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never;   /** Removes an association. */
-  removeAssociation: RemoveAssociationInput; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
-  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never;   /** Changes an entity. */
+  removeAssociation: RemoveAssociationInput; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never;   /** Sets a single association, in place of the one that the entity has. If it is the same, it keeps what is not given. It counts as two operations. */
+  setAssociation: AssociationInput; updateEntity?: never; updateStatus?: never; updateUser?: never; upsertUser?: never; }
+  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never;   /** Changes an entity. */
   updateEntity: UpdateEntityInput; updateStatus?: never; updateUser?: never; upsertUser?: never; }
-  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never;   /** Changes a Status. */
+  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never;   /** Changes a Status. */
   updateStatus: UpdateStatusInput; updateUser?: never; upsertUser?: never; }
-  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never;   /** Changes a User. */
+  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never;   /** Changes a User. */
   updateUser: UpdateUserInput; upsertUser?: never; }
-  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never;   /** Creates a User, or changes the one that has its handle. */
+  |  { addAssociation?: never; createEntity?: never; createStatus?: never; createUser?: never; deleteEntity?: never; deleteStatus?: never; deleteUser?: never; removeAssociation?: never; setAssociation?: never; updateEntity?: never; updateStatus?: never; updateUser?: never;   /** Creates a User, or changes the one that has its handle. */
   upsertUser: CreateUserInput; };
 
 /** The kinds of actions. */
@@ -123,6 +125,8 @@ export type ClusterEventKind =
 
 /** A new entity. */
 export type CreateEntityInput = {
+  /** For imports: when the entity was created elsewhere. Default: the time of the commit. FORBIDDEN for clients that rules bind. */
+  createdAt?: string | null | undefined;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   idempotencyKey?: string | null | undefined;
   /** Its key-value properties. */
@@ -270,6 +274,8 @@ export type UnfriendInput = {
 
 /** Only the given properties change. Null removes a property. */
 export type UpdateEntityInput = {
+  /** For imports: when the entity was created elsewhere. Default: it stays. FORBIDDEN for clients that rules bind. */
+  createdAt?: string | null | undefined;
   /** The entity. */
   id: string;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */

@@ -12,6 +12,7 @@ import type { CheckedGraph } from '../import-records.ts';
 interface PathsOfSchema extends NeededPaths {
   readonly entityNames: readonly (readonly [string, string])[];
   readonly associationNames: readonly (readonly [string, string])[];
+  readonly isOldestFirst?: boolean;
 }
 
 const noPaths: PathsOfSchema = { entities: [], associations: [], entityNames: [], associationNames: [] };
@@ -25,13 +26,19 @@ const oldNodeWarning =
 /** Null: the file needs no groups. An interrupted import goes on as it began, since its progress counts the records in their order. */
 export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promise<HidingPaths | null> {
   const { notes, options, kinds } = of;
-  if (notes.get('progress') === null && options.allowExposure !== true && graph.found.associations > 0)
-    notes.set('paths', JSON.stringify((await askForPaths(of)) ?? (await assumedPaths(of))));
+  if (notes.get('progress') === null) {
+    const needsPaths = options.allowExposure !== true && graph.found.associations > 0;
+    const paths = needsPaths ? ((await askForPaths(of)) ?? (await assumedPaths(of))) : noPaths;
+    const isOldestFirst = graph.hasCreatedAt && kinds?.setsCreatedAt === true;
+    if (needsPaths || isOldestFirst) notes.set('paths', JSON.stringify({ ...paths, isOldestFirst }));
+  }
   const noted = notes.get('paths');
   if (noted === null) return null;
   const hiding = new HidingPaths(JSON.parse(noted) as PathsOfSchema);
   const types = [...(graph.ofExport?.associationTypes.keys() ?? [kinds?.association ?? ''])];
-  return graph.foreignKeys.length > 0 || types.some((type) => hiding.hides(type)) ? hiding : null;
+  return hiding.isOldestFirst || graph.foreignKeys.length > 0 || types.some((type) => hiding.hides(type))
+    ? hiding
+    : null;
 }
 
 /** For a client that is not told the paths. If there are rules, any foreign key may hide its row. */
@@ -79,8 +86,11 @@ export class HidingPaths {
   readonly #associationNames: ReadonlyMap<string, string>;
   /** The associations on these paths and their inverses, by their stored names. */
   readonly associations: ReadonlyMap<string, NeededPaths['associations'][number]>;
+  /** Entities are written by their `createdAt` where the paths allow it, since that gives the list of a type its order. */
+  readonly isOldestFirst: boolean;
 
-  constructor({ entities, associations, entityNames, associationNames }: PathsOfSchema) {
+  constructor({ entities, associations, entityNames, associationNames, isOldestFirst = false }: PathsOfSchema) {
+    this.isOldestFirst = isOldestFirst;
     this.#entities = new Map(
       entities.map(({ type, paths }) => [type, paths.filter(({ kind }) => kind !== 'required')]),
     );

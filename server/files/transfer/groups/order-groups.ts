@@ -97,7 +97,8 @@ class StagedNeeds {
     const isWaiting = (key: string): boolean => staged.typeOfWaiting(key) !== undefined;
     const waitsFor = (key: string) => [...this.of(key), ...staged.foreignKeysOf(key)].filter(isWaiting).values();
     for (const type of this.#typesInOrder())
-      for (const key of staged.keysOf(type)) if (isWaiting(key)) yield* inDependencyOrder([key], waitsFor);
+      for (const key of staged.keysOf(type, this.#hiding))
+        if (isWaiting(key)) yield* inDependencyOrder([key], waitsFor);
   }
 
   /** The entities that must be there for the rules to hide this one, and the associations that may come with it. */

@@ -38,7 +38,9 @@ export class StagedGraph {
   addEntity(record: EntityRecord): void {
     const key = this.#keys.keyOf(record);
     const [earlier] = this.#entities(key);
-    const merged = earlier ? { ...record, properties: { ...earlier.properties, ...record.properties } } : record;
+    const merged = earlier
+      ? { ...earlier, ...record, properties: { ...earlier.properties, ...record.properties } }
+      : record;
     const sql = 'insert into entities values (?, ?, ?) on conflict do update set record = excluded.record';
     this.#prepared(sql).run(key, record.type, JSON.stringify(merged));
   }
@@ -56,8 +58,9 @@ export class StagedGraph {
   }
 
   /** In the order of the file. */
-  *keysOf(type: string): Generator<string> {
-    for (const { key } of this.#prepared('select key from entities where type = ? order by rowid').iterate(type))
+  *keysOf(type: string, { isOldestFirst } = { isOldestFirst: false }): Generator<string> {
+    const order = isOldestFirst ? "record ->> 'createdAt' nulls last, rowid" : 'rowid';
+    for (const { key } of this.#prepared(`select key from entities where type = ? order by ${order}`).iterate(type))
       yield String(key);
   }
 
