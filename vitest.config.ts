@@ -1,72 +1,66 @@
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { isFullRun, passedFiles } from './tests/support/passed-files.ts';
-import { leftOutSuites } from './tests/support/second-tier.ts';
-import { SlowFilesFirst } from './tests/support/slow-files-first.ts';
+import { tierOf, tiers } from './tests/support/tiers.ts';
 
-// `npm test` has the quick suites. Those that take long, or need a service, a browser or Docker, join in `npm run test:all`.
-const slow = isFullRun ? [] : ['tests/{clusters,databases,e2e,faults,manual,processes}/**'];
-const compose = 'tests/e2e/{compose,operating}.test.ts';
-// Searches the whole heap, which takes many seconds in a process that has run other files.
-const heapSearch = 'server/gateway/http/disconnected-clients.test.ts';
-const serverTests = '{schema,consensus,server,bot}/**/*.test.ts';
-// A fake clock would also catch the timers of work that an earlier file has begun in the same process.
-const withFakeTimers = globSync(serverTests).filter((file) => readFileSync(file, 'utf8').includes('useFakeTimers'));
-const isolated = [heapSearch, ...withFakeTimers];
-const leftOut = [...passedFiles(), ...leftOutSuites.flatMap(({ tests }) => tests)];
-const exclude = ['**/node_modules/**', '.cache/**', ...slow, ...leftOut];
+const chosenTiers: readonly string[] = process.env['TEST_TIERS']?.split(',') ?? tiers;
+const files = globSync('{schema,consensus,server,bot,web,tests}/**/*.test.{ts,tsx}')
+  .map((file) => file.replaceAll('\\', '/'))
+  .filter((file) => chosenTiers.includes(tierOf(file)));
+const {
+  server = [],
+  web = [],
+  mockedWeb = [],
+  tidy = [],
+  compose = [],
+  system = [],
+} = Object.groupBy(files, projectOf);
+
+/** A project says how its files run. */
+function projectOf(file: string) {
+  const text = readFileSync(file, 'utf8');
+  if (file.startsWith('web/')) return /\bvi\./.test(text) ? 'mockedWeb' : 'web';
+  if (file.startsWith('tests/tidy/')) return 'tidy';
+  if (/^tests\/e2e\/(compose|operating)\./.test(file)) return 'compose';
+  // The second searches the whole heap, which takes many seconds in a process that has run other files.
+  if (file.startsWith('tests/') || file.includes('/disconnected-clients.')) return 'system';
+  // A fake clock would also catch the timers of work that an earlier file has begun in the same process.
+  return text.includes('useFakeTimers') ? 'system' : 'server';
+}
+
+// Vite runs the modules, since Node cannot run JSX.
+const likeBrowser = { setupFiles: ['web/testing/browser-globals.ts'], experimental: { viteModuleRunner: true } };
+const support = (name: string): string => fileURLToPath(new URL(`tests/support/${name}`, import.meta.url));
 
 export default defineConfig({
   // As Node itself finds it: Vite would take another file of the package, and graphql-yoga would not know our errors for its own.
   resolve: { alias: [{ find: /^graphql$/, replacement: import.meta.resolve('graphql') }] },
   test: {
-    exclude,
     projects: [
       {
         extends: true,
         test: {
           name: 'server',
-          include: [serverTests],
-          exclude: isolated,
+          include: server,
           // Loading the modules again for each file would take twice as long as the tests. So these tests leave nothing global behind.
           isolate: false,
         },
       },
-      {
-        extends: true,
-        test: {
-          name: 'web',
-          include: ['web/**/*.test.{ts,tsx}'],
-          setupFiles: ['web/testing/browser-globals.ts'],
-          // Node cannot run JSX.
-          experimental: { viteModuleRunner: true },
-        },
-      },
-      { extends: true, test: { name: 'tidy', include: ['tests/tidy/*.test.ts'] } },
+      { extends: true, test: { name: 'web', include: web, ...likeBrowser, isolate: false } },
+      { extends: true, test: { name: 'mocked web', include: mockedWeb, ...likeBrowser } },
+      { extends: true, test: { name: 'tidy', include: tidy } },
       // All containers together may get only the CPU share of one process. They must be ready in time, so no other suite runs beside them.
-      { extends: true, test: { name: 'compose', include: [compose], fileParallelism: false } },
-      // Left out by `npm test`, and part of `npm run check`.
-      { extends: true, test: { name: 'simulation', include: ['tests/simulation/**/*.test.ts'] } },
-      {
-        extends: true,
-        test: {
-          name: 'system',
-          include: ['tests/**/*.test.ts', ...isolated],
-          exclude: ['tests/{simulation,tidy}/**', compose],
-        },
-      },
+      { extends: true, test: { name: 'compose', include: compose, fileParallelism: false } },
+      { extends: true, test: { name: 'system', include: system } },
     ],
-    passWithNoTests: leftOut.length > 0,
     environment: 'node',
-    globalSetup: fileURLToPath(new URL('tests/support/build-program.ts', import.meta.url)),
+    globalSetup: support('build-program.ts'),
     pool: 'forks',
     // Node runs the sources itself. Through Vite, every use of an import is a call, and the tests take up to twice as long.
     experimental: { viteModuleRunner: false },
-    setupFiles: [fileURLToPath(new URL('tests/support/compile-cache.ts', import.meta.url))],
+    setupFiles: [support('compile-cache.ts'), support('default-runs.ts')],
     // A quick suite waits a quarter of the time for timers and the disk. A slow one also waits for elections, processes and containers.
-    maxWorkers: isFullRun ? 4 : 3,
-    sequence: { sequencer: SlowFilesFirst },
+    maxWorkers: chosenTiers.includes('full') ? 4 : 3,
     // It only ends a test that hangs. On a busy machine, ten seconds of work can take more than a minute.
     testTimeout: 300_000,
     hookTimeout: 300_000,

@@ -11,7 +11,7 @@ const env =
 // The Node beside the package is the right one.
 if (ownNode === null) refuseOldNode(env);
 const program = fileURLToPath(new URL('../dist/instaface.js', import.meta.url));
-runProgram(program, process.argv.slice(2), { env, hasChannel: true });
+runProgram(program, process.argv.slice(2), { env });
 
 /** Null where npm has no Node for this machine. */
 function folderOfOwnNode() {

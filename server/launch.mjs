@@ -74,5 +74,4 @@ if (wanted[ownNode] === undefined) refuseOldNode(env);
 if (!isInstalled()) install();
 refuseOldNode(env);
 compile();
-// Vitest would take itself for the worker of another one, if it had a channel.
-runProgram(join(root, program), programArguments, { env, hasChannel: !program.startsWith('node_modules') });
+runProgram(join(root, program), programArguments, { env });

@@ -17,12 +17,11 @@ export function refuseOldNode(env) {
 }
 
 /** Runs the program, with this process as its end of all signals: both end in the same way. */
-export function runProgram(program, programArguments, { env, hasChannel }) {
-  // Programs of ours notice over this channel that this process is gone.
-  const channel = hasChannel ? ['ipc'] : [];
+export function runProgram(program, programArguments, { env }) {
   const child = spawn('node', ['--disable-warning=ExperimentalWarning', program, ...programArguments], {
     env: programArguments[0] === 'node' ? environmentOfNode(env) : env,
-    stdio: ['inherit', 'inherit', 'inherit', ...channel],
+    // The program notices over the channel that this process is gone.
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
   });
   // Ctrl-C reaches the child through the terminal as well; our programs take both for one signal (server/node/process/stop-signals.ts).
   const passedOn = ['SIGINT', 'SIGTERM', 'SIGHUP'];

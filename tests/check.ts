@@ -1,4 +1,4 @@
-// `npm run check`: runs all fast checks one after the other, and stops at the first that fails.
+// `npm run check`: runs the static checks and `npm test` one after the other, and stops at the first that fails.
 import { spawnSync } from 'node:child_process';
 
 interface Step {
@@ -14,7 +14,7 @@ const steps: readonly Step[] = [
   { name: 'types', command: ['tsc', '-b'] },
   { name: 'unused code', command: ['knip'] },
   { name: 'architecture', command: ['vitest', 'run', '--project', 'tidy'] },
-  { name: 'tests', command: ['vitest', 'run', '--project', '!tidy'] },
+  { name: 'tests', command: ['npm', 'test'] },
 ];
 
 for (const { name, command } of steps) {

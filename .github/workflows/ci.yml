@@ -4,18 +4,22 @@ on:
   push:
     branches: [main]
   pull_request:
+  # These two run every tier.
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.ref }}
+  group: ${{ github.event_name }} ${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     # .ci/run installs Debian's packages. The fault tests need root, namespaces and loop devices.
     container:
       image: node:24-trixie
@@ -23,6 +27,7 @@ jobs:
       volumes: [/var/lib/docker]
     env:
       DOCKER_HOST: unix:///run/own-docker.sock
+      TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'ci' }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -34,9 +39,26 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
       # The engine of the runner would see neither the folders nor the ports of this container.
       - name: Start Docker
+        if: env.TIER == 'all'
         run: |
           apt-get update
           apt-get install -y docker.io docker-compose docker-buildx iproute2 e2fsprogs
           dockerd --host "$DOCKER_HOST" >/var/log/dockerd.log 2>&1 &
           timeout 60 sh -c 'until docker info; do sleep 1; done'
-      - run: .ci/run
+      - run: .ci/run "$TIER"
+
+  first-app:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+        node: [22, 24]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: bash .ci/first-app
+        shell: bash

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { logOf, nodeId, TestNetwork } from './testing/network.ts';
 import type { LogIndex, Message, Term } from './types.ts';
 
@@ -237,7 +238,7 @@ describe('elections (Raft paper 5.2)', () => {
   });
 
   test('a split vote ends within a bounded number of rounds, also with an even number of nodes', () => {
-    for (let seed = 1; seed <= 10_000; seed++) {
+    for (let seed = 1; seed <= scaled(10_000); seed++) {
       const network = new TestNetwork({ voters: ['n1', 'n2', 'n3', 'n4'], seed });
       const leader = network.waitForLeader(200);
       expect(leader.status.term, `seed ${seed}`).toBeLessThanOrEqual(5);

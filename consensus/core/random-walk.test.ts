@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { checkLogMatching } from './testing/safety-checker.ts';
 import { TestNetwork, type TestNode } from './testing/network.ts';
 import { encodeConfiguration } from './state/configuration.ts';
@@ -180,7 +181,7 @@ class Walk {
 }
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
-const seeds = Number(process.env['SEEDS'] ?? 300);
+const seeds = scaled(300);
 const steps = 1500;
 
 test(`every safety property holds in ${seeds} seeds of ${steps} random events, and the cluster works afterwards`, () => {

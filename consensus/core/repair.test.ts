@@ -3,6 +3,7 @@
  * ever lost silently. While too many logs are damaged, no leader is elected.
  */
 import { describe, expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { bytesOf, seededRandom, nodeId, TestNetwork, type TestNode } from './testing/network.ts';
 import type { LogIndex, EntryId, Term } from './types.ts';
 
@@ -149,7 +150,7 @@ describe('a log that was replaced by an older copy', () => {
 
 test('whatever logs are damaged at whatever time, committed entries are never contradicted, and a minority of damaged logs is repaired', () => {
   const from = Number(process.env['SEED'] ?? 1);
-  const seeds = Number(process.env['SEEDS'] ?? 150);
+  const seeds = scaled(150);
   console.log(`repair: seeds ${from} to ${from + seeds - 1}`); // oxlint-disable-line no-console -- a seed is printed first
   for (let seed = from; seed < from + seeds; seed++) walk(seed);
 });

@@ -9,6 +9,7 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import type { LogIndex, NodeId, Term } from '#consensus/core/types.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { readBootstrapResponse, decideBootstrap } from './bootstrap.ts';
 import type { BootstrapResponse, BootstrapDecision, BootstrapRound, BootstrapState, Joining } from './bootstrap.ts';
 
@@ -277,7 +278,7 @@ function simulate(
 describe('a bootstrap, with crashes at every step and a wiped member', () => {
   it('creates at most one cluster, and every member that kept its disk is part of it', () => {
     const seen = { crashes: 0, wipes: 0, quarantined: 0, cameBack: 0, conflicts: 0, founded: 0 };
-    for (const seed of seeds) {
+    for (let seed = 0; seed < scaled(seeds.length); seed++) {
       const { simulation, ends } = simulate(seed, decideBootstrap);
       const kinds = new Set(ends.map(({ kind }) => kind));
       // Only a wiped member may stay outside, and it must report why.
@@ -290,6 +291,7 @@ describe('a bootstrap, with crashes at every step and a wiped member', () => {
       seen.quarantined += kinds.has('quarantined') ? 1 : 0;
       seen.cameBack += simulation.wipes > 0 && kinds.size === 1 && kinds.has('done') ? 1 : 0;
     }
+    if (!isFullLength) return;
     // Every kind of event must have occurred, or the test would prove nothing.
     for (const [what, count] of Object.entries(seen)) expect(count, what).toBeGreaterThan(0);
     expect(seen.conflicts).toBeLessThan(seen.wipes / 10);

@@ -7,6 +7,7 @@ import { Buffer } from 'node:buffer';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isAtLeast } from '#consensus/core/state/log-index.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { LogIndex, EntryId, NodeId, Persist, Term } from '../core/types.ts';
 import { newSegment, segmentHeaderLength, segmentName } from './log-format.ts';
 import { crc32c } from './crc32c.ts';
@@ -221,7 +222,7 @@ test('whatever was written, one flipped bit before the last record is repaired o
   };
   fc.assert(
     fc.property(lives, sizes, streams, (sketches, size, random) => check(sketches, size, random)),
-    { numRuns: 600 },
+    { numRuns: scaled(600) },
   );
 });
 

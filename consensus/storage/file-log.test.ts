@@ -5,6 +5,7 @@
 import path from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { LogIndex, NodeId, Persist, Term } from '../core/types.ts';
 import { NodeDisk, type Disk } from './disk.ts';
 import { openFileLog } from './file-log.ts';
@@ -146,7 +147,7 @@ describe.each(machines)('on %s', (_name, machine) => {
         }
         expect(open(disk()).recovered).toEqual({ ...state, tornBytes: 0 });
       }),
-      { numRuns: 60 },
+      { numRuns: scaled(60) },
     );
   });
 });

@@ -5,6 +5,7 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { LogIndex, NodeId, Persist, Term } from '../core/types.ts';
 import { openFileLog } from './file-log.ts';
 import type { LogStorage, RecoveredLog } from './log-storage.ts';
@@ -195,7 +196,7 @@ test('after any crashes, everything acknowledged is there, and the rest is a pre
         expect(possible).toContainEqual(stateOf(open(disk).recovered));
       },
     ),
-    { numRuns: 400 },
+    { numRuns: scaled(400) },
   );
 });
 

@@ -4,6 +4,7 @@ import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { EdgeLists, edgesHeldMax } from './edge-lists.ts';
 import { rollForward } from './values-in-tail.ts';
 
@@ -57,7 +58,7 @@ test('a packed prefix is rolled forward as a plain one is', () => {
       (plain as { prefix: ListPrefix }).prefix.edges.find(({ to }) => to === 50) ?? null,
     );
   });
-  fc.assert(property, { numRuns: 60 });
+  fc.assert(property, { numRuns: scaled(60) });
 });
 
 test('every edge of a long list is found after each change', () => {

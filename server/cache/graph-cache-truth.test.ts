@@ -13,6 +13,7 @@ import { changedKey } from '#server/graph/payload/log-payload.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { GraphCache } from './graph-cache.ts';
 import { assertTrue, checkTruth } from './testing/check-truth.ts';
 import { historyOf, type History } from './testing/random-history.ts';
@@ -77,8 +78,8 @@ test('every cached value is what the log says, after every event', () => {
   const property = fc.property(scenario, ({ sketches, events, bytesMax, notedTo }) => {
     new Run(historyOf(sketches), { bytesMax, notedTo, fault: null }, seen).all(events);
   });
-  fc.assert(property, { numRuns: 140 });
-  for (const [what, times] of Object.entries(seen)) expect(times, what).toBeGreaterThan(100);
+  fc.assert(property, { numRuns: scaled(140) });
+  if (isFullLength) for (const [what, times] of Object.entries(seen)) expect(times, what).toBeGreaterThan(100);
 });
 
 test.each(faults)('the checker notices: %s', (fault) => {
@@ -296,6 +297,6 @@ test('what entries say that were only noted is answered when it is asked for', (
       }
     },
   );
-  fc.assert(property, { numRuns: 60 });
-  expect(recalled).toBeGreaterThan(1_000);
+  fc.assert(property, { numRuns: scaled(60) });
+  if (isFullLength) expect(recalled).toBeGreaterThan(1_000);
 });

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { JsonValue } from '#server/graph/entity.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { PackedValues, packValues } from './packed-values.ts';
 
 function unpacked(values: readonly JsonValue[]): readonly JsonValue[] {
@@ -19,7 +20,7 @@ test('any values come back as they do from JSON', () => {
     const values = JSON.parse(JSON.stringify(drawn)) as JsonValue[];
     expect(unpacked(values)).toStrictEqual(values);
   });
-  fc.assert(property, { numRuns: 500 });
+  fc.assert(property, { numRuns: scaled(500) });
 });
 
 test('numbers come back on both sides of each power of two', () => {

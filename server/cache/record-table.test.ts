@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { codeOf, recordKinds, RecordTable } from './record-table.ts';
 
 /** Ids like real ones: small, close to each other, and beyond 32 bits. */
@@ -33,7 +34,7 @@ test('it finds what a Map would find, through every growth, removal and reuse', 
       [...model.values()].sort((left, right) => left - right),
     );
   });
-  fc.assert(property, { numRuns: 100 });
+  fc.assert(property, { numRuns: scaled(100) });
 });
 
 test('keys of different types and kinds with the same numbers are different records', () => {

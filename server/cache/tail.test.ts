@@ -7,6 +7,7 @@ import { touchOfKey, touchOfMutation } from '#server/graph/dependencies.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { Tail } from './tail.ts';
 import { DecodedTail } from './testing/decoded-tail.ts';
 import { historyOf, type History } from './testing/random-history.ts';
@@ -168,8 +169,8 @@ test('it answers as a plain list of decoded entries does', () => {
     }
     compared += compare({ tail, plain, history });
   });
-  fc.assert(property, { numRuns: 60 });
-  expect(compared).toBeGreaterThan(1_000);
+  fc.assert(property, { numRuns: scaled(60) });
+  if (isFullLength) expect(compared).toBeGreaterThan(1_000);
 });
 
 function compare(options: { readonly tail: Tail; readonly plain: DecodedTail; readonly history: History }): number {

@@ -4,6 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { AssociationDeclaration, Declarations } from './declarations.ts';
 import { GraphError } from './errors.ts';
 import type { Operation } from './evaluation/command.ts';
@@ -117,5 +118,5 @@ test('an association stays whole while its declaration changes', () => {
         if (present.has(id)) expect(changing.run(own, [remove(id)])).toBeNull();
     expect([present.size, changing.graph.associations.size]).toEqual([0, 0]);
   });
-  fc.assert(property, { numRuns: 2_000 });
+  fc.assert(property, { numRuns: scaled(2_000) });
 });

@@ -14,6 +14,7 @@ import { engineAt, openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
@@ -165,7 +166,7 @@ await describeEveryStore('a search by words', (databases) => {
         await store.close();
       }),
       // Failing examples are not reduced. That would take minutes, since each example creates a database.
-      { numRuns: 4, seed, endOnFailure: true },
+      { numRuns: scaled(4), seed, endOnFailure: true },
     );
   });
 });

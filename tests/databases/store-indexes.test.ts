@@ -21,6 +21,7 @@ import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
@@ -257,7 +258,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
         },
       ),
       // Failing examples are not reduced. That would take minutes, since each example creates a database.
-      { numRuns: 4, seed, endOnFailure: true },
+      { numRuns: scaled(4), seed, endOnFailure: true },
     );
   });
 

@@ -3,13 +3,14 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { seededRandom } from '#consensus/core/testing/network.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { actAs, delayRequests, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const rounds = Number(process.env['WALK_ROUNDS'] ?? 10);
+const rounds = scaled(10);
 const waiting = { timeout: 30_000 };
 const [like, status, pill] = ['[data-like]', '.card-acts a', 'section [data-show-new]'];
 /** What the reader clicks on. The likely ones are named twice. */

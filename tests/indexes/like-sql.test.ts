@@ -1,12 +1,13 @@
 // Goal: indexes in memory answer as SQL does, and an answer stays true until one of its dependencies is touched. Method: random changes and queries
-// with small bounds. The graph also changes while indexes are built, and the database lags. INDEX_SEED repeats a run, and INDEX_RUNS makes it longer.
+// with small bounds. The graph also changes while indexes are built, and the database lags. INDEX_SEED repeats a run.
 import '#tests/product/small-bounds.ts';
 import { expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { IndexedNode } from './indexed-node.ts';
 import { RandomTools } from './random-tools.ts';
 
 const firstSeed = Number(process.env['INDEX_SEED'] ?? Date.now() % 2 ** 30);
-const runs = Number(process.env['INDEX_RUNS'] ?? 10);
+const runs = scaled(10);
 console.log(`INDEX_SEED=${firstSeed}`);
 
 const caches = [
@@ -16,7 +17,7 @@ const caches = [
   { name: 'a cache without indexes', bytesMax: 10_000_000, isWhole: true, isOff: true },
 ];
 
-test.each(caches)('$name answers as the database does', { timeout: runs * 20_000 }, async (options) => {
+test.each(caches)('$name answers as the database does', { timeout: Math.max(runs, 10) * 20_000 }, async (options) => {
   const compared = { inMemory: 0, fromLagging: 0, afterChanges: 0 };
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     const [tools, node] = [new RandomTools(seed), new IndexedNode(options)];
@@ -46,6 +47,7 @@ test.each(caches)('$name answers as the database does', { timeout: runs * 20_000
     }
     node.meanwhile = () => undefined;
   }
+  if (!isFullLength) return;
   expect(options.isOff === true ? compared.fromLagging : compared.inMemory).toBeGreaterThan(10 * runs);
   expect(compared.afterChanges).toBeGreaterThan(5 * runs);
 });

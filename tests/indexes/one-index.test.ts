@@ -8,6 +8,7 @@ import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import { changedKey } from '#server/graph/payload/log-payload.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { IndexedNode } from './indexed-node.ts';
 import { RandomTools } from './random-tools.ts';
 
@@ -66,8 +67,9 @@ async function outcomes(seeds: number) {
 }
 
 test('a run that waits reads everything at the index at which it began', async () => {
-  const { inPast, repeated, wrong } = await outcomes(10);
+  const { inPast, repeated, wrong } = await outcomes(scaled(10));
   expect(wrong).toBe(0);
+  if (!isFullLength) return;
   expect(inPast).toBeGreaterThan(100);
   expect(repeated).toBeGreaterThan(10);
 });

@@ -7,6 +7,7 @@ import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
 import { Random } from '../simulation/random.ts';
 import { gatewayOf, type Execute } from '#tests/support/cluster/gateway-of-node.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 
 const served = schemaWith(`
 type Club @entity { color: String @index  members: [Person!]! @association(type: "members", inverse: "in") }
@@ -117,7 +118,7 @@ async function idsOf(where: string): Promise<readonly string[]> {
 
 test('a bulk mutation acts on what meets its conditions at its commit', async () => {
   const seen = { repeated: 0, notRepeated: 0 };
-  for (let round = 1; round <= 120; round++) {
+  for (let round = 1; round <= scaled(120); round++) {
     for (let left = random.between(1, 3); left > 0; left--) await changeSomething();
     const [where, meets] = random.pick(conditions);
     const person = random.chance(0.5) ? random.pick(people) : undefined;
@@ -137,7 +138,7 @@ test('a bulk mutation acts on what meets its conditions at its commit', async ()
     expect(await idsOf(isDeletion ? '{}' : `{ mark: { eq: ${round} } }`)).toEqual(expected);
     if (sent > 0) seen[sent > 1 ? 'repeated' : 'notRepeated'] += 1;
   }
-  expect(Math.min(seen.repeated, seen.notRepeated)).toBeGreaterThan(5);
+  if (isFullLength) expect(Math.min(seen.repeated, seen.notRepeated)).toBeGreaterThan(5);
 });
 
 test('it fails with CONFLICT if its entities change each time, and what a person cannot see does not count', async () => {

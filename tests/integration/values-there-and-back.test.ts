@@ -9,6 +9,7 @@ import { change, codeOf, newFolder } from '#server/embedded/testing/app-with-fun
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { exportTable } from '#server/files/transfer/export-table.ts';
 import { importFile } from '#server/files/transfer/import-file.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const long = 'String @constraint(maxLength: 200000)';
 const schemaWith = (fields: string): string => `type Post @entity(key: "slug") {
@@ -85,7 +86,11 @@ test('any values of declared properties come back', async () => {
       await replacePosts(graph, drawn);
       await expectSameAfterImport(graph);
     }),
-    { numRuns: 7, endOnFailure: true, examples: [[words.map((word) => ({ slug: `${word} b` }))], [afterNumbers]] },
+    {
+      numRuns: scaled(7),
+      endOnFailure: true,
+      examples: [[words.map((word) => ({ slug: `${word} b` }))], [afterNumbers]],
+    },
   );
 });
 

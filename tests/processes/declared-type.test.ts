@@ -201,7 +201,7 @@ test('the tests that read the schema pass with the new type', { timeout: 600_000
   const all = globSync('{schema/**,server/gateway/resolvers}/*.test.ts', { cwd: copy.folder });
   // Its own types have the name of the new one.
   const suites = all.filter((file) => !file.endsWith('several-types.test.ts'));
-  // Files that passed in an earlier step of `.ci/run` passed without the new type, so they must not be left out here.
+  // These tests must not enter the totals of the outer run.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^TEST_\w+_FILE$/.test(name)));
   // Each worker loads and optimizes the whole server again.
   const options = ['--reporter', 'dot', '--maxWorkers', '2'];

@@ -9,6 +9,7 @@ import { type ListPage, useLiveList } from '#server/client/react.ts';
 import { runStrictly } from '#server/client/testing/run-strictly.ts';
 import { drawer } from '#server/gateway/testing/answer-comparison.ts';
 import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const seed = Number(process.env['LIST_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`LIST_SEED=${seed}`);
@@ -194,7 +195,7 @@ test.each([
   await shown.loadUpTo(60);
   const draw = drawer(seed);
   const gone: string[] = [];
-  for (let step = 1; step <= 45; step++) {
+  for (let step = 1; step <= scaled(45); step++) {
     // The last entries stay, so that none of the others moves beyond the end.
     const id = shown.ids()[draw(40)] ?? '';
     const edge = { from: shelf, type: 'holds', to: id };

@@ -3,7 +3,7 @@ import './small-bounds.ts';
 
 import { vi } from 'vitest';
 import type * as timeSlices from '#server/gateway/context/time-slices.ts';
-import { shortOrLong } from '#tests/support/long-form.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { testSeeds } from './seeds.ts';
 
 // Time slices also end at random points, so that answers are interrupted although the graphs are small.
@@ -12,7 +12,6 @@ vi.mock('#server/gateway/context/time-slices.ts', async (original) => {
   return { ...slices, isSliceOver: () => slices.isSliceOver() || Math.random() < 0.01 };
 });
 
-// The seeds of the long form have every kind between them. After a change of the draws, choose others by what a run of new seeds prints.
-testSeeds(
-  shortOrLong({ seeds: [9], haveEveryKind: false }, { seeds: [2, 3, 9, 17, 468, 928, 1000], haveEveryKind: true }),
-);
+// These seeds have every kind between them. After a change of the draws, choose others by what a run of new seeds prints.
+const seeds = [9, 2, 3, 17, 468, 928, 1000];
+testSeeds({ seeds: seeds.slice(0, scaled(seeds.length)), haveEveryKind: isFullLength });

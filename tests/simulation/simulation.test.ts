@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { coverageGaps, coverageLine } from './consensus/checkers/coverage.ts';
 import { mutantNamed, mutants } from './all-mutants.ts';
 import { catchMutant, outcomeLine } from './catch-mutant.ts';
@@ -13,7 +14,7 @@ import { runSeeds, seedsFrom } from './run-seeds.ts';
 import { keptSeeds } from './kept-seeds.ts';
 
 const threads = 2;
-const seedCount = 2000;
+const seedCount = scaled(2000);
 /** Time limit on two shared cores. The seeds take less than a minute on a quiet machine. */
 const runMsMax = 600_000;
 
@@ -33,7 +34,7 @@ test(
     });
     process.stdout.write(`simulation: ${coverageLine(results)}; ${(elapsedMs / 1000).toFixed(1)} s\n`);
     expect(failures).toEqual([]);
-    expect(coverageGaps(results)).toEqual([]);
+    if (isFullLength) expect(coverageGaps(results)).toEqual([]);
   },
 );
 

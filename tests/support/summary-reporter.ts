@@ -1,6 +1,5 @@
 import { appendFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
-import { addPassedFiles } from './passed-files.ts';
 
 const messageLengthMax = 400;
 
@@ -27,7 +26,6 @@ export default class SummaryReporter implements Reporter {
     if (failedFile) appendFileSync(failedFile, failures.map((failure) => `${failure}\n`).join(''));
     const timesFile = process.env['TEST_TIMES_FILE'];
     if (timesFile) appendFileSync(timesFile, modules.map(timeLine).join(''));
-    addPassedFiles(modules);
   }
 }
 

@@ -2,6 +2,7 @@
 // packed are unpacked. Node has the same compression streams as browsers.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { packText, unpackText } from './operation-address.ts';
 
 test('any text comes back, and needs no escape in an address', async () => {
@@ -11,7 +12,7 @@ test('any text comes back, and needs no escape in an address', async () => {
       expect(packed).toMatch(/^[\w-]+$/);
       expect(await unpackText(packed)).toBe(text);
     }),
-    { numRuns: 200 },
+    { numRuns: scaled(200) },
   );
 });
 

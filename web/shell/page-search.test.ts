@@ -2,9 +2,10 @@
 import { defaultParseSearch, defaultStringifySearch } from '@tanstack/react-router';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { PERSON_VIEWS, personSearchOf, clusterSearchOf, type PersonSearchParams } from './page-search.ts';
 
-const runs = { numRuns: 1_000 };
+const runs = { numRuns: scaled(1_000) };
 /** Includes words that could be read as a number, a boolean or JSON. */
 const word = fc.oneof(
   fc.string({ minLength: 1, maxLength: 20, size: 'max' }),

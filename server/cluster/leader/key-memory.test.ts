@@ -8,6 +8,7 @@ import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { LogPayload, RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import { LoggedEntry, decodePayload } from '#server/graph/payload/decode-payload.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { Expiry } from './key-expiry.ts';
 import { KeyMemory } from './key-memory.ts';
@@ -190,7 +191,7 @@ describe('a command', () => {
           if (doneAtMs !== null && passedMs - doneAtMs < day) expect(became).toBe('replayed');
         });
       }),
-      { numRuns: 150 },
+      { numRuns: scaled(150) },
     );
   });
 
@@ -202,7 +203,7 @@ describe('a command', () => {
           else if (passedMs - doneAtMs > 3 * day && !key.startsWith('order')) expect(became).not.toBe('done');
         });
       }),
-      { numRuns: 150 },
+      { numRuns: scaled(150) },
     );
   });
 

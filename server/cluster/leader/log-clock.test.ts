@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { LogPayload } from '#server/graph/payload/log-payload.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { LogClock } from './log-clock.ts';
 
 const minute = 60_000;
@@ -114,7 +115,7 @@ describe('log time', () => {
           if (youngest !== undefined) expect(cluster.passedMs - youngest.atMs).toBeGreaterThanOrEqual(lifetimeMs);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: scaled(500) },
     );
   });
 

@@ -5,6 +5,7 @@ import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { rollEntities, rollPage, type EntitiesQuery, type PageQuery, type PageResult } from './result-roll.ts';
 
 const from = 1 as EntityId;
@@ -66,7 +67,7 @@ test('a page that is rolled forward is the beginning of what a later read gives'
         if (rolled.complete) expect(rolled).toEqual(truth);
       },
     ),
-    { numRuns: 3_000 },
+    { numRuns: scaled(3_000) },
   );
 });
 
@@ -83,7 +84,7 @@ const type = fc.constantFrom('User', 'Status');
 
 test('all entities of a type that are rolled forward are what a later read gives, or are asked for again', () => {
   let again = 0;
-  const runs = 3_000;
+  const runs = scaled(3_000);
   fc.assert(
     fc.property(
       fc.array(type, { maxLength: 6 }),
@@ -118,5 +119,5 @@ test('all entities of a type that are rolled forward are what a later read gives
     ),
     { numRuns: runs },
   );
-  expect(again).toBeLessThan(runs / 4);
+  if (isFullLength) expect(again).toBeLessThan(runs / 4);
 });

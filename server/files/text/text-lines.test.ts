@@ -5,6 +5,7 @@ import { PassThrough } from 'node:stream';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { array, assert, asyncProperty, constantFrom, integer, string } from 'fast-check';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { textLines } from './text-lines.ts';
 
 const encodings = {
@@ -51,7 +52,7 @@ test('every encoding, packing and line end gives the same lines, in pieces of an
         expect(await linesOf(pack(encode(text)), pieceBytes)).toEqual(expected);
       },
     ),
-    { numRuns: 1_000 },
+    { numRuns: scaled(1_000) },
   );
 });
 

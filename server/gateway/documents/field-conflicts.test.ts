@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { buildSchema, OverlappingFieldsCanBeMergedRule, parse, validate } from 'graphql';
 import { expect, it } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { fieldConflicts } from './field-conflicts.ts';
 import { validationRules } from './validation-rules.ts';
 
@@ -44,8 +45,8 @@ it('accepts the same documents as the rule of graphql-js', () => {
     results[isValid ? 'accepted' : 'refused'] += 1;
     expect(fieldConflicts(schema, document, 50).length === 0).toBe(isValid);
   });
-  fc.assert(agrees, { numRuns: 1_000 });
-  expect(Math.min(results.accepted, results.refused)).toBeGreaterThan(50);
+  fc.assert(agrees, { numRuns: scaled(1_000) });
+  if (isFullLength) expect(Math.min(results.accepted, results.refused)).toBeGreaterThan(50);
 });
 
 it('names two of many different fields, where they stand in the text', () => {

@@ -17,6 +17,7 @@ import {
   parse,
 } from 'graphql';
 import { expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { schema } from '../testing/test-gateway.ts';
 import { compileArguments, compileVariables } from './compiled-inputs.ts';
 
@@ -79,10 +80,10 @@ test('variables of every type are read as by graphql-js', () => {
         expect(read(given).coerced).toEqual(coerced);
         if (coerced !== undefined) valid += 1;
       });
-      fc.assert(property, { numRuns: 30 });
+      fc.assert(property, { numRuns: scaled(30) });
     }
   }
-  expect(valid).toBeGreaterThan(1_000);
+  if (isFullLength) expect(valid).toBeGreaterThan(1_000);
 });
 
 test('arguments of every root field are made from variables as by graphql-js', () => {
@@ -107,7 +108,7 @@ test('arguments of every root field are made from variables as by graphql-js', (
           );
         },
       );
-      fc.assert(property, { numRuns: 30 });
+      fc.assert(property, { numRuns: scaled(30) });
     }
   }
 });
@@ -128,9 +129,9 @@ test('input objects that are written in the document are read as by graphql-js',
       );
       compared += 1;
     });
-    fc.assert(property, { numRuns: 30 });
+    fc.assert(property, { numRuns: scaled(30) });
   }
-  expect(compared).toBeGreaterThan(300);
+  if (isFullLength) expect(compared).toBeGreaterThan(300);
 });
 
 test('lists and constants that are written in the document are read as by graphql-js', () => {

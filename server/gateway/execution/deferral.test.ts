@@ -5,6 +5,7 @@
 import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { randomSelection } from '../testing/random-selection.ts';
 import { TestGateway } from '../testing/test-gateway.ts';
 import type { IncrementalResult } from './deferral.ts';
@@ -87,9 +88,9 @@ test('random queries in parts are the answer in one piece', async () => {
       expect(parts.map(({ hasNext }) => hasNext)).toEqual([true, false]);
       deferred += 1;
     }),
-    { numRuns: 350 },
+    { numRuns: scaled(350) },
   );
-  expect(deferred).toBeGreaterThan(100);
+  if (isFullLength) expect(deferred).toBeGreaterThan(100);
 });
 
 const query = `query ($id: ID!, $late: Boolean = true) { user(id: $id) { name friends(first: 2) { nodes { handle

@@ -10,6 +10,7 @@ import { randomSelection } from '../testing/random-selection.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { TestGateway } from '../testing/test-gateway.ts';
 import { BotControl } from '#server/modules/bot/bot-control.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { Reader } from '../context/reader.ts';
 import { executableSchema } from './executable-schema.ts';
@@ -97,9 +98,9 @@ test('random operations are answered as by the executor of graphql', async () =>
       const { errors } = await expectSame(text, { id: ids['ada'], first: draw(2) * 5_000 + 1, yes: draw(2) === 0 });
       if (errors.length > 0) failed += 1;
     }),
-    { numRuns: 1_000 },
+    { numRuns: scaled(1_000) },
   );
-  expect(failed).toBeGreaterThan(10);
+  if (isFullLength) expect(failed).toBeGreaterThan(10);
 });
 
 describe('a program', () => {

@@ -3,6 +3,7 @@
 import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
 import { buildSchema, execute, getOperationAST, parse, type OperationDefinitionNode } from 'graphql';
 import { expect, test, vi } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { compileOperation, StartedProgram } from './operation-program.ts';
 
@@ -40,7 +41,7 @@ test('a value that fails in a later time slice makes the same values null', asyn
       expect(paths).toEqual(expect.arrayContaining(right.errors?.map(({ path }) => path?.join()) ?? []));
       if (right.errors !== undefined) seen[right.data === null ? 'wholly' : 'partly'] += 1;
     }),
-    { numRuns: 2_000 },
+    { numRuns: scaled(2_000) },
   );
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
+  if (isFullLength) expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
 });

@@ -4,6 +4,7 @@
 import { expect, test, vi } from 'vitest';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { AnswerComparison, compareWhileChanging, drawer } from '../testing/answer-comparison.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
@@ -33,7 +34,10 @@ test.each([2 ** 24, 2 ** 18])(
   async (bytesMax) => {
     const cache = new ResponseCache(bytesMax);
     const node = new AnswerComparison(new TestGateway().node, cache);
-    expect(await compareWhileChanging([node], { ...options, draw: drawer(seed) })).toEqual([]);
+    expect(
+      await compareWhileChanging([node], { ...options, changes: scaled(options.changes), draw: drawer(seed) }),
+    ).toEqual([]);
+    if (!isFullLength) return;
     expect(node.again).toBeGreaterThan(200);
     expect(cache.stats().outdated).toBeGreaterThan(50);
   },

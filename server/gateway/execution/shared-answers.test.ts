@@ -1,6 +1,7 @@
 // Goal: people share whole answers, and each still gets exactly their own. Method: while rights change at random, everybody asks a gateway that caches
 // every answer, and one that caches none.
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { PublicEntities } from '../rules/public-entities.ts';
 import { ReadAuthorizer } from '../rules/read-authorizer.ts';
 import { ask, forum, logins, queries as withParts, randomHistory } from '../testing/changing-rights.ts';
@@ -22,13 +23,13 @@ const queries = [
 ];
 
 /** The queries to which somebody got a wrong answer. */
-async function differing(asked: readonly string[]): Promise<ReadonlySet<string>> {
+async function differing(asked: readonly string[], steps = 30): Promise<ReadonlySet<string>> {
   vi.spyOn(CacheBenefit.prototype, 'admits').mockReturnValue(true);
   onTestFinished(() => void vi.restoreAllMocks());
   const graph = await forum();
   const { any, changeAt } = randomHistory(graph, 3);
   const found = new Set<string>();
-  for (let step = 0; step < 30; step++) {
+  for (let step = 0; step < steps; step++) {
     await changeAt(step);
     for (const query of [...asked, ...asked, ...asked]) {
       const subject = any([...logins, null]);
@@ -48,7 +49,7 @@ function markShared({ responseCache }: TestGateway): void {
 stopClock();
 
 test('everybody gets their own answer, however rights change', async () => {
-  expect(await differing([...queries, ...withParts])).toEqual(new Set());
+  expect(await differing([...queries, ...withParts], scaled(30))).toEqual(new Set());
 });
 
 test.each([

@@ -1,6 +1,7 @@
 // Goal: every page of a list along paths is right, whatever its paths, arguments and rules are, while the graph grows. Method: random fields and
 // graphs with many equal times. Each page is compared with a reference that tries every way. `PATHS_SEED` repeats a run.
 import { expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { drawer } from '../testing/answer-comparison.ts';
 import { NaivePaths, type Arrival, type NaiveField } from '../testing/naive-paths.ts';
 import { PathGraph, pathSchema, type Link } from '../testing/path-graph.ts';
@@ -206,9 +207,8 @@ async function checkTrial(trial: Trial): Promise<number> {
 
 test('random lists are those of the reference, page by page', { timeout: 300_000 }, async () => {
   let compared = 0;
-  for (let round = 0; round < Number(process.env['PATHS_ROUNDS'] ?? 12); round++)
-    compared += await checkTrial(new Trial(seed + round));
-  expect(compared).toBeGreaterThan(200);
+  for (let round = 0; round < scaled(12); round++) compared += await checkTrial(new Trial(seed + round));
+  if (isFullLength) expect(compared).toBeGreaterThan(200);
 });
 
 test('an empty cache answers a list whose entities are reached both through granted lists and through others', async () => {

@@ -7,6 +7,7 @@ import type { Operation } from '#server/graph/evaluation/command.ts';
 import { comparePositions, encodeCursor, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { at, TestGateway, type Data } from '../testing/test-gateway.ts';
 
 const begin = Date.parse('2026-01-01T00:00:00.000Z');
@@ -175,5 +176,5 @@ test.each(lists)('$field', async ({ field, on, edge, expected }) => {
       await walk(graph, first);
     }
   });
-  await fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: scaled(60) });
 });

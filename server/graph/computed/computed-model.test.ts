@@ -2,6 +2,7 @@
 // random commands on a view that knows nothing at first, compared with numbers that are computed from the whole graph.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { AssociationDeclaration, Computation, Declarations, Progress } from '../declarations.ts';
 import type { PropertyDeclaration } from '../declarations.ts';
 import type { AppFunctions, FunctionContext } from '../evaluation/app-functions.ts';
@@ -225,7 +226,7 @@ test('computed properties are true between the changes of a function, also if so
       library.expectTrue();
     }
   });
-  fc.assert(property, { numRuns: 40 });
+  fc.assert(property, { numRuns: scaled(40) });
 });
 
 test('a deletion in several commits lowers the sums at the other ends of its associations', () => {

@@ -1,6 +1,7 @@
 /** Goal: a deletion treats what depends on the entity as declared. Method: photos with comments that need one, likes and frames. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
 import type { EntityId } from '../identifiers.ts';
 import { checkGraph } from '../testing/check-graph.ts';
@@ -206,6 +207,6 @@ test('a deletion removes exactly what depends on the entity, or nothing, in few 
       expect([...graph.replayed.entities.keys()]).toEqual(isHeld ? before : before.filter((each) => !gone.has(each)));
     },
   );
-  fc.assert(property, { numRuns: 300 });
-  expect(refused).toBeGreaterThan(10);
+  fc.assert(property, { numRuns: scaled(300) });
+  if (isFullLength) expect(refused).toBeGreaterThan(10);
 });

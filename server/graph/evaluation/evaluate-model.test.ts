@@ -5,6 +5,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import type { Command } from './command.ts';
 import { evaluate, type Evaluation } from './evaluate.ts';
 import { KeysMissing } from './graph-view.ts';
@@ -27,7 +28,8 @@ test('a command changes the graph as the model says, whatever came before it', (
       for (const kind of kinds) seen.set(kind, (seen.get(kind) ?? 0) + 1);
     }
   });
-  fc.assert(property, { numRuns: 400 });
+  fc.assert(property, { numRuns: scaled(400) });
+  if (!isFullLength) return;
   // The random commands covered these kinds often, and each of these refusals.
   for (const kind of [
     'change-association-type',

@@ -2,6 +2,7 @@
 import * as fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { PackedWriter, uuidAt, writeUuid } from './msgpack.ts';
 
 const packr = new Packr({ useRecords: false, variableMapSize: true, copyBuffers: true, useToJSON: false });
@@ -52,7 +53,7 @@ test('values are written as msgpackr writes them', () => {
     for (const each of written) write(writer, each);
     expect(bytesOf(writer).equals(Buffer.concat(written.map((each) => packr.pack(each))))).toBe(true);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  fc.assert(property, { numRuns: scaled(1_000) });
 });
 
 test('hashes and UUIDs are written as their bytes', () => {

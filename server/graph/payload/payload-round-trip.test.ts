@@ -3,6 +3,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { v7 } from 'uuid';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { JsonValue, Properties } from '../entity.ts';
 import { AssertionFailed, errorCodes } from '../errors.ts';
 import type { EntityId, LogIndex, NodeId } from '../identifiers.ts';
@@ -256,7 +257,7 @@ describe.each([
           expect(error).toBeInstanceOf(AssertionFailed);
         }
       }),
-      { numRuns: 2_000 },
+      { numRuns: scaled(2_000) },
     );
   });
 });

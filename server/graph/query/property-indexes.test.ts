@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { Computation, PropertyDeclaration, PropertyKind } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId, LogIndex } from '../identifiers.ts';
@@ -79,7 +80,7 @@ test('an update that changes the value of a property changes one of its names', 
         expect(namesInEntity(each).filter((name) => changed?.includes(name))).not.toEqual([]);
     expect(changedNames(before, structuredClone(before))).toEqual([]);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  fc.assert(property, { numRuns: scaled(1_000) });
 });
 
 test('the beginning of a large deletion changes more than properties', () => {

@@ -8,6 +8,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { stopClock } from '#server/gateway/testing/stopped-clock.ts';
 import { at, TestGateway, type Data } from '#server/gateway/testing/test-gateway.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { findPath, pathBounds, type PathBounds } from './friend-path.ts';
 
 type Friends = ReadonlyMap<number, readonly number[]>;
@@ -90,7 +91,7 @@ describe('a path through any graph', () => {
         expectShortest(friends, search, await path);
         expect(await findPath(readerOf(friends, true), search)).toEqual(path);
       }),
-      { numRuns: 500 },
+      { numRuns: scaled(500) },
     );
   });
 
@@ -113,9 +114,9 @@ describe('a path through any graph', () => {
           refusals += 1;
         }
       }),
-      { numRuns: 500 },
+      { numRuns: scaled(500) },
     );
-    expect(refusals).toBeGreaterThan(10);
+    if (isFullLength) expect(refusals).toBeGreaterThan(10);
   });
 
   test('is found at each bound, and refused one beyond it', () => {

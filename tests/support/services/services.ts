@@ -56,7 +56,7 @@ export function describeWithService<Service extends FoundService>(
 ): void {
   if (!isMissing(service)) {
     afterAll(() => service.stop?.());
-    describe(`${name}, ${service.name}`, { meta: { differsInFullRun: true } }, () => suite(service));
+    describe(`${name}, ${service.name}`, () => suite(service));
     return;
   }
   leaveOut(name, service.reason);

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { egoSearchOf, keptPosition, readEgoView, writeEgoView, keptZoom, zoomed, ZOOM_MAX } from './ego-view.ts';
 import type { EgoView } from './ego-view.ts';
 
@@ -26,7 +27,7 @@ describe('the view of a drawing in its address', () => {
         const search = JSON.parse(JSON.stringify(writeEgoView(view))) as Record<string, unknown>;
         expect(readEgoView(egoSearchOf(search))).toEqual(view);
       }),
-      { numRuns: 500 },
+      { numRuns: scaled(500) },
     );
   });
 

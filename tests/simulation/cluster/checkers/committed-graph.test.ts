@@ -6,6 +6,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
 import { NaiveGraph } from '#tests/support/graphs/naive-graph.ts';
 import { entriesOf, graphChange } from '#tests/support/graphs/random-entries.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { CommittedGraph } from './committed-graph.ts';
 
 test('every key has the same value as in a naive replay, at every index', () => {
@@ -24,7 +25,7 @@ test('every key has the same value as in a naive replay, at every index', () => 
       }
       for (const key of keys) expect(graph.valueAt(key, 0 as LogIndex)).toEqual(new NaiveGraph().value(key));
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(60) },
   );
 });
 

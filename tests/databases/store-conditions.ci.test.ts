@@ -36,6 +36,7 @@ import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/test-databases.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
@@ -263,7 +264,7 @@ await describeEveryPrivateStore('a store', (databases) => {
         }
         await store.close();
       }),
-      { numRuns: 4, seed, endOnFailure: true },
+      { numRuns: scaled(4), seed, endOnFailure: true },
     );
   });
 

@@ -10,6 +10,7 @@ import { dependencyOnKey, dependenciesOfQuery, touchDependencies } from '#server
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
 import type { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { LastTouched } from './last-touched.ts';
 import { historyOf, type History } from './testing/random-history.ts';
 
@@ -79,8 +80,8 @@ test.each([64, 1_000, 1_000_000])('no change goes unnoticed, with a table of %i 
     changed += found.changed;
     expect(found.missed).toBe(0);
   });
-  fc.assert(property, { numRuns: 40 });
-  expect(changed).toBeGreaterThan(1_000);
+  fc.assert(property, { numRuns: scaled(40) });
+  if (isFullLength) expect(changed).toBeGreaterThan(1_000);
 });
 
 test.each(['entity-put', 'entity-removed', 'key-put', 'association-put', 'association-removed', 'count-put'] as const)(

@@ -1,6 +1,7 @@
 // Goal: people share the cached parts of answers, and each still gets exactly their own answer. Method: while rights change at random, people, a
 // visitor and an operator ask the same queries with and without parts. Each query has one kind of decision, so that no other one covers for it.
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { SharedAnswer } from '../execution/shared-answers.ts';
 import { ask, forum, logins, queries, randomHistory } from '../testing/changing-rights.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
@@ -31,7 +32,7 @@ beforeEach(() => {
 });
 
 test('shared parts give everybody their own answer, however rights change', async () => {
-  expect(await differing(1, 42)).toEqual(new Set());
+  expect(await differing(1, scaled(42))).toEqual(new Set());
 });
 
 test('that is also so if decisions have to wait for later time slices', async () => {

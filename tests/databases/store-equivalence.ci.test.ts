@@ -13,6 +13,7 @@ import { listsPage, tablePage } from '#server/graph/testing/table-rows.ts';
 import type { NaiveGraph } from '#tests/support/graphs/naive-graph.ts';
 import { entriesOf, graphChange, handleOf } from '#tests/support/graphs/random-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const claim = claimOf(1);
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
@@ -36,7 +37,7 @@ await describeEveryStore('a store', (databases) => {
         });
       }),
       // Making a counterexample smaller would take many databases, and longer than the test may.
-      { numRuns: 8, seed, endOnFailure: true },
+      { numRuns: scaled(8), seed, endOnFailure: true },
     );
   });
 });

@@ -2,6 +2,7 @@
 // holder asks again only if one of its dependencies was touched. Its last answer is compared with a fresh one that shares nothing.
 import { assert, expect, test } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
 import { DocumentCache } from '../documents/document-cache.ts';
 import { Actors } from '../rules/actors.ts';
@@ -69,8 +70,8 @@ function narrowQueries({ notes, clubs, people }: Awaited<ReturnType<typeof forum
 stopClock();
 
 test.each([
-  { seed: 1, stepMs: 0, steps: 36 },
-  { seed: 2, stepMs: 0.4, steps: 15 },
+  { seed: 1, stepMs: 0, steps: scaled(36) },
+  { seed: 2, stepMs: 0.4, steps: scaled(15) },
 ])('everybody has their own answer, if a step of work takes $stepMs ms', { timeout: 180_000 }, async (options) => {
   let nowMs = performance.now();
   performance.now = () => (nowMs += options.stepMs);
@@ -90,7 +91,7 @@ test.each([
         JSON.stringify(await ask(graph.alone, subject, query)),
       );
   }
-  expect(hits()).toBeGreaterThan(options.steps);
+  if (isFullLength) expect(hits()).toBeGreaterThan(options.steps);
   for (const { sharing } of all) sharing.leave();
   expect(holders.size).toBe(0);
 });
