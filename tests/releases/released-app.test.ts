@@ -2,6 +2,7 @@
 // from their data folders, backup files and archives. Method: these are kept in `tests/fixtures`.
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import sharp from 'sharp';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { restoreUntilCommand } from '#server/command-line/archive-commands.ts';
@@ -24,6 +25,7 @@ import {
   signIn,
   type AlbumAnswer,
 } from '#tests/support/stored-data/fixture-app.ts';
+import { sides } from '#tests/support/stored-data/fixture-gallery.ts';
 
 const envOf = (fixture: DataFixture) => ({ ...fixture.env, INSTAFACE_ACCOUNTS: '1' });
 
@@ -53,6 +55,8 @@ describe.each([
   ['backup file of 0.2.1', 'accounts', fromBackup],
   ['data folder of 0.3.0', 'archive', fromFolder],
   ['backup file and archive of 0.3.0', 'archive', fromBackup],
+  ['data folder of 0.4.0', 'pictures', fromFolder],
+  ['backup file and archive of 0.4.0', 'pictures', fromBackup],
 ] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
@@ -111,5 +115,27 @@ describe.each([
     expect(await essaysOf('mira')).toMatchObject({
       essays: { nodes: [...lost, { title: 'Denied' }, { title: 'Draft' }, { notes: `Notes: ${longText}` }] },
     });
+  });
+
+  if (fixture === 'archive') return;
+
+  test('large and private pictures are whole, and the private ones need their signature', async () => {
+    type Answer = { readonly gallery: { readonly poster: string; readonly scans: readonly string[] } };
+    const { token } = await signIn(url(), 'noor');
+    const { gallery } = await askForData<Answer>(
+      url(),
+      '{ gallery(name: "Hall") { poster scans } }',
+      {},
+      bearing(token),
+    );
+    const sideOf = async (address: string): Promise<number> => {
+      const bytes = await (await fetch(`${url()}/${address}`)).bytes();
+      return (await sharp(bytes).raw().toBuffer({ resolveWithObject: true })).info.width;
+    };
+    expect({ poster: await sideOf(gallery.poster), scans: await Promise.all(gallery.scans.map(sideOf)) }).toEqual(
+      sides,
+    );
+    expect(await sideOf(`${gallery.poster}?size=tiny`)).toBe(160);
+    for (const scan of gallery.scans) expect((await fetch(`${url()}/${scan.split('?')[0]}`)).ok).toBe(false);
   });
 });

@@ -1,6 +1,6 @@
 // Goal: the data of every released version opens completely: a compacted log, a node that joined later, a declared type, recorded keys, and a
 // deletion of which some of five commits were made. Method: the folders are kept in `tests/fixtures`, with the answers that their API gave.
-import { cpSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -16,13 +16,14 @@ import {
   readFixture,
   untilLeavingIsDeleted,
 } from '#tests/support/stored-data/data-fixture.ts';
+import { listsOfPrints, readPrints, type PrintEdge } from '#tests/support/stored-data/fixture-gallery.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { copyProgram } from '#tests/support/stored-data/program-copy.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** All statuses, also those whose authors have been deleted. */
-const statuses = { 'v0.1': 0, 'log-2': 706, 'log-2-search': 704, accounts: 617, archive: 628 } as const;
+const statuses = { 'v0.1': 0, 'log-2': 706, 'log-2-search': 704, accounts: 617, archive: 628, pictures: 610 } as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {
   const fixture = readFixture(name);
@@ -67,6 +68,24 @@ describe.each(fixtureNames)('the data of %s', (name) => {
   test('handles that were taken are still taken', async () => {
     expect(await codeOfCreating('User', { handle: 'written', name: 'Written later' })).toBe('CONFLICT');
   });
+
+  if (existsSync(fixture.cursors))
+    test.each(Object.entries(listsOfPrints))(
+      'a stored cursor leads to the entries after its own: %s',
+      async (kind, list) => {
+        const stored: Readonly<Record<string, readonly PrintEdge[]>> = JSON.parse(
+          readFileSync(fixture.cursors, 'utf8'),
+        );
+        for (const url of cluster.urls) {
+          const titlesAfter = async (cursor: string | null) =>
+            (await readPrints(url, list, cursor)).map(({ node }) => node.title);
+          const all = await titlesAfter(null);
+          expect(stored[kind]).toHaveLength(all.length);
+          for (const { cursor, node } of stored[kind] ?? [])
+            expect(await titlesAfter(cursor), node.title).toEqual(all.slice(all.indexOf(node.title) + 1));
+        }
+      },
+    );
 
   // The first release had no types of one's own, and no members that join later.
   if (photos === undefined) return;

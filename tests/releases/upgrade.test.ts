@@ -14,6 +14,7 @@ import {
   readFixture,
   untilLeavingIsDeleted,
 } from '#tests/support/stored-data/data-fixture.ts';
+import { listsOfPrints, readPrints } from '#tests/support/stored-data/fixture-gallery.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
 import {
@@ -48,6 +49,20 @@ async function pagesOfUsers(urls: readonly string[]): Promise<readonly object[]>
     pages.push(await askUntilAnswered(urls[nth % urls.length] ?? '', query, { after }));
   }
   return pages;
+}
+
+/** Each node lists all prints, and goes on from its own cursor. */
+async function expectAllPrints(urls: readonly string[]): Promise<void> {
+  for (const url of urls)
+    for (const list of Object.values(listsOfPrints)) {
+      const edges = await readPrints(url, list);
+      expect(edges, list).toHaveLength(6);
+      const rest = await readPrints(url, list, edges[1]?.cursor);
+      expect(
+        rest.map(({ node }) => node),
+        list,
+      ).toEqual(edges.slice(2).map(({ node }) => node));
+    }
 }
 
 test('nodes of the former release are replaced one by one under load, and nothing is lost', async () => {
@@ -97,13 +112,11 @@ test('nodes of the former release are replaced one by one under load, and nothin
     expect((await sendPicture(node.url)).status).toBe(201);
     expect(await silentMisses(urls)).toEqual([]);
     expect(await pagesOfUsers(urls)).toEqual(sortedUsers);
+    await expectAllPrints(urls);
     // The last node to be replaced.
     await lead('n3');
-    // A node of 0.3.0 cannot keep an entity hidden while it comes back, whether it answers or leads.
-    for (const url of node.options.id === 'n3' ? [] : urls) {
-      const refusal = () => lead('n3').then(() => undeleteNothing(url, fixture.backup).then(String, String));
-      await expect.poll(refusal, { timeout: stepMsMax }).toContain('finish the upgrade');
-    }
+    for (const url of urls) expect(await undeleteNothing(url, fixture.backup)).toBe(0);
+    await expectAllPrints(urls);
     expect(await silentMisses(urls)).toEqual([]);
   });
   await client.stop();

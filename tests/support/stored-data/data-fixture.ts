@@ -7,14 +7,14 @@ import { waitFor } from '../wait.ts';
 
 /**
  * `v0.1` was written by commit c0ffbdd, `log-2` by 59018cc, which changed the formats of log and identity, `log-2-search` by 78c7983, which
- * added tables for search and indexes to the database, `accounts` by f009438d (0.2.1), and `archive` by 6af94b90 (0.3.0).
- * `write-fixture.ts` describes their contents.
+ * added tables for search and indexes to the database, `accounts` by f009438d (0.2.1), `archive` by 6af94b90 (0.3.0),
+ * and `pictures` by 5e171213 (0.4.0). `write-fixture.ts` describes their contents.
  */
-export const fixtureNames = ['v0.1', 'log-2', 'log-2-search', 'accounts', 'archive'] as const;
+export const fixtureNames = ['v0.1', 'log-2', 'log-2-search', 'accounts', 'archive', 'pictures'] as const;
 export type FixtureName = (typeof fixtureNames)[number];
 
 /** The release before this one: during an upgrade its nodes work together with today's. */
-export const formerRelease: FixtureName = 'archive';
+export const formerRelease: FixtureName = 'pictures';
 
 /** A data folder written by an earlier version, with the program of that version and the answers of its API. */
 export interface DataFixture {
@@ -30,6 +30,8 @@ export interface DataFixture {
   /** The archive of one node, from 0.3.0 on. Never give it to a node, which would remove its old segments. */
   readonly archive: string;
   readonly contents: GraphContents;
+  /** A JSON file with the edges of `listsOfPrints`, from 0.4.0 on. */
+  readonly cursors: string;
 }
 
 export function readFixture(name: FixtureName): DataFixture {
@@ -43,6 +45,7 @@ export function readFixture(name: FixtureName): DataFixture {
     env: settingsOfApp(folder),
     backup: join(folder, 'backup.db'),
     archive: join(folder, 'archive'),
+    cursors: join(folder, 'cursors.json'),
     contents: JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as GraphContents,
   };
 }

@@ -1,9 +1,10 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/archive
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/pictures
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
 // That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded
-// idempotency keys, an unfinished large deletion, all that `fixture-app.ts` writes, a backup file and an archive.
+// idempotency keys, an unfinished large deletion, all that `fixture-app.ts` and `fixture-gallery.ts` write, a
+// backup file and an archive.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,6 +21,7 @@ import { contentsQuery, photosQuery } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
 import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
 import { writeApp, writeLostEssay } from './fixture-app.ts';
+import { listsOfPrints, readPrints, writeGallery } from './fixture-gallery.ts';
 import { unpackProgram } from './program-copy.ts';
 
 /** Each is posted and liked by the user to be deleted, which makes the deletion take five commits. */
@@ -66,6 +68,9 @@ try {
     ...(await askForData<object>(url, contentsQuery)),
     ...(await askForData<object>(url, photosQuery)),
   };
+  const cursors: Record<string, unknown> = {};
+  for (const [name, list] of Object.entries(listsOfPrints)) cursors[name] = await readPrints(url, list);
+  writeFileSync(join(target, 'cursors.json'), `${JSON.stringify(cursors, null, 1)}\n`);
   const leaving = await addLeavingUser(url);
   await untilMaterialized(url);
   await killInDeletion(cluster, [...cluster.nodes, learner], leaving);
@@ -85,7 +90,9 @@ async function startWithApp(): Promise<TestCluster> {
   const first = await startCluster({ program: old.program, env: { ...env, INSTAFACE_ACCOUNTS: '1' } });
   try {
     const leader = await first.leader();
-    await writeApp(leader.url, await operatorToken(leader.options.secret));
+    const token = await operatorToken(leader.options.secret);
+    await writeApp(leader.url, token);
+    await writeGallery(leader.url, token);
     await Promise.all(first.nodes.map((node) => node.stop(10_000)));
     return await startCluster({ program: old.program, env, data: first.folder });
   } finally {
