@@ -3,7 +3,9 @@ FROM node:24-slim
 WORKDIR /app
 COPY package*.json *.tgz ./
 # The optional packages of Instaface include a second Node. Remove --omit=optional if a package of yours needs its own.
-RUN npm ci --omit=dev --omit=optional --no-audit --no-fund && install -d -o node -g node /data
+# An app of pnpm or Yarn has no lock file for `npm ci`.
+RUN npm $([ -f package-lock.json ] && echo ci || echo install) --omit=dev --omit=optional --no-audit --no-fund \
+  && install -d -o node -g node /data
 # The same switches as in `npm start`.
 ENV INSTAFACE_ACCOUNTS=1 INSTAFACE_SOCIAL=0
 ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_PEER_HOST=0.0.0.0 \

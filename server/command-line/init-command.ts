@@ -1,7 +1,7 @@
 /** `init`: writes the files of `docs/starter-app` and new secrets into the folder of an app. It replaces no file. */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { functionFiles, usualPathIn } from '#server/config/own-schema.ts';
 import { isProgram, programFolder } from '#server/config/program-folder.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -28,7 +28,7 @@ export function initCommand(folder: string): string {
     ...(hasApp ? ['This folder has an app. Check its switches in the Dockerfile and in the script `start`.'] : []),
     ...warningsOf(folder, manifest),
     'Next: `npm test`, `npm start`, or `docker compose up --build`.',
-    'See node_modules/instaface/docs/tutorial.md to add a page, and deploying.md beside it.',
+    `See ${relative(folder, join(programFolder, 'docs', 'tutorial.md'))} to add a page, and deploying.md beside it.`,
   ].join('\n');
 }
 
@@ -87,7 +87,7 @@ function addScripts(folder: string, manifest: Members): readonly string[] {
 function warningsOf(folder: string, { dependencies }: Members): readonly string[] {
   const warnings: string[] = [];
   const source = isObject(dependencies) ? dependencies['instaface'] : null;
-  if (typeof source !== 'string' || !/^file:(\.\/)?[^/\\]+\.tgz$/.test(source))
+  if (typeof source !== 'string' || !/^(file:)?(\.\/)?[^/\\]+\.tgz$/.test(source))
     warnings.push(
       'the image needs the packed file of Instaface: copy it here, and run `npm install ./instaface-*.tgz`',
     );

@@ -1,15 +1,21 @@
-import { findPackageJSON } from 'node:module';
 import { dirname, join } from 'node:path';
 import { readFileSync, existsSync } from 'node:fs';
-
-const packageFile = findPackageJSON(import.meta.url);
-if (packageFile === undefined) throw new Error(`There is no package.json above ${import.meta.url}.`);
 
 /**
  * The folder of the program, with `package.json`, `schema/`, `dist/` and `web/dist/`: a clone or an installed package. All other paths must
  * start here, not at the path of a module, because compiled files are in another folder than their sources.
  */
-export const programFolder = dirname(packageFile);
+export const programFolder = packageFolderOf(import.meta.dirname);
+
+/**
+ * Node's `findPackageJSON` fails under Yarn's Plug'n'Play. On Windows it returns a namespaced path, from which Node 22
+ * cannot start a program.
+ */
+function packageFolderOf(folder: string): string {
+  if (existsSync(join(folder, 'package.json'))) return folder;
+  if (dirname(folder) === folder) throw new Error(`There is no package.json above ${import.meta.url}.`);
+  return packageFolderOf(dirname(folder));
+}
 
 export function ownVersion(): string {
   const text = readFileSync(join(programFolder, 'package.json'), 'utf8');

@@ -1,4 +1,4 @@
-import { fork, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createBirpc, type BirpcReturn } from 'birpc';
@@ -107,8 +107,10 @@ class JobProcess {
   #end: { readonly reason: string; readonly running: number } | null = null;
 
   constructor(options: JobRunnerOptions, onEnded: () => void) {
-    const child = fork(processFile, [options.file], {
-      ...inheritedOptions(process),
+    const { env, execArgv } = inheritedOptions(process);
+    const child = spawn(process.execPath, [...execArgv, processFile, options.file], {
+      env,
+      windowsHide: true,
       // For dates and bytes.
       serialization: 'advanced',
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

@@ -106,6 +106,7 @@ export class NodeProcess {
     ];
     // Secrets are passed in the environment: every user of the machine can see arguments.
     const child = spawn(command, commandLine, {
+      windowsHide: true,
       env: {
         // In production graphql-js omits run-time checks of what types and tests have checked.
         NODE_ENV: 'production',

@@ -142,7 +142,12 @@ function startBot(urls: readonly string[], rate: number, token: string | null, s
   const seed = String(Date.now() % 1_000_000_007);
   const words = [ownProgram, 'bot', '--url', urls.join(','), '--rate', String(rate), '--seed', seed, '--quiet'];
   const env = { ...process.env, ...(token !== null && { INSTAFACE_TOKEN: token }) };
-  const bot = spawn(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'], detached: true });
+  const bot = spawn(process.execPath, words, {
+    env,
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    detached: true,
+    windowsHide: true,
+  });
   say(`The bot sends ${rate} mutations per second (--no-bot turns it off).`);
   return bot;
 }

@@ -1,4 +1,4 @@
-import { fork, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { extname, join } from 'node:path';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Decoded, DecoderAnswer, DecoderTask } from './decoder-process.ts';
@@ -36,7 +36,13 @@ class Decoder {
 
   #start(): ChildProcess {
     // It gets none of the node's secrets. It ends with the node, since then its channel closes.
-    const child = fork(program, { env: {}, execArgv: [], serialization: 'advanced', stdio: 'ignore' });
+    const child = spawn(process.execPath, [program], {
+      // Under Yarn's Plug'n'Play, Node finds sharp only with these options.
+      env: 'pnp' in process.versions ? { NODE_OPTIONS: process.env['NODE_OPTIONS'] } : {},
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+      windowsHide: true,
+    });
     child.on('message', (answer: DecoderAnswer) => {
       if (child === this.#child) this.#onAnswer?.(answer);
     });
