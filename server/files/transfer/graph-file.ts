@@ -6,7 +6,6 @@
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
-import { isDateTime } from '#server/graph/date-time.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import {
   UnreadLines,
@@ -80,7 +79,7 @@ export function readLine(text: string, location = { file: 'graph', line: 1 }): G
       `${name} must be ${wanted === 'object' ? 'an' : 'a'} ${wanted}${example}, not ${shown(line[name])}`,
     );
   }
-  if (createdAt !== undefined && (typeof createdAt !== 'string' || !isDateTime(createdAt)))
+  if (createdAt !== undefined && typeof createdAt !== 'string')
     throw new UsageError(`createdAt must be a time such as "2026-11-22T09:41:08.120Z", not ${shown(createdAt)}`);
   const files = line['pictures'];
   if (files !== undefined && kindOf(files) !== 'object')
