@@ -9,12 +9,12 @@ import { Worker } from 'node:worker_threads';
 import { createBirpc } from 'birpc';
 import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
 import { importFile } from './functions-file.ts';
-import { describe, resultAsJson } from './given-values.ts';
+import { resultAsJson } from './given-values.ts';
 import { executeWith, refusalIn, type JobError, type SendOperation, type SentByJob } from './job-client.ts';
+import { sentResponse } from './route-response.ts';
 
 /** Only results of a bounded size reach the node. */
 const resultBytesMax = 1_048_576;
-const responseBytesMax = 4 * 1_048_576;
 
 export interface JobCall {
   readonly function: string;
@@ -170,20 +170,4 @@ app.catch(() => undefined);
 
 function requestOf({ url, method, headers, body }: SentRequest, signal: AbortSignal): Request {
   return new Request(url, { method, headers, signal, ...(method !== 'GET' && { body }) });
-}
-
-async function sentResponse(response: unknown): Promise<SentResponse> {
-  if (!(response instanceof Response) || response.type === 'error')
-    throw new TypeError(`a route must return a Response, not ${describe(response)}`);
-  const parts: Uint8Array[] = [];
-  let bytes = 0;
-  const body: AsyncIterable<Uint8Array> | null = response.body;
-  for await (const part of body ?? []) {
-    if ((bytes += part.length) > responseBytesMax)
-      throw new RangeError(`the response has more than ${responseBytesMax} bytes`);
-    parts.push(part);
-  }
-  // `fetch` decodes the body of a response, and leaves its header.
-  const headers = [...response.headers].filter(([name]) => name !== 'content-encoding' || response.type === 'default');
-  return { status: response.status, headers, body: Buffer.concat(parts) };
 }
