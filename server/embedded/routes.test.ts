@@ -1,4 +1,8 @@
-import { expect, test } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
+import { expect, onTestFinished, test } from 'vitest';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { appWith } from './testing/app-with-functions.ts';
 
@@ -57,6 +61,57 @@ test('a route gets the raw request, and is closed to visitors unless it is opene
     [500, ...run('new Response(new ReadableStream({ pull: (stream) => stream.enqueue(new Uint8Array(1e6)) }))')],
   ] as const)
     expect((await ask(path, init)).status, JSON.stringify(init)).toBe(status);
+});
+
+test('a route follows the rules of HTTP for HEAD, caches, redirects and connections', async () => {
+  const { graph } = await appWith(schema, functions, { memory: true, port: 0 });
+  const ask = async (path: string, init: RequestInit = {}) => {
+    const answer = await fetch(`${graph.url}/${path}`, { redirect: 'manual', ...init });
+    return { ...Object.fromEntries(answer.headers), status: answer.status, text: await answer.text() };
+  };
+  const run = (body: string, headers = {}) => ask('api/run', { method: 'PUT', body, headers });
+  expect(await ask('api/me', { method: 'HEAD' })).toMatchObject({ status: 200, 'content-length': '4', text: '' });
+  expect(await ask('api/run', { method: 'HEAD' })).toMatchObject({ status: 405, allow: 'PUT' });
+  for (const method of ['POST', 'OPTIONS'])
+    expect(await ask('api/me', { method })).toMatchObject({ allow: 'GET, HEAD' });
+  for (const path of ['api/me', 'graphql?query={__typename}', 'graphql?query={__typename}'])
+    expect(await ask(path)).toMatchObject({ status: 200, vary: 'Origin' });
+
+  const headers = '{ vary: "Accept", connection: "X-Hop", "x-hop": "1", "content-length": "9" }';
+  const known = await run(`new Response(null, { status: 304, headers: ${headers} })`);
+  expect(known).toMatchObject({ status: 304, vary: 'Accept, Origin' });
+  for (const name of ['x-hop', 'content-length']) expect(known).not.toHaveProperty(name);
+  expect(await run('Response.redirect(request.url, 303)')).toMatchObject({
+    status: 303,
+    location: `${graph.url}/api/run`,
+  });
+  expect(await run('Response.json(request.headers.has("connection"))')).toMatchObject({ text: 'false' });
+
+  const ofForm = (site: string) => run('new Response()', { origin: 'null', 'sec-fetch-site': site });
+  expect([await ofForm('same-origin'), await ofForm('cross-site')]).toMatchObject([{ status: 200 }, { status: 403 }]);
+  expect(await ofForm('same-origin')).not.toHaveProperty('access-control-allow-origin');
+});
+
+test('a response is readable whether another service or the route has compressed it', async () => {
+  // Its first byte alone is a valid Brotli stream.
+  const text = '3 words, repeated. '.repeat(9);
+  const encoders = { gzip: gzipSync, br: brotliCompressSync, deflate: deflateSync, zstd: zstdCompressSync };
+  const bodies = new Map(Object.entries(encoders).map(([name, encode]) => [name, encode(text)]));
+  const service = createServer(({ url = '' }, response) => {
+    response.writeHead(200, { 'content-encoding': url.slice(1), connection: 'close' }).end(bodies.get(url.slice(1)));
+  });
+  await once(service.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void service.close());
+  const { graph } = await appWith(schema, functions, { memory: true, port: 0 });
+  for (const [name, bytes] of bodies) {
+    const fetched = `fetch('http://127.0.0.1:${(service.address() as AddressInfo).port}/${name}')`;
+    for (const body of [
+      fetched,
+      `${fetched}.then((it) => new Response(it.body, it))`,
+      `new Response(Uint8Array.of(${bytes.join()}), { headers: { 'content-encoding': '${name}' } })`,
+    ])
+      expect(await (await fetch(`${graph.url}/api/run`, { method: 'PUT', body })).text(), body).toBe(text);
+  }
 });
 
 test('a banned person can use only routes with GET, and cannot delete their account', async () => {

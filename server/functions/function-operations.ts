@@ -1,7 +1,7 @@
 import { OperationTypeNode } from 'graphql';
 import * as is from '#consensus/collections/checks.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
-import type { Caller } from '#server/gateway/context/caller.ts';
+import type { Caller, CallerCheck } from '#server/gateway/context/caller.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
@@ -36,13 +36,22 @@ export interface RunningCall {
 /** `known`: the receipts that a job has so far. */
 export type ExecuteOperation = (operation: SentByJob, known: Receipts, call?: RunningCall) => Promise<OperationAnswer>;
 
+interface Gateway {
+  readonly engine: OperationEngine;
+  /** Absent: the graph has no port, so no caller has a token. */
+  readonly access?: CallerCheck;
+}
+
 /** Executes the operations of an app's async functions, with the rights of an operator or of their caller. */
-export function operationsAt(engine: OperationEngine, node: string): ExecuteOperation {
+export function operationsAt({ access, engine }: Gateway, node: string): ExecuteOperation {
   const requestIds = new RequestIds(node);
   return async ({ query, variables, idempotencyKey, isOfCaller }, known, call) => {
     const added = new Map<string, MutationAnswer>();
     const client = isOfCaller ? call?.caller : operator;
     if (!client?.role) return refused('UNAUTHENTICATED', 'the caller has no valid token');
+    const checkCaller = async () => (isOfCaller && call ? access?.refusalOf(call.caller) : null);
+    const before = await checkCaller();
+    if (before) return refused(before.code, before.message);
     const request = engine.prepare(
       { query, variables },
       {
@@ -56,10 +65,14 @@ export function operationsAt(engine: OperationEngine, node: string): ExecuteOper
         aroundMutation: (mutation, mutate) => mutateOnce(mutation, mutate, { known, added }),
       },
     );
-    if (call?.mayMutate === false && 'operation' in request && request.operation.type === OperationTypeNode.MUTATION)
+    const isMutation = 'operation' in request && request.operation.type === OperationTypeNode.MUTATION;
+    if (call?.mayMutate === false && isMutation)
       return refused('FUNCTION_FAILED', 'the function of a query cannot execute a mutation');
     const result =
       'errors' in request ? { ...request, data: null, extensions: undefined } : await engine.answer(request, 'one');
+    // A node that is behind may learn only during a query that the session has ended. The leader checks mutations.
+    const after = isMutation ? null : await checkCaller();
+    if (after) return refused(after.code, after.message);
     const report = result.extensions?.['instaface'];
     const made = {
       receipts: Object.fromEntries(added),

@@ -74,11 +74,11 @@ export async function startGateway(options: GatewayOptions, opened?: PublicPort)
 class Gateway {
   readonly port: number;
   /** Replaces the accepted tokens, and closes connections whose role has changed. */
-  readonly renewCredentials = (credentials: Credentials): void => this.#access.renew(credentials);
+  readonly renewCredentials = (credentials: Credentials): void => this.access.renew(credentials);
   readonly #options: GatewayOptions;
   readonly #addresses: ClientAddresses;
   readonly #origins: AllowedOrigins;
-  readonly #access: Access;
+  readonly access: Access;
   readonly #rate: RateLimit;
   readonly engine: OperationEngine;
   readonly #graphql: GraphqlRoute;
@@ -98,23 +98,23 @@ class Gateway {
     this.#origins = new AllowedOrigins(config, service);
     const { position, clients: counts } = options.thread ?? { position: 0, clients: newClientCounts() };
     const services = openModules(options, (origin) => this.#origins.isNamed(origin));
-    this.#access = new Access(config, log, sessionsOf(services));
+    this.access = new Access(config, log, sessionsOf(services));
     this.#rate = new RateLimit({ ...config.limits, counts });
     this.engine = new OperationEngine(options, services);
     this.#requestIds = new RequestIds(service.nodeId, { first: position, step: counts.connections.length });
     this.#graphql = new GraphqlRoute({
       engine: this.engine,
-      access: this.#access,
+      access: this.access,
       watchPace: (response) => this.#watchPace(response),
     });
     this.#routes = services.flatMap(({ routes = [] }) => routes);
     const { asyncFunctions } = options;
     this.#functionRoutes =
-      asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access: this.#access, rate: this.#rate });
+      asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access: this.access, rate: this.#rate });
     this.#webSockets = new WebSocketEndpoint({
       engine: this.engine,
       log,
-      access: this.#access,
+      access: this.access,
       rate: this.#rate,
       slowConsumers: this.#slowConsumers,
       messageBytesMax: config.limits.requestBodyBytesMax,
@@ -227,7 +227,7 @@ class Gateway {
     const { requestBodyBytesMax } = this.#options.config.limits;
     if (Number(headers['content-length'] ?? 0) > requestBodyBytesMax) return refuseLarge(exchange, requestBodyBytesMax);
     const [token, address] = [bearerToken(request), this.#addresses.of(request)];
-    const found = this.#access.clientOf(token, address);
+    const found = this.access.clientOf(token, address);
     const early = isPromise(found) ? await found : found;
     if (request.destroyed) return;
     const retryAfterSeconds = this.#rate.take(early.name);
@@ -238,7 +238,7 @@ class Gateway {
     const body = await arriving;
     if (method === 'POST' && body === null) return;
     // The token may have been revoked, or its role lowered, while the body was on its way.
-    const present = isPromise(arriving) ? this.#access.clientOf(token, address) : early;
+    const present = isPromise(arriving) ? this.access.clientOf(token, address) : early;
     const client = isPromise(present) ? await present : present;
     if (client.role === null) return refuseStranger(exchange, client.problem);
     await this.#graphql.serve(exchange, { body, client, token, address, requestId });
@@ -249,11 +249,12 @@ class Gateway {
     const { request, response } = exchange;
     const { headers, method } = request;
     const isAllowed = this.#origins.isAllowed(headers);
-    if (isAllowed && headers.origin !== undefined) {
+    // A cache must not give a page the answer to a request without an origin, which lacks the headers below.
+    if (method !== 'POST' || headers.origin !== undefined) response.setHeader('vary', 'Origin');
+    if (isAllowed && headers.origin !== undefined && headers.origin !== 'null') {
       response.setHeader('access-control-allow-origin', headers.origin);
       response.setHeader('access-control-allow-credentials', 'true');
       response.setHeader('access-control-expose-headers', 'x-request-id');
-      response.setHeader('vary', 'Origin');
     }
     if (!isAllowed) refuseOrigin(exchange);
     else if (method === 'OPTIONS') replyPreflight(exchange, methods);
@@ -263,12 +264,12 @@ class Gateway {
 
   async #onModulePost(exchange: Exchange, route: Extract<Route, { path: string }>): Promise<void> {
     const { request } = exchange;
-    if (this.#isOfPage(exchange)) return;
+    if (this.#isOfPage(exchange, 'POST')) return;
     if (request.method !== 'POST') {
       const message = 'only POST is allowed here';
       return refuse(exchange, { status: 405, code: 'BAD_INPUT', message, headers: { allow: 'POST' } });
     }
-    const client = await this.#access.clientOf(bearerToken(request), this.#addresses.of(request));
+    const client = await this.access.clientOf(bearerToken(request), this.#addresses.of(request));
     if (request.destroyed) return;
     const retryAfterSeconds = this.#rate.take(client.name, route.operations);
     const message = client.role && lackOfRole('write', client.role);
@@ -310,10 +311,10 @@ class Gateway {
   async #onMetrics(exchange: Exchange): Promise<void> {
     const { request } = exchange;
     const address = this.#addresses.of(request);
-    const client = await this.#access.clientOf(bearerToken(request), address);
+    const client = await this.access.clientOf(bearerToken(request), address);
     if (client.role === null) return refuseStranger(exchange, client.problem);
     const hasSubject = Boolean(this.#options.declarations.rules?.subject);
-    if (this.#access.isPerson(client, { hasSubject }))
+    if (this.access.isPerson(client, { hasSubject }))
       return refuse(exchange, { status: 403, code: 'FORBIDDEN', message: 'metrics are for operators' });
     const { metrics } = this.#options;
     reply(exchange, { status: 200, headers: { 'content-type': metrics.contentType }, body: await metrics.metrics() });

@@ -95,5 +95,5 @@ own.stop = () => {
     .then(() => tracing?.close())
     .finally(() => process.exit(0));
 };
-own.execute = operationsAt(gateway.engine, config.nodeId);
+own.execute = operationsAt(gateway, config.nodeId);
 await host.isServing();

@@ -133,7 +133,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (http === null || port === null || webFiles === null) {
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
-    await executeWith(operationsAt(engine, nodeId));
+    await executeWith(operationsAt({ engine }, nodeId));
     return { service, engine, url: null, stop };
   }
   if (config.limits.gatewayThreads > 0) {
@@ -152,7 +152,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const gateway = await http.startGateway({ ...parts, webFiles, metrics: metrics.registry }, port);
   opened.add(() => gateway.close());
   opened.add(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
-  await executeWith(operationsAt(gateway.engine, nodeId));
+  await executeWith(operationsAt(gateway, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
   return { service, engine: gateway.engine, url: config.publicUrl, stop };
 }

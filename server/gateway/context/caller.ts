@@ -1,4 +1,5 @@
 import type { ClientRole } from '#server/config/config.ts';
+import type { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Actor } from '../rules/actors.ts';
@@ -13,10 +14,22 @@ export interface Caller {
   readonly subject: string | null;
   readonly session: Session | undefined;
   readonly actor: Actor | undefined;
+  /** Its token is checked again after each wait. Null: it is the program that embeds the graph. */
+  readonly sent: SentToken | null;
   /** The id of its entity. */
   readonly me: string | null;
   /** The commit that its reads must include. */
   readonly atLeast: LogIndex;
   readonly address: string;
   readonly requestId: string;
+}
+
+export interface SentToken {
+  /** Undefined: the request had none. */
+  readonly token: string | undefined;
+}
+
+export interface CallerCheck {
+  /** Why a caller no longer has the rights with which its call began. Null: it still has them. Never rejects. */
+  refusalOf(caller: Caller): Promise<GraphError | null>;
 }

@@ -19,7 +19,7 @@ import { VisibleChanges } from '../rules/visible-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
 import { admitCaller } from '../rules/admit-caller.ts';
 import type { AsyncFunctions } from './async-functions.ts';
-import type { Caller } from './caller.ts';
+import type { Caller, CallerCheck } from './caller.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
@@ -41,6 +41,9 @@ export interface RequestDetails {
   readonly address?: string;
   readonly origin?: string | undefined;
   readonly role?: ClientRole;
+  /** The token of a request over the network, and what checks it again after an async function. */
+  readonly token?: string | undefined;
+  readonly access?: CallerCheck;
   /** The subject of its token. Null: it has none. */
   readonly subject?: string | null;
   /** Undefined: it has not signed in. */
@@ -209,8 +212,19 @@ export class OperationContext {
       options.session?.index() ?? 0,
       this.#latestCommit,
     ) as LogIndex;
-    const caller = { actor, address, atLeast, client, owner, requestId, role, session, subject };
+    const sent = options.request.access === undefined ? null : { token: options.request.token };
+    const caller = { actor, address, atLeast, client, owner, requestId, role, sent, session, subject };
     return admitCaller({ ...options, sessions: this.sessions }, caller, field);
+  }
+
+  /**
+   * Lets all further look-ups fail if the caller has lost its rights during a call. The function's own values still
+   * arrive, since it may have ended the session itself.
+   */
+  async checkCallerAgain(caller: Caller): Promise<void> {
+    const { reader, request } = this.#options;
+    const refusal = await request.access?.refusalOf(caller);
+    if (refusal) reader.fail(refusal);
   }
 
   /** Null: nobody signs in here. */

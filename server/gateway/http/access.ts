@@ -4,13 +4,15 @@ import { unescape } from 'node:querystring';
 import { verifiedTokensFor } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
+import type { Caller, CallerCheck } from '../context/caller.ts';
 import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { SessionCheck } from '../context/module-services.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
+import { lackOfRole } from '../rules/roles.ts';
 import type { Client, Identity, KnownClient } from './client.ts';
 import { clientAt } from './client-addresses.ts';
 import { TokenVerifier, ownerOfSubject } from './json-web-tokens.ts';
-import type { TokenProblem } from './reply.ts';
+import { tokenProblems, type TokenProblem } from './reply.ts';
 
 /** The longest delay of a timer in Node.js, about 25 days. Then the connection is closed, and a client whose token is valid comes again. */
 const waitMsMax = 2 ** 31 - 1;
@@ -30,7 +32,7 @@ export interface Held {
 }
 
 /** Identifies clients and their roles by their tokens. If no tokens are configured, everyone who reaches the port may do everything. */
-export class Access {
+export class Access implements CallerCheck {
   readonly #log: Log;
   /** Null: nobody signs in here. */
   readonly sessions: SessionCheck | null;
@@ -93,6 +95,19 @@ export class Access {
       if (!this.#held.has(held)) return;
       if (client.role === null || held.update?.(client) === false) held.end();
     });
+  }
+
+  async refusalOf({ role, sent, session, subject }: Caller): Promise<GraphError | null> {
+    if (sent === null) return null;
+    const now = await this.clientOf(sent.token, undefined);
+    if (now.role === null) {
+      const reason = now.problem;
+      return typeof reason === 'string' ? new GraphError('UNAUTHENTICATED', tokenProblems[reason], { reason }) : reason;
+    }
+    // A session stays with its person when they get another name.
+    const isSameClient = session !== undefined || now.subject === subject;
+    if (isSameClient && role !== null && lackOfRole(role, now.role) === null) return null;
+    return new GraphError('FORBIDDEN', 'the caller has lost rights while the function was running');
   }
 
   /** The client, according to the tokens that are accepted when the result is ready. Never rejects. */

@@ -37,11 +37,11 @@ export class AllowedOrigins {
    */
   isAllowed({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
     if (origin === undefined) return true;
+    // Only the browser itself can set this header, not a page. The browser knows the address of its page, even if
+    // proxies change `Host` on the way, or if a referrer policy makes the origin of a form `null`.
+    if (site === 'same-origin') return true;
     const from = canonicalOrigin(origin);
     if (from === null) return false;
-    // Only the browser itself can set this header, not a page. The browser knows the address of its page, even if proxies change `Host` on
-    // the way.
-    if (site === 'same-origin') return true;
     // If TLS ends at a proxy, the page uses https, but the request arrives here over http.
     const schemes = ['http', 'https'];
     if (host !== undefined && schemes.some((scheme) => from === canonicalOrigin(`${scheme}://${host}`))) return true;

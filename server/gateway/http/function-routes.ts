@@ -6,7 +6,7 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { anyChange } from '#server/graph/rules/actions.ts';
 import { callKey } from '../context/async-functions.ts';
 import type { AsyncFunctions, FunctionRoute, SentRequest, SentResponse } from '../context/async-functions.ts';
-import type { Caller } from '../context/caller.ts';
+import type { Caller, SentToken } from '../context/caller.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
 import { Actors } from '../rules/actors.ts';
 import { admitCaller } from '../rules/admit-caller.ts';
@@ -47,15 +47,18 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
   INTERNAL_SERVER_ERROR: 500,
 };
 
-/** A response can replace them. The web client has the same origin, so by default a page of a route runs no script. */
+/**
+ * Headers that a response can replace. The web client has the same origin, so by default a page of a route runs no
+ * script. Without `allow-same-origin`, or with `no-referrer`, its forms would send `Origin: null` like a foreign page.
+ */
 const defaultHeaders = {
   ...commonHeaders,
   'cache-control': 'no-store',
-  'content-security-policy': 'sandbox allow-forms',
+  'content-security-policy': 'sandbox allow-forms allow-same-origin',
+  'referrer-policy': 'same-origin',
 };
-/** They are about one connection (RFC 9110, 7.6.1), or about how the body is sent. */
-const connectionHeaders =
-  /^(connection|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|content-length)$/;
+/** Headers about one connection (RFC 9110, 7.6.1), or about how the body is sent over it. */
+const hopByHop = /^(connection|expect|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade)$/;
 
 /** The routes that have this path, the most exact one first. */
 export function routesAt(path: string, all: readonly FunctionRoute[]): readonly FunctionRoute[] {
@@ -64,7 +67,7 @@ export function routesAt(path: string, all: readonly FunctionRoute[]): readonly 
 }
 
 export function methodsOf(routes: readonly FunctionRoute[]): string {
-  return [...new Set(routes.map(({ method }) => method))].join(', ');
+  return [...new Set(routes.flatMap(({ method }) => (method === 'GET' ? [method, 'HEAD'] : method)))].join(', ');
 }
 
 export class FunctionRoutes {
@@ -79,7 +82,7 @@ export class FunctionRoutes {
   async serve(exchange: Exchange, asked: Asked): Promise<void> {
     const { request, response } = exchange;
     const { config, rate } = this.#options;
-    const route = asked.routes.find(({ method }) => method === request.method);
+    const route = asked.routes.find(({ method }) => method === routeMethod(request));
     if (route === undefined) {
       const allow = methodsOf(asked.routes);
       return refuse(exchange, {
@@ -103,7 +106,7 @@ export class FunctionRoutes {
     if (isRefused(exchange, route, client)) return;
     response.setHeader('x-request-id', asked.requestId);
     try {
-      const caller = await this.#admit(client, route, asked);
+      const caller = await this.#admit({ ...client, token: bearerToken(request) }, route, asked);
       const identity = [caller.owner, route.function, request.url, hash('sha256', body)];
       const key = callKey(request.headers['idempotency-key']?.toString() ?? null, identity);
       const sent = sentRequest(request, body, config.siteUrl ?? config.publicUrl);
@@ -125,9 +128,9 @@ export class FunctionRoutes {
     return isForeign && client.role === 'operate' ? stranger(address, 'TOKEN_MISSING') : client;
   }
 
-  #admit(client: Client, route: FunctionRoute, { address, requestId }: Asked): Promise<Caller> {
+  #admit(client: Client & SentToken, route: FunctionRoute, { address, requestId }: Asked): Promise<Caller> {
     const { access, declarations, service } = this.#options;
-    const { name, owner, role, session, subject } = client;
+    const { name, owner, role, session, subject, token } = client;
     const actor = client.role === null ? undefined : this.#actors.of(client);
     return admitCaller(
       { declarations, service, sessions: access.sessions },
@@ -138,6 +141,7 @@ export class FunctionRoutes {
         subject,
         session,
         actor,
+        sent: { token },
         atLeast: 0 as LogIndex,
         address: clientAt(address),
         requestId,
@@ -160,20 +164,45 @@ function isRefused(exchange: Exchange, { visitors }: FunctionRoute, client: Clie
   return message !== null;
 }
 
-function sentRequest(
-  { headersDistinct, method = 'GET', url = '' }: IncomingMessage,
-  body: Buffer,
-  site: string,
-): SentRequest {
+/** HEAD is answered like GET (RFC 9110, 9.3.2). Node leaves the body out. */
+function routeMethod({ method = 'GET' }: IncomingMessage): string {
+  return method === 'HEAD' ? 'GET' : method;
+}
+
+function sentRequest(request: IncomingMessage, body: Buffer, site: string): SentRequest {
+  const { headersDistinct, url = '' } = request;
   const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) =>
     values.map((value): [string, string] => [name, value]),
   );
-  return { method, url: site.replace(/\/$/, '') + url, headers, body: new Uint8Array(body) };
+  return {
+    method: routeMethod(request),
+    url: site.replace(/\/$/, '') + url,
+    // A route may pass them on to `fetch`, which refuses hop-by-hop headers.
+    headers: withoutHopByHop(headers),
+    body: new Uint8Array(body),
+  };
 }
 
-function respond({ response }: Exchange, { status, headers, body }: SentResponse): void {
+function respond({ request, response }: Exchange, { status, headers: given, body }: SentResponse): void {
+  const headers = new Headers(withoutHopByHop(given));
+  // Node adds the length only if it sends the body.
+  if (request.method === 'HEAD' && status !== 204 && status !== 304) headers.set('content-length', String(body.length));
+  else headers.delete('content-length');
+  if (!listedIn(given, 'vary').some((name) => name === 'origin' || name === '*')) headers.append('vary', 'Origin');
   response.statusCode = status;
   response.setHeaders(new Map(Object.entries(defaultHeaders)));
-  response.setHeaders(new Headers(headers.filter(([name]) => !connectionHeaders.test(name))));
+  response.setHeaders(headers);
   response.end(body);
+}
+
+type HeaderList = SentResponse['headers'];
+
+function withoutHopByHop(headers: HeaderList): HeaderList {
+  const named = listedIn(headers, 'connection');
+  return headers.filter(([name]) => !hopByHop.test(name) && !named.includes(name));
+}
+
+/** The items of a header that is a list, in lower case. */
+function listedIn(headers: HeaderList, header: string): readonly string[] {
+  return headers.flatMap(([name, value]) => (name === header ? value.toLowerCase().split(/[\s,]+/) : []));
 }

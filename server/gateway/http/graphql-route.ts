@@ -55,7 +55,7 @@ export class GraphqlRoute {
   }
 
   async serve(exchange: Exchange, asked: GraphqlRequest): Promise<void> {
-    const { engine } = this.#options;
+    const { access, engine } = this.#options;
     const { request, response } = exchange;
     // The client has disconnected. The event `close` has already been emitted, so a listener that is added now would never be called.
     if (response.destroyed) return;
@@ -81,7 +81,7 @@ export class GraphqlRoute {
       const prepared = await inSlice(() =>
         engine.prepare(
           operationInBody(request, body),
-          originOf(request, asked, { actor, cacheKey, atLeast, asText: true }),
+          originOf(request, asked, { access, actor, cacheKey, atLeast, asText: true }),
         ),
       );
       if (response.destroyed) return;
@@ -100,7 +100,7 @@ export class GraphqlRoute {
   }
 
   async #serveByYoga(exchange: Exchange, asked: GraphqlRequest): Promise<void> {
-    const { engine, watchPace } = this.#options;
+    const { access, engine, watchPace } = this.#options;
     const { request, response } = exchange;
     const { body, client, requestId } = asked;
     const { accept } = request.headers;
@@ -109,7 +109,7 @@ export class GraphqlRoute {
       const actor = engine.actorOf(client);
       const cacheKey = body === null ? cacheKeyIn(request, body, { role: client.role, actor }) : undefined;
       const asText = wholeAnswerType(accept) !== null;
-      return engine.prepare(sent, originOf(request, asked, { actor, cacheKey, atLeast, asText }));
+      return engine.prepare(sent, originOf(request, asked, { access, actor, cacheKey, atLeast, asText }));
     };
     const execute = (prepared: OperationRequest): ReturnType<OperationEngine['answer']> => {
       if (response.destroyed) return {};
@@ -201,8 +201,14 @@ export class GraphqlRoute {
 
 function originOf(
   { headers, socket }: IncomingMessage,
-  { address, client, requestId }: GraphqlRequest,
-  { actor, asText, atLeast, cacheKey }: Required<Pick<OperationRequest, 'actor' | 'cacheKey' | 'atLeast' | 'asText'>>,
+  { address, client, requestId, token }: GraphqlRequest,
+  {
+    access,
+    actor,
+    asText,
+    atLeast,
+    cacheKey,
+  }: Required<Pick<OperationRequest, 'access' | 'actor' | 'cacheKey' | 'atLeast' | 'asText'>>,
 ): RequestOrigin {
   return {
     client: client.name,
@@ -216,6 +222,8 @@ function originOf(
     traceparent: traceparentOf(headers),
     signal: closingOf(socket),
     role: client.role,
+    token,
+    access,
     actor,
     cacheKey,
     atLeast,

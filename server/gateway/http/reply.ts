@@ -115,6 +115,7 @@ export function replyPreflight(exchange: Exchange, methods = 'GET, POST'): void 
   const asked = exchange.request.headers['access-control-request-headers'] ?? '';
   const isList = /^[\w-]+(?: *, *[\w-]+)*$/.test(asked) && asked.length <= headerNamesCharactersMax;
   const headers = {
+    allow: methods,
     'access-control-allow-methods': methods,
     'access-control-allow-headers': isList
       ? asked

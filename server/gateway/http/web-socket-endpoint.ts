@@ -80,6 +80,8 @@ interface Extra {
   become(client: KnownClient, token: string | undefined): boolean;
   /** Closes the connection with a code after which clients connect again, and the reason. */
   refuse(problem: TokenProblem | GraphError): void;
+  /** The token that the client was identified by. */
+  token?: string | undefined;
   /** See `OperationRequest`. */
   readonly beforeResult: () => MaybePromise<void>;
   /** The mutations that are being executed. */
@@ -213,7 +215,7 @@ export class WebSocketEndpoint {
 
   /** Returns the arguments for `execute` and `subscribe`, or the errors of the operation. */
   #prepare(sent: SentOperation, extra: Extra, client: KnownClient): ExecutionArgs | readonly GraphQLError[] {
-    const { engine, nextRequestId } = this.#options;
+    const { access, engine, nextRequestId } = this.#options;
     const { name, owner, role, session, subject } = client;
     const { address, beforeResult, liveQueries, origin, signal, subscriptions } = extra;
     let prepared: OperationRequest | RequestErrorResult;
@@ -227,6 +229,8 @@ export class WebSocketEndpoint {
         session,
         owner,
         role,
+        token: extra.token,
+        access,
         actor: engine.actorOf(client),
         requestId: nextRequestId(),
         signal,
@@ -278,6 +282,7 @@ export class WebSocketEndpoint {
           holder = client.name;
         }
         extra.client = client;
+        extra.token = given;
         token.hold(extra, client, given);
         return true;
       },

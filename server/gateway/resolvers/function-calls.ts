@@ -94,6 +94,7 @@ function asyncCallOf(field: FieldDefinitionNode, known: KnownDefinitions, type: 
       } finally {
         // The other fields get the whole time of a read, also if this one has failed.
         await context.include(seen);
+        await context.checkCallerAgain(caller);
       }
     });
     return andThen(called, (show) => show(context.reader));
