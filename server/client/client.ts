@@ -18,6 +18,7 @@ import {
 } from './operations.ts';
 import { SessionKeeper, type Session, type SessionStore } from './session.ts';
 import { TokenRefusals } from './token-refusals.ts';
+import { pictureBlob, UploadQueue, watchUpload } from './uploads.ts';
 
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
@@ -80,9 +81,8 @@ export interface ClientOptions {
 const pauseMs = { min: 20, max: 1_000 } as const;
 /** If the cluster has not named its nodes, it is asked again after this time. */
 const askAgainMs = 10_000;
-/** A picture may take so many times as long as another request: on a slow network, its bytes take most of the time. */
-const pictureTimeouts = 6;
-const bytesPerTimeout = 500_000;
+/** So many attempts to send a picture do not count for `patienceMs`, since each may take minutes. */
+const untimedUploads = 2;
 /** Events that `live` keeps for a program that is slower than they come. */
 const waitingMax = 10_000;
 const tooSlow = 'the program takes events more slowly than they come';
@@ -110,6 +110,7 @@ export class Client implements Operations {
   readonly connection: Connection;
   readonly #options: ClientOptions;
   readonly #sessions: SessionKeeper;
+  readonly #uploads = new UploadQueue();
   readonly #learnsAddresses: boolean;
   /** From when on the cluster may be asked for its nodes. */
   #askNodesAtMs = 0;
@@ -192,12 +193,17 @@ export class Client implements Operations {
 
   /** Sends a picture of at most 25 MiB. Resolves to the address by which entities refer to it. `private`: it is for a `PrivatePicture`. */
   async sendPicture(
-    file: Blob,
+    file: Blob | ArrayBuffer | ArrayBufferView,
     options: AbortSignal | { readonly private?: boolean; readonly signal?: AbortSignal } = {},
   ): Promise<string> {
     const { signal, private: isPrivate } = 'aborted' in options ? { signal: options } : options;
     const path = isPrivate ? 'pictures?private' : 'pictures';
-    const sent: { readonly picture: string } = dataOf(await this.#ask(file, { isAnyState: true, signal, path }));
+    const blob = pictureBlob(file);
+    throwIfAborted(signal);
+    if (this.#learnsAddresses) void this.#askNodes();
+    const { changes } = this.#sessions;
+    const sending = this.#uploads.run(() => this.#ask(blob, { isAnyState: true, signal, path, changes }));
+    const sent: { readonly picture: string } = dataOf(await unlessAborted(sending, signal));
     return sent.picture;
   }
 
@@ -316,11 +322,12 @@ export class Client implements Operations {
     const { unansweredMs = patienceMs } = options;
     const { connection } = this;
     const beganMs = performance.now();
-    let [failedAtMs, untilMs] = [beganMs, beganMs + patienceMs];
+    let [failedAtMs, untilMs, lastMs] = [beganMs, beganMs + patienceMs, beganMs + unansweredMs];
     let key = hasKey ? this.#newKey() : null;
     let { endpoint } = connection.state;
     const cure = this.#cureFor(options);
-    const { changes } = this.#sessions;
+    const { changes = this.#sessions.changes } = options;
+    const isPicture = typeof body !== 'string';
     let last: GraphResult = { errors: [{ message: 'the session has ended', extensions: { code: 'UNAUTHENTICATED' } }] };
     for (let attempt = 1; ; attempt++) {
       const { origin } = endpoint;
@@ -328,7 +335,8 @@ export class Client implements Operations {
         token = await this.token().catch((error: unknown) => failure(`there is no access token: ${String(error)}`)),
       } = options;
       // What one person has asked for is never done as another one, or as a visitor.
-      if (options.isMutation && options.token === undefined && changes !== this.#sessions.changes) return last;
+      if ((options.isMutation || isPicture) && options.token === undefined && changes !== this.#sessions.changes)
+        return last;
       const hasFailed = token !== null && typeof token !== 'string';
       if (!hasFailed && options.token === undefined) connection.onToken(token);
       const result = (last = hasFailed
@@ -350,17 +358,21 @@ export class Client implements Operations {
         key = this.#newKey();
         continue;
       }
+      const nowMs = performance.now();
+      if (isPicture && attempt <= untimedUploads)
+        [failedAtMs, untilMs, lastMs] = [nowMs, nowMs + patienceMs, nowMs + unansweredMs];
       if (cure(code)) continue;
+      // Each attempt sends the whole file, and counts for the person's pictures per hour.
+      if (code === 'PICTURES_UNAVAILABLE' && attempt > connection.endpoints.length + 1) return result;
       const isAnswered = code !== 'NO_ANSWER';
       // When a node ends, the next one is asked at once.
       const ownPause = isAnswered || attempt > 1 ? pauseAfter(attempt, pauseMs) : 0;
       const pause = typeof retryAfterSeconds === 'number' ? 1_000 * retryAfterSeconds : ownPause;
-      const nowMs = performance.now();
       // A node that answers again gets the rest of `patienceMs`.
       if (!isAnswered) untilMs += nowMs - failedAtMs;
       failedAtMs = nowMs;
-      const endMs = Math.min(isAnswered ? untilMs : Infinity, beganMs + unansweredMs);
-      if (!isPassing(error) || nowMs + pause > endMs) return result;
+      const endMs = Math.min(isAnswered ? untilMs : Infinity, lastMs);
+      if (!isPassing(error) || nowMs + pause >= endMs) return result;
       onRetry?.(`${origin}: ${code}: ${error.message}`, nowMs - beganMs);
       if (code !== 'RATE_LIMITED') endpoint = connection.after(origin);
       await unlessAborted(new Promise((resolve) => setTimeout(resolve, pause)), signal);
@@ -411,8 +423,10 @@ export class Client implements Operations {
     };
     const stopped = new AbortController();
     const stop = (): void => stopped.abort();
-    const timer = setTimeout(stop, isPicture ? (pictureTimeouts + body.size / bytesPerTimeout) * timeoutMs : timeoutMs);
-    const reasons = [this.connection.left, signal];
+    const timer = isPicture ? undefined : setTimeout(stop, timeoutMs);
+    const unwatch = isPicture ? watchUpload(stopped, { bytes: body.size, origin, timeoutMs }) : null;
+    // An upload that fills the line may itself be why the client leaves the node.
+    const reasons = isPicture ? [signal] : [this.connection.left, signal];
     for (const reason of reasons) reason?.addEventListener('abort', stop);
     let onAnswered = (): void => {};
     const answered = new Promise<void>((resolve) => (onAnswered = resolve));
@@ -441,6 +455,7 @@ export class Client implements Operations {
       this.#mutations.delete(answered);
       onAnswered();
       clearTimeout(timer);
+      unwatch?.();
       for (const reason of reasons) reason?.removeEventListener('abort', stop);
     }
   }
@@ -512,6 +527,8 @@ interface RequestOptions {
   readonly unansweredMs?: number | undefined;
   readonly keepalive?: boolean;
   readonly isMutation?: boolean;
+  /** For a request that has waited in a queue: how often the session had changed when it was made. */
+  readonly changes?: number;
   /** The node may answer with whatever state it has. */
   readonly isAnyState?: boolean;
 }

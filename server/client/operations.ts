@@ -108,7 +108,7 @@ export function failure(message: string): GraphResultError {
  * if (errors.some(isPassing)) console.log('Try again in a moment.');
  */
 export function isPassing({ extensions }: GraphResultError): boolean {
-  return /^(NO_|OUTCOME_UNKNOWN|BUSY|OVERLOADED|RATE_LIMITED|DEADLINE_|DATABASE_)/.test(extensions.code);
+  return /^(NO_|OUTCOME_UNKNOWN|BUSY|OVERLOADED|RATE_LIMITED|DEADLINE_|DATABASE_|PICTURES_)/.test(extensions.code);
 }
 
 /**

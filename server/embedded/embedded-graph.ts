@@ -3,6 +3,7 @@ import { GraphQLError, Kind, OperationTypeNode, print, type DocumentNode, type E
 import { type StartedNode } from '#server/node/start-node.ts';
 import { type Log } from '#server/observability/logger.ts';
 import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
+import { pictureBlob } from '#server/client/uploads.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
@@ -82,11 +83,14 @@ export class EmbeddedGraph implements Graph {
     };
   }
 
-  sendPicture(file: Blob, { private: isPrivate = false, subject }: PictureOptions = {}): Promise<string> {
+  sendPicture(
+    file: Blob | ArrayBuffer | ArrayBufferView,
+    { private: isPrivate = false, subject }: PictureOptions = {},
+  ): Promise<string> {
     return this.#run(async () => {
       const { client, actor } = this.#clientOf(subject);
       const upload = { isPrivate, client, actor, requestId: this.#requestIds.next(), traceparent: null };
-      return this.#options.uploads.add(file.stream().values(), upload).catch((error: unknown) => {
+      return this.#options.uploads.add(pictureBlob(file).stream().values(), upload).catch((error: unknown) => {
         if (!(error instanceof GraphError)) throw error;
         const { code, details, message } = error;
         return dataOf({ errors: [{ message, extensions: { ...details, code } }] });

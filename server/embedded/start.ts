@@ -61,7 +61,7 @@ export interface Graph extends Operations {
    */
   as(subject: string | null): Operations;
   /** Keeps a picture of at most 25 MiB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
-  sendPicture(file: Blob, options?: PictureOptions): Promise<string>;
+  sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options?: PictureOptions): Promise<string>;
   /**
    * Runs a query or a mutation without HTTP, with the rights of an operator. Errors of the operation are in the result. Rejects only if the
    * graph has stopped (`STOPPED`).
