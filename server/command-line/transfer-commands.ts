@@ -114,8 +114,21 @@ async function exportCommand(file: string, { urls, json, format, type, edge }: E
   await withBar(json, async (onProgress) => {
     const summary = await (isTable ? exportTable : exportGraph)({ file, urls, onProgress, type, edge });
     const held = isTable ? (type ?? edge ?? 'friend') : null;
-    return () => output.write(json ? `${JSON.stringify(summary)}\n` : describeExport(summary, held));
+    return () => {
+      output.write(json ? `${JSON.stringify(summary)}\n` : describeExport(summary, held));
+      reportMissingFiles(summary.missingPictures);
+    };
   });
+}
+
+function reportMissingFiles(pictures: readonly string[]): void {
+  if (pictures.length === 0) return;
+  const named = `${pictures.slice(0, 10).join(', ')}${pictures.length > 10 ? ', and more that --json lists' : ''}`;
+  process.stderr.write(
+    `Attention: the files of large pictures are missing (${pictures.length}): ${named}\n` +
+      'Before an import, send these files to its cluster, or remove their addresses from the export.\n',
+  );
+  process.exitCode = 1;
 }
 
 /** Shows a progress bar while `act` runs, unless stderr is not a terminal or the summary is JSON. Then calls what `act` returns. */

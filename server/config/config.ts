@@ -34,7 +34,11 @@ export type PictureStoreAddress =
       readonly region: string;
       readonly endpoint: string | null;
       /** Never logged. */
-      readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
+      readonly credentials: {
+        readonly accessKeyId: string;
+        readonly secretAccessKey: string;
+        readonly sessionToken?: string;
+      };
     };
 
 /** The whole configuration of a node, read once from flags, environment and Redis, then frozen. Units are in the names. */

@@ -28,8 +28,10 @@ function readBucket(source: ConfigSource, given: Given): PictureStoreAddress | n
     source.problems.push(`${given.name} names a bucket; needed with it: AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`);
     return null;
   }
+  const token = source.variable('AWS_SESSION_TOKEN');
+  const credentials = { accessKeyId, secretAccessKey, ...(token && { sessionToken: token.text }) };
   const prefix = `${path}/`.slice(1);
-  return { kind: 's3', bucket, prefix, region, endpoint, credentials: { accessKeyId, secretAccessKey } };
+  return { kind: 's3', bucket, prefix, region, endpoint, credentials };
 }
 
 /** All nodes reach the file of a SQLite database, so they also reach a folder beside it. */

@@ -1,11 +1,14 @@
 // Goal: photos of real size work, and a private one gives its bytes only to those who may read its property. Method: an app in this process, over HTTP.
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import sharp from 'sharp';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { addressPeriodMs } from '#server/modules/pictures/private-pictures.ts';
 import { keyOfPicture, largePictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { animation, download, photo } from '#server/modules/pictures/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const schema = `
@@ -155,6 +158,56 @@ test('a damaged or oversized file gets a clear error', async () => {
   await expect(send(Buffer.alloc(5_000_000))).rejects.toThrow('no picture');
   await expect(send(await photo('long', largePictureBytesMax + 1))).rejects.toMatchObject({ code: 'TOO_LARGE' });
   expect(await download(graph.url, `${await send(Buffer.from('GIF89a'))}?size=tiny`)).toBe(415);
+});
+
+test('a refusal of HEIC names the format', async () => {
+  for (const brand of ['heic', 'mif1'])
+    await expect(send(Buffer.from(`\0\0\0\x18ftyp${brand}\0\0\0\0mif1heic`))).rejects.toThrow('HEIC');
+});
+
+test.each([8, 400_000])(
+  'an animated AVIF with %i more bytes has its first frame as its smaller size',
+  async (bytes) => {
+    const padding = Buffer.alloc(bytes, 'free');
+    padding.writeUInt32BE(bytes);
+    const file = Buffer.concat([animation(), padding]);
+    const address = await send(file);
+    expect(await download(graph.url, address, file)).toBe('same');
+    const small = sharp(await (await fetch(`${graph.url}/${address}?size=small`)).bytes());
+    expect((await small.stats()).dominant).toEqual({ r: 248, g: 8, b: 8 });
+  },
+);
+
+test('sendPicture takes bytes in any form, and says so if it gets something else', async () => {
+  const file = await photo('bytes', 9_000);
+  const { buffer } = new Uint8Array(file);
+  const part = Buffer.concat([file, file]).subarray(file.length);
+  for (const sender of [graph, connect([graph.url])]) {
+    for (const form of [part, buffer, new DataView(buffer), new File([file], 'a.jpg')])
+      expect(await sender.sendPicture(form)).toBe(`pictures/${keyOfPicture(file)}`);
+    for (const other of ['a.jpg', undefined, null, [1], { size: 1 }, new Blob([]).stream()])
+      await expect(sender.sendPicture(other as never)).rejects.toMatchObject({
+        code: 'BAD_INPUT',
+        message: expect.stringContaining('Uint8Array'),
+      });
+  }
+});
+
+test('a disk that takes no scratch file fails an upload or a smaller size only for now', async () => {
+  const data = testFolder();
+  await using own = await start({ data, port: 0, env: steadyEnv });
+  const file = await photo('disk');
+  const small = `${await own.sendPicture(file)}?size=small`;
+  const scratch = join(data, 'n1', 'uploads');
+  rmSync(scratch, { recursive: true });
+  writeFileSync(scratch, '');
+  await expect(connect([own.url]).sendPicture(file)).rejects.toMatchObject({
+    code: 'PICTURES_UNAVAILABLE',
+    isFinal: false,
+  });
+  expect(await download(own.url, small)).toBe(503);
+  rmSync(scratch);
+  expect(await download(own.url, small)).toBe(200);
 });
 
 // It is the last one, since it moves the clock.

@@ -12,6 +12,7 @@ import { AccountLimits } from '#server/modules/accounts/account-limits.ts';
 import * as documents from '#server/gateway/documents/document-limits.ts';
 import * as inputs from '#server/gateway/documents/input-limits.ts';
 import { answerBytesMax, errorsMax } from '#server/gateway/execution/program-run.ts';
+import { bodyPaceMin } from '#server/gateway/http/public-port.ts';
 import { rateLimitsOfModules } from '#server/gateway/http/rate-limit.ts';
 import { newClientCounts } from '#server/gateway/http/client-counts.ts';
 import { pathBounds } from '#server/modules/social/friend-path.ts';
@@ -350,6 +351,8 @@ test.each<[string, string, number]>([
   ['types', 'more than # associations', stored.smallDeletionEdgesMax],
   ['limits', '(pictures.md) | # MiB', largePictureBytesMax / 2 ** 20],
   ['limits', '# megapixels', picturePixelsMax / 1e6],
+  ['limits', 'must send # kB', bodyPaceMin.bytes / 1_000],
+  ['limits', 'kB every # s', bodyPaceMin.withinMs / 1_000],
   ['pictures', 'at most # kB', pictureBytesMax / 1_000],
   ['limits', 'together | # properties', stored.propertyNamesMax],
   ['limits', 'properties, and # bytes', stored.propertiesBytesMax],

@@ -52,6 +52,24 @@ test('an export carries an entity whose pictures do not fit into one line', asyn
   await expectAlbum(copy, 'sea', files);
 });
 
+test('an export names a missing file and has all the rest, and a restore reports a store that fails', async () => {
+  const { folder, run } = archiveSite();
+  const [lost, kept] = [await photo('lost'), await photo('kept')];
+  await using original = await start({ ...app, data: join(folder, 'data') });
+  await createAlbum(original, 'lost', [lost]);
+  await run('backup', 'backup.db', '--data=data', '--url', original.url);
+  rmSync(join(folder, 'data', 'graph.db.pictures'), { recursive: true });
+  await createAlbum(original, 'kept', [kept]);
+  await using copy = await start({ ...app, memory: true });
+  const address = await copy.sendPicture(lost, { private: true });
+  await expect(run('export', 'graph.jsonl', '--url', original.url)).rejects.toThrow(`missing (1): ${address}`);
+  await run('import', 'graph.jsonl', '--url', copy.url);
+  await expectAlbum(copy, 'lost', [lost]);
+  await expectAlbum(copy, 'kept', [kept]);
+  const restoring = run('restore', 'backup.db', '--data=new', '--picture-store=graph.jsonl', '--url', original.url);
+  await expect(restoring).rejects.toThrow(/^(?!.*\n +at ).*graph.jsonl cannot be used/s);
+});
+
 test('backup, restore and undelete bring the files back, and say if some are missing', async () => {
   const { env, folder, run, untilArchived } = archiveSite();
   const [early, late] = [await photo('early', 2_000_000), await photo('late')];

@@ -49,8 +49,19 @@ export async function exportWith(
     const isOneMoment = firstIndex === lastIndex;
     // What the nodes report, such as stored types that their schema lacks: an import of the file needs their declarations.
     const healths = await Promise.all(urls.map((url) => healthAt(url, healthMsMax)));
+    const { missingPictures } = reader;
     const attention = [...ofRights, ...new Set(healths.flatMap(degradedIn))];
-    return { file, cluster, entities: stage.entityCount, ...counts, firstIndex, lastIndex, isOneMoment, attention };
+    return {
+      file,
+      cluster,
+      entities: stage.entityCount,
+      ...counts,
+      firstIndex,
+      lastIndex,
+      isOneMoment,
+      attention,
+      missingPictures,
+    };
   } catch (error) {
     if (!isOfDisk(error)) throw error;
     throw new UsageError(`${file} cannot be written: ${error.message}. An older export of that name was not changed.`);

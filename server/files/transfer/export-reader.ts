@@ -54,6 +54,8 @@ interface Connection<Item> {
 export class ExportReader implements GraphPages<ReadEdge> {
   readonly client: Client;
   types: readonly DeclaredType[] = [];
+  /** The addresses of the pictures whose files no node has. */
+  readonly missingPictures: string[] = [];
   #stored: StoredTypes = { entityTypes: [], associationTypes: [] };
   /** The types that are read with `rawField`. */
   #raw: Readonly<Record<'entities' | 'associations', ReadonlySet<string>>> = {
@@ -178,27 +180,35 @@ export class ExportReader implements GraphPages<ReadEdge> {
     });
   }
 
-  /** A picture in base64. Null: it is gone. Other nodes are asked while one does not answer. */
+  /** A picture in base64. Null: it is gone, or no node has its file. Other nodes are asked while one does not answer. */
   async picture(address: string): Promise<string | null> {
     const { connection } = this.client;
-    const beganMs = performance.now();
-    for (let { origin } = connection; ; origin = connection.after(origin).origin) {
+    const lacking = new Set<string>();
+    let failedAtMs: number | undefined;
+    for (let { origin } = connection; !lacking.has(origin); origin = connection.after(origin).origin) {
       let reason: string;
       try {
-        const response = await fetchPicture(this.client, origin, address);
-        if (response.ok) return Buffer.from(await response.arrayBuffer()).toString('base64');
-        if (response.status === 404) return null;
-        if (response.status === 403) throw new UsageError('Only operators may export private pictures.');
-        reason = `status ${response.status}`;
+        const { body, isFileMissing, status } = await fetchPicture(this.client, origin, address);
+        if (status === 200) return body.toString('base64');
+        if (status === 404) return null;
+        if (status === 403) throw new UsageError('Only operators may export private pictures.');
+        if (isFileMissing) {
+          lacking.add(origin);
+          continue;
+        }
+        reason = `status ${status}`;
       } catch (error) {
         if (error instanceof UsageError) throw error;
         reason = String(error);
       }
-      const waitedMs = performance.now() - beganMs;
-      if (waitedMs > this.#timeoutMs) throw new Error(`${origin}/${address} cannot be read: ${reason}`);
+      const waitedMs = performance.now() - (failedAtMs ??= performance.now());
+      if (waitedMs > this.#timeoutMs)
+        throw new UsageError(`Nothing was exported, since ${origin}/${address} cannot be read (${reason}).`);
       noteWaiting(`${origin}: ${reason}`, waitedMs);
       await pause(picturePauseMs);
     }
+    this.missingPictures.push(address);
+    return null;
   }
 
   /** The highest log index of any answer so far. Each answer is at least as new as the one before. */

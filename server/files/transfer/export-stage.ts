@@ -59,7 +59,7 @@ export class GraphStage {
     return this.#parts.entities.get(address) !== null;
   }
 
-  /** `data`: the file in base64. Null: the picture was removed after its entity was read, which has changed since. */
+  /** `data`: the file in base64. Null: it is missing, or the picture was removed after its entity was read. */
   addPicture(address: string, data: string | null): void {
     this.#parts.entities.set(address, data ?? '');
   }

@@ -11,6 +11,11 @@ const etagCharacters = 22;
 export function tagAnswer({ request, response }: Exchange, type: string, data: string | Buffer): 'known' | 'new' {
   const etag = `W/"${createHash('sha256').update(type).update(data).digest('base64url').slice(0, etagCharacters)}"`;
   response.setHeader('etag', etag).setHeader('cache-control', 'private, no-cache');
-  const known = request.headers['if-none-match']?.split(',') ?? [];
-  return known.some((each) => each.trim() === etag || each.trim() === '*') ? 'known' : 'new';
+  return hasEntityTag(request, etag) || request.headers['if-none-match'] === '*' ? 'known' : 'new';
+}
+
+/** Whether `If-None-Match` names the tag. Proxies may have made it weak, which does not count (RFC 9110, 13.1.2). */
+export function hasEntityTag({ headers }: Exchange['request'], etag: string): boolean {
+  const strong = (tag: string): string => tag.trim().replace(/^W\//, '');
+  return (headers['if-none-match']?.split(',') ?? []).some((each) => strong(each) === strong(etag));
 }

@@ -155,11 +155,7 @@ function replyWaitingPage(exchange: Exchange, message: string): void {
 }
 
 /** Answers a request that is malformed or arrives too slowly. The answer has an error code like all others. */
-function endUnreadable(
-  error: Error & { readonly code?: string },
-  socket: Duplex,
-  answer: ServerResponse | undefined,
-): void {
+function endUnreadable(error: { readonly code?: string }, socket: Duplex, answer: ServerResponse | undefined): void {
   // A second answer cannot be sent in the middle of another one.
   const isAnswering = answer !== undefined && answer.headersSent && !answer.writableFinished;
   if (!socket.writable || isAnswering || error.code === 'ECONNRESET') return void socket.destroy();
@@ -198,10 +194,21 @@ export function replyJson(exchange: Exchange, status: number, value: unknown): v
 
 const slowBodies = new WeakSet<IncomingMessage>();
 
-/** Gives the rest of a request's body this time, instead of `requestTimeout`. */
-export function allowSlowBody(request: IncomingMessage, msMax: number): void {
-  if (request.complete) return;
+/** A slow body has stalled if fewer than `bytes` of it arrive within `withinMs`. */
+export const bodyPaceMin = { bytes: 1_000, withinMs: 30_000 } as const;
+const paceCheckMs = 1_000;
+
+/** Lets the body of a request take longer than `requestTimeout`, until it stalls. The caller must limit its size. */
+export function allowSlowBody({ request, response }: Exchange): void {
+  if (request.complete || slowBodies.has(request)) return;
   slowBodies.add(request);
-  const timer = setTimeout(() => request.destroy(), msMax).unref();
-  request.once('close', () => clearTimeout(timer));
+  const { socket } = request;
+  let [bytes, stalledMs] = [socket.bytesRead, 0];
+  const timer = setInterval(() => {
+    if (request.complete || socket.destroyed) return clearInterval(timer);
+    stalledMs += paceCheckMs;
+    if (socket.bytesRead - bytes >= bodyPaceMin.bytes) [bytes, stalledMs] = [socket.bytesRead, 0];
+    // The first call sends the reason. The next one destroys the socket if the client has not closed it.
+    if (stalledMs >= bodyPaceMin.withinMs) endUnreadable({ code: 'ERR_HTTP_REQUEST_TIMEOUT' }, socket, response);
+  }, paceCheckMs).unref();
 }

@@ -1,4 +1,5 @@
 import type { MaybePromise } from '../context/maybe-promise.ts';
+import { allowSlowBody } from './public-port.ts';
 import { refuseLarge, type Exchange } from './reply.ts';
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
@@ -43,10 +44,13 @@ function bodyInParts(exchange: Exchange, bytesMax: number): Promise<Buffer | nul
   });
 }
 
-const dropMsMax = 30_000;
+/** A body that is dropped has no limit of its size, so its time is limited. */
+const dropMsMax = 600_000;
 
 /** Call it before refusing an upload. A client that is still sending would see a broken connection instead of the refusal. */
-export async function dropBody({ request }: Exchange): Promise<void> {
+export async function dropBody(exchange: Exchange): Promise<void> {
+  const { request } = exchange;
+  allowSlowBody(exchange);
   if (!request.complete)
     await finished(request.resume(), { signal: AbortSignal.timeout(dropMsMax) }).catch(() => undefined);
 }

@@ -1,31 +1,41 @@
-import { request } from 'node:http';
-import { expect, onTestFinished, test } from 'vitest';
+import { once } from 'node:events';
+import { request, type IncomingMessage } from 'node:http';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createLogger } from '#server/observability/logger.ts';
-import { allowSlowBody, PublicPort } from './public-port.ts';
+import { allowSlowBody, bodyPaceMin, PublicPort } from './public-port.ts';
 
-test('a body that may be slow outlasts the timeout of requests, but not its own', async () => {
+test.each([
+  ['ends', 200],
+  ['stalls', 408],
+])('a slow body outlasts the timeout of requests, and if it then %s, it gets %i', async (end, status) => {
   const log = createLogger({ level: 'silent', node: 'n1', cluster: 'test' });
   const timeouts = { headersTimeout: 0, requestTimeout: 0, connectionsCheckingInterval: 10 };
+  const arrived = Promise.withResolvers<IncomingMessage>();
   const port: PublicPort = await PublicPort.open(
     { listen: { host: '127.0.0.1', port: 0 }, isShared: false, log, timeouts },
     {
       onUpgrade: () => undefined,
-      onRequest: ({ request: received, response }) => {
-        allowSlowBody(received, Number(received.headers['x-ms']));
+      onRequest: (exchange) => {
+        allowSlowBody(exchange);
         port.server.requestTimeout = 1;
-        received.resume().on('end', () => response.end());
+        arrived.resolve(exchange.request.resume().on('end', () => exchange.response.end()));
       },
     },
   );
-  onTestFinished(() => void port.server.close());
-  const send = (ms: number, { ends }: { readonly ends: boolean }) =>
-    new Promise((resolve, reject) => {
-      port.server.requestTimeout = 0;
-      const options = { host: '127.0.0.1', port: port.number, method: 'POST', agent: false, headers: { 'x-ms': ms } };
-      const sent = request(options, (answer) => resolve(answer.resume().statusCode)).on('error', reject);
-      sent.write('begun');
-      if (ends) port.server.once('clientError', () => sent.end());
-    });
-  expect(await send(600_000, { ends: true })).toBe(200);
-  await expect(send(50, { ends: false })).rejects.toMatchObject({ code: 'ECONNRESET' });
+  onTestFinished(() => port.close());
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const sent = request({ host: '127.0.0.1', port: port.number, method: 'POST', agent: false });
+  const answered = once(sent, 'response');
+  sent.write('begun');
+  const [received] = await Promise.all([arrived.promise, once(port.server, 'clientError')]);
+  const sendAndWait = async (bytes: number): Promise<void> => {
+    sent.write(Buffer.alloc(bytes));
+    await once(received, 'data');
+    vi.advanceTimersByTime(bodyPaceMin.withinMs / 2);
+  };
+  for (let round = 0; round < 100; round++) await sendAndWait(bodyPaceMin.bytes);
+  if (end === 'ends') sent.end();
+  else for (let round = 0; round < 2; round++) await sendAndWait(1);
+  expect(await answered).toMatchObject([{ statusCode: status }]);
 });

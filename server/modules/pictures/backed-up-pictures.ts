@@ -8,31 +8,28 @@ import { sendPictureAgain } from './exported-pictures.ts';
 import type { ObjectStore } from './store/object-store.ts';
 import { contentOf, pictureAddress, picturesIn, pictureType, type PictureContent } from './stored-pictures.ts';
 
+const failuresInRowMax = 3;
+
 /** Finds the file of a large picture by its name. Null: it is missing. */
 export type PictureSource = (name: string) => Promise<Uint8Array | null>;
 
 /** `store`: for pictures that the backup lacks, such as those of later commits in the archive. */
 export function fromBackup(backup: string, store: ObjectStore): PictureSource {
+  const stored = fromStore(store);
   return async (name) => {
     const files = openBackupPictures(backup);
     try {
-      return files.get(name) ?? (await readWhole(store, name));
+      return files.get(name) ?? (await stored(name));
     } finally {
       files.close();
     }
   };
 }
 
-/** Adds the large pictures of a backup's graph to its file. Returns how many are missing. A store that fails is not asked again. */
+/** Adds the large pictures of a backup's graph to its file. Returns how many are missing. */
 export async function backUpPictures(backup: string, store: ObjectStore): Promise<number> {
   const files = openBackupPictures(backup, { readOnly: false });
-  let hasFailed = false;
-  const onFailure = (): null => {
-    hasFailed = true;
-    return null;
-  };
-  const source: PictureSource = async (name) => (hasFailed ? null : readWhole(store, name).catch(onFailure));
-  return copyPictures(backup, source, async (name, bytes) => files.add(name, bytes)).finally(files.close);
+  return copyPictures(backup, fromStore(store), async (name, bytes) => files.add(name, bytes)).finally(files.close);
 }
 
 /** Copies the large pictures of the graph in a SQLite file, one at a time. Returns how many are missing. */
@@ -76,7 +73,20 @@ function pictureIn(rows: BackupRows, key: string): PictureContent | null {
   return entity && contentOf(key, entity);
 }
 
-async function readWhole(store: ObjectStore, name: string): Promise<Uint8Array | null> {
-  const found = await store.get(name);
-  return found && buffer(found.body);
+/** A file that cannot be read counts as missing. A store that fails for several in a row is not asked again. */
+function fromStore(store: ObjectStore): PictureSource {
+  let failures = 0;
+  return async (name) => {
+    if (failures >= failuresInRowMax) return null;
+    try {
+      const found = await store.get(name);
+      const bytes = found && (await buffer(found.body));
+      failures = 0;
+      return bytes;
+    } catch {
+      // The store has reported the cause.
+      failures += 1;
+      return null;
+    }
+  };
 }

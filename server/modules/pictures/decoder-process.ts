@@ -1,4 +1,5 @@
 /** The process that decodes pictures. See `decoder.ts`. */
+import { readFile } from 'node:fs/promises';
 import type { ErrorCode } from '#server/graph/errors.ts';
 import { picturePixelsMax, scaledTo, type Dimensions, type PictureSize } from './picture-sizes.ts';
 
@@ -28,7 +29,20 @@ const loading = import('sharp').then(
   () => null,
 );
 
-async function decode({ input, size }: DecoderTask): Promise<DecoderAnswer> {
+async function answerTo({ input, size }: DecoderTask): Promise<DecoderAnswer> {
+  const bytes = typeof input === 'string' ? await readFile(input).catch(() => null) : Buffer.from(input);
+  if (bytes === null)
+    return { code: 'PICTURES_UNAVAILABLE', message: 'this node cannot read the picture from its disk' };
+  // sharp refuses the brand of an animated AVIF. Under the brand `avif` it reads the still image in such a file.
+  const isAnimatedAvif = bytes.toString('latin1', 4, 12) === 'ftypavis';
+  if (isAnimatedAvif) bytes.write('avif', 8);
+  const message = isAnimatedAvif
+    ? 'this animated AVIF file has no still image that can be read'
+    : 'the file of the picture is damaged or incomplete';
+  return decode(bytes, size).catch(() => ({ code: 'BAD_INPUT', message }));
+}
+
+async function decode(input: Buffer, size: DecoderTask['size']): Promise<DecoderAnswer> {
   const sharp = await loading;
   if (sharp === null)
     return { code: 'PICTURES_UNAVAILABLE', message: 'this node cannot load the optional package sharp: install it' };
@@ -47,7 +61,5 @@ async function decode({ input, size }: DecoderTask): Promise<DecoderAnswer> {
 }
 
 process.on('message', (task: DecoderTask) => {
-  void decode(task)
-    .catch((): DecoderAnswer => ({ code: 'BAD_INPUT', message: 'the file of the picture is damaged or incomplete' }))
-    .then((answer) => process.send?.(answer));
+  void answerTo(task).then((answer) => process.send?.(answer));
 });

@@ -1,17 +1,38 @@
 /** How export and import carry pictures (`server/files/transfer`). */
 import type { Client } from '#server/client/client.ts';
-import { isPrivateKey, pictureKey } from './stored-pictures.ts';
+import { fileMissing, isPrivateKey, pictureKey } from './stored-pictures.ts';
 
-const downloadMsMax = 120_000;
+/** A download ends if nothing arrives for this long. That leaves the node time to ask a silent store again. */
+const stalledMsMax = 60_000;
 
 /** The addresses in a text of JSON, whatever the schema declares them as. */
 export function pictureAddressesIn(json: string): ReadonlySet<string> {
   return new Set(json.match(/(?<=")pictures\/(?:private-)?[\w-]{43}(?=")/g));
 }
 
-/** Asks a node for the file of a stored address. */
-export async function fetchPicture(client: Client, origin: string, address: string): Promise<Response> {
-  const signal = AbortSignal.timeout(downloadMsMax);
+/** Asks a node for the file of a stored address. `isFileMissing`: the graph has the picture, but the store does not. */
+export async function fetchPicture(client: Client, origin: string, address: string) {
+  const stalled = new AbortController();
+  const timer = setTimeout(() => stalled.abort(new Error('the download has stalled')), stalledMsMax);
+  try {
+    const response = await requestPicture(client, { origin, address, signal: stalled.signal });
+    const stream: AsyncIterable<Uint8Array> | null = response.body;
+    const parts: Uint8Array[] = [];
+    for await (const part of stream ?? []) {
+      parts.push(part);
+      timer.refresh();
+    }
+    const [{ status }, body] = [response, Buffer.concat(parts)];
+    return { status, body, isFileMissing: status === 503 && body.includes(`"${fileMissing}"`) };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+async function requestPicture(
+  client: Client,
+  { address, origin, signal }: { readonly address: string; readonly origin: string; readonly signal: AbortSignal },
+): Promise<Response> {
   if (!isPrivate(address)) return fetch(`${origin}/${address}`, { signal });
   const token = await client.token();
   const headers = token === null ? {} : { authorization: `Bearer ${token}` };
@@ -20,7 +41,7 @@ export async function fetchPicture(client: Client, origin: string, address: stri
 
 /** Sends the file that had this address. Resolves to its present one, which is the same unless the bytes were changed. */
 export function sendPictureAgain(client: Client, address: string, bytes: Uint8Array): Promise<string> {
-  return client.sendPicture(new Blob([new Uint8Array(bytes)]), { private: isPrivate(address) });
+  return client.sendPicture(bytes, { private: isPrivate(address) });
 }
 
 function isPrivate(address: string): boolean {

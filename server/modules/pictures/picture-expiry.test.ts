@@ -96,3 +96,20 @@ test('objects stay as long as the archive, and a tombstone stays until all its o
   await task.run(signal);
   expect([[...objects], state.commits]).toEqual([['9-a'], [['forget-pictures', { ids: [7] }]]]);
 });
+
+test('an object that cannot be removed does not keep the others', async () => {
+  const commits: unknown[] = [];
+  const edges = [7, 8].map((to) => ({ to, properties: { name: `${to}-a` } }));
+  const task = objectRemoval(
+    {
+      clock: { nowMs: () => 0 },
+      declarations: socialDeclarations,
+      read: async () => [],
+      query: async () => ({ kind: 'page', edges }) as never,
+      commit: async (...commit) => void commits.push(commit),
+    },
+    { remove: async (name) => (name === '7-a' ? Promise.reject(new Error('locked')) : undefined) },
+  );
+  await expect(task.run(new AbortController().signal)).rejects.toThrow('locked');
+  expect(commits).toEqual([['forget-pictures', { ids: [8] }]]);
+});

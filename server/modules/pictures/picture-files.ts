@@ -11,9 +11,16 @@ import { decoder } from './decoder.ts';
 import type { PictureSize } from './picture-sizes.ts';
 import { isGranted, type SignedGrant } from './private-pictures.ts';
 import type { ObjectStore, StoredObject } from './store/object-store.ts';
-import { withScratchFile } from './store/scratch-folder.ts';
+import type { ScratchFolder } from './store/scratch-folder.ts';
 import { WorkQueue } from './store/work-queue.ts';
-import { contentOf, pictureMediaType, pictureType, sizedName, type PictureContent } from './stored-pictures.ts';
+import {
+  contentOf,
+  fileMissing,
+  pictureMediaType,
+  pictureType,
+  sizedName,
+  type PictureContent,
+} from './stored-pictures.ts';
 
 const resizedBytesMax = 4_000_000;
 
@@ -21,7 +28,7 @@ export interface PictureStorage {
   readonly service: Pick<NodeService, 'mutate' | 'openRead'>;
   readonly store: ObjectStore;
   /** The folder for files on their way to or from the store. Null: this node has no store. */
-  readonly scratch: string | null;
+  readonly scratch: ScratchFolder | null;
 }
 
 export function readPicture(reader: Reader, key: string): MaybePromise<Entity | null> {
@@ -85,11 +92,11 @@ export class PictureFiles {
     if (picture.kind === 'small')
       return (await decoder.decode({ input: Buffer.from(picture.data, 'base64'), size })).webp;
     const { scratch, store } = this.#storage;
-    if (scratch === null) throw unreadable();
+    if (scratch === null) throw missingFile();
     const { webp } = await this.#downloads.run(() =>
-      withScratchFile(scratch, async (input) => {
+      scratch.withFile(async (input) => {
         const { body } = await this.#original(picture.name);
-        await pipeline(body, createWriteStream(input)).catch(() => Promise.reject(unreadable()));
+        await pipeline(body, createWriteStream(input));
         return decoder.decode({ input, size });
       }),
     );
@@ -100,12 +107,12 @@ export class PictureFiles {
 
   async #original(name: string): Promise<StoredObject> {
     const found = await this.#storage.store.get(name);
-    if (found === null) throw unreadable();
+    if (found === null) throw missingFile();
     return found;
   }
 }
 
-function unreadable(): GraphError {
-  const message = 'the store of this node does not give the file: all nodes need the same INSTAFACE_PICTURE_STORE';
-  return new GraphError('PICTURES_UNAVAILABLE', message);
+function missingFile(): GraphError {
+  const message = 'the store of this node lacks the file: it was lost, or the nodes differ in INSTAFACE_PICTURE_STORE';
+  return new GraphError('PICTURES_UNAVAILABLE', message, { reason: fileMissing });
 }

@@ -46,6 +46,8 @@ test('answers a picture at its address, as an image and nothing else, for ever',
   expect([head.status, head.headers['content-length'], head.text]).toEqual([200, String(gif.length), '']);
   const again = await gateway.fetch(`/${address}`, { headers: { 'if-none-match': String(found.headers.etag) } });
   expect([again.status, again.text]).toEqual([304, '']);
+  const weak = await gateway.fetch(`/${address}`, { headers: { 'if-none-match': `"other", W/${found.headers.etag}` } });
+  expect([weak.status, weak.headers['access-control-allow-origin']]).toEqual([304, '*']);
 });
 
 test('an entity shows the address that the picture was answered with', async () => {

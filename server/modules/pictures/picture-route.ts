@@ -1,6 +1,7 @@
 import { pipeline } from 'node:stream/promises';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
+import { hasEntityTag } from '#server/gateway/http/entity-tags.ts';
 import { allowSlowBody } from '#server/gateway/http/public-port.ts';
 import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
 import { commonHeaders, refuse, refuseHaste, reply, type Exchange } from '#server/gateway/http/reply.ts';
@@ -15,8 +16,6 @@ import { PictureUploads } from './picture-uploads.ts';
 import { grantIn } from './private-pictures.ts';
 import { isPrivateKey, pictureKey } from './stored-pictures.ts';
 
-/** How long a large picture may be on its way, in either direction. */
-const transferMsMax = 600_000;
 /** A client that reads nothing for so long is disconnected. */
 const stalledMsMax = 30_000;
 /** A picture costs its client as much of its rate as this many operations, each of which may write an entity of 16 KiB. */
@@ -31,7 +30,6 @@ const pictureHeaders = {
   'content-security-policy': "default-src 'none'; sandbox",
   // Pages of other nodes and of other sites may show it: they know its address from the graph.
   'cross-origin-resource-policy': 'cross-origin',
-  'access-control-allow-origin': '*',
 };
 
 const statusOf: Partial<Record<ErrorCode, number>> = {
@@ -64,6 +62,8 @@ export class PictureRoutes implements ModuleService {
   }
 
   async #serve(exchange: Exchange, path: string): Promise<void> {
+    // Any page may read the picture or the error, so caches need not tell origins apart.
+    exchange.response.setHeader('access-control-allow-origin', '*');
     const key = pictureKey(path.slice(1)) ?? missing();
     const query = queryOf(exchange);
     const size = query.get('size');
@@ -74,7 +74,7 @@ export class PictureRoutes implements ModuleService {
     const grant = isPrivateKey(key) ? (grantIn(key, query) ?? missing()) : null;
     const etag = size === null ? `"${key}"` : `"${key}.${size}"`;
     // Whoever has a picture has the right one, since its address names its content.
-    if (grant === null && exchange.request.headers['if-none-match'] === etag)
+    if (grant === null && hasEntityTag(exchange.request, etag))
       return reply(exchange, { status: 304, headers: { ...pictureHeaders, etag } });
     const file = await this.#files.open((await this.#files.find(key, grant)) ?? missing(), size);
     if (grant === null) return replyFile(exchange, file, { etag });
@@ -102,6 +102,7 @@ export class PictureRoutes implements ModuleService {
     const retryAfterSeconds =
       session === undefined || role === 'operate' ? 0 : this.#ofPerson.take(String(session.person));
     if (retryAfterSeconds > 0) return dropBody(exchange).then(() => refuseHaste(exchange, retryAfterSeconds));
+    allowSlowBody(exchange);
     const chunks = request.iterator({ destroyOnReturn: false });
     const adding = this.#uploads.add(chunks, {
       isPrivate: queryOf(exchange).has('private'),
@@ -110,7 +111,6 @@ export class PictureRoutes implements ModuleService {
       session,
       requestId,
       traceparent: traceparentOf(request.headers),
-      onLarge: () => allowSlowBody(request, transferMsMax),
     });
     const picture = await adding.catch(async (error: unknown) => {
       await chunks.return?.();
@@ -145,7 +145,7 @@ async function replyFile(
   response.setTimeout(stalledMsMax);
   try {
     if (request.method === 'HEAD') response.end();
-    else await pipeline(content.body, response, { signal: AbortSignal.timeout(transferMsMax) });
+    else await pipeline(content.body, response);
   } catch {
     // The client has left, or sees by the length that the file is incomplete.
     response.destroy();

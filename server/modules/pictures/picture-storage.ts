@@ -3,17 +3,19 @@ import type { Config } from '#server/config/config.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { ObjectStore } from './store/object-store.ts';
 import { openObjectStore } from './store/open-object-store.ts';
+import { openScratchFolder, type ScratchFolder } from './store/scratch-folder.ts';
 
-/** The store of a node, which logs its failures, and the node's scratch folder. */
+/** The store and the scratch folder of a node. Both log their failures. */
 export function storageOf(
   { pictures }: Pick<Config, 'pictures'>,
   log: Pick<Log, 'warn'>,
-): { readonly store: ObjectStore; readonly scratch: string | null } {
+): { readonly store: ObjectStore; readonly scratch: ScratchFolder | null } {
   const pauses = new LogPauses();
   const code = 'PICTURES_UNAVAILABLE';
-  const store = openObjectStore(pictures?.store, (cause) => {
+  const onFailure = (cause: unknown): void => {
     if (pauses.isDue(code, performance.now()))
       log.warn({ code, reason: String(cause) }, 'the store of large pictures cannot be used');
-  });
-  return { store, scratch: pictures?.scratch ?? null };
+  };
+  const scratch = pictures === undefined ? null : openScratchFolder(pictures.scratch, onFailure);
+  return { store: openObjectStore(pictures?.store, onFailure), scratch };
 }

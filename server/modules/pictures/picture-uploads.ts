@@ -8,7 +8,6 @@ import { sendingPictures } from '#server/graph/rules/actions.ts';
 import { decoder } from './decoder.ts';
 import { readAs, readPicture, type PictureStorage } from './picture-files.ts';
 import { senderName } from './private-pictures.ts';
-import { withScratchFile } from './store/scratch-folder.ts';
 import {
   checkedMediaType,
   keyOfPicture,
@@ -22,7 +21,9 @@ import {
 
 /** How many small pictures a gateway sends to the leader at once. Each takes its size several times until it is in the log. */
 const smallUploadsMax = 16;
-/** Large ones take space in the scratch folder, and may arrive slowly. */
+/** Uploads may arrive slowly, and each holds up to the size of a small picture in memory. */
+const uploadsMax = { all: 512, ofClient: 128 };
+/** Large ones also take space in the scratch folder. */
 const largeUploadsMax = { all: 64, ofClient: 16 };
 
 export interface Upload {
@@ -34,8 +35,6 @@ export interface Upload {
   readonly session?: Session | undefined;
   readonly requestId: string;
   readonly traceparent: string | null;
-  /** Called when the rest of a large picture is awaited. */
-  readonly onLarge?: () => void;
 }
 
 type UploadHost = PictureStorage & Parameters<typeof authorizeAction>[0];
@@ -44,6 +43,7 @@ type Chunks = AsyncIterator<Uint8Array>;
 /** Adds pictures: small ones to the log, and large ones to the store. */
 export class PictureUploads {
   readonly #storage: UploadHost;
+  readonly #all = new Set<Upload>();
   readonly #small = new Set<Upload>();
   readonly #large = new Set<Upload>();
 
@@ -54,14 +54,14 @@ export class PictureUploads {
   /** Resolves to the address of the picture, once it is committed. Rejects with GraphError, and may then leave chunks unread. */
   async add(chunks: Chunks, upload: Upload): Promise<string> {
     await authorizeAction(this.#storage, upload.actor, sendingPictures);
-    const head = await readHead(chunks);
-    checkedMediaType(head);
+    admit(upload, this.#all, uploadsMax);
     try {
+      const head = await readHead(chunks);
+      checkedMediaType(head);
       const isSmall = head.length <= pictureBytesMax;
       return pictureAddress(await (isSmall ? this.#addSmall(head, upload) : this.#addLarge(head, chunks, upload)));
     } finally {
-      this.#small.delete(upload);
-      this.#large.delete(upload);
+      for (const running of [this.#all, this.#small, this.#large]) running.delete(upload);
     }
   }
 
@@ -89,8 +89,8 @@ export class PictureUploads {
         'TOO_LARGE',
         `pictures of more than ${pictureBytesMax} bytes need a store that all nodes share: set INSTAFACE_PICTURE_STORE`,
       );
-    this.#admitLarge(upload);
-    return withScratchFile(scratch, async (input) => {
+    admit(upload, this.#large, largeUploadsMax);
+    return scratch.withFile(async (input) => {
       const hash = await receive(head, rest, input);
       const key = upload.isPrivate ? privateKeyOf(hash) : hash;
       // Only decoding all of it shows whether a file is damaged.
@@ -106,18 +106,17 @@ export class PictureUploads {
     });
   }
 
-  #admitLarge(upload: Upload): void {
-    const ofClient = [...this.#large].filter(({ client }) => client === upload.client);
-    if (this.#large.size >= largeUploadsMax.all || ofClient.length >= largeUploadsMax.ofClient)
-      throw new GraphError('OVERLOADED', 'too many large pictures are being sent at once');
-    this.#large.add(upload);
-    upload.onLarge?.();
-  }
-
   async #commit(name: string, input: PropertyChanges, { session, requestId, traceparent }: Upload): Promise<void> {
     const command = { operations: [{ kind: 'module', name, input }], ...(session && { session }) } as const;
     await this.#storage.service.mutate({ command, idempotencyKey: null, requestId, traceparent });
   }
+}
+
+function admit(upload: Upload, running: Set<Upload>, max: typeof uploadsMax): void {
+  const ofClient = [...running].filter(({ client }) => client === upload.client);
+  if (running.size >= max.all || ofClient.length >= max.ofClient)
+    throw new GraphError('OVERLOADED', 'too many pictures are being sent at once');
+  running.add(upload);
 }
 
 /** The leader evaluates without random numbers. So each upload offers a secret, and the first one is kept. */

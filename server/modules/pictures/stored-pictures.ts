@@ -17,6 +17,9 @@ export const pictureBytesMax = 300_000;
 /** How long a picture is kept to which nothing refers yet, or any more. */
 export const unusedPictureMs = 24 * 3_600_000;
 
+/** The `reason` of PICTURES_UNAVAILABLE if the store works, but lacks the file of a picture. */
+export const fileMissing = 'FILE_MISSING';
+
 /** No type that begins with `__` can be declared. `contentOf` reads its properties. */
 export const pictureType: EntityType = '__Picture';
 /** From a picture to each entity that refers to it. It repeats `width` and `height`, so that queries need not load the bytes. */
@@ -124,5 +127,11 @@ export function pictureMediaType(bytes: Uint8Array): (typeof signatures)[number]
 export function checkedMediaType(bytes: Uint8Array): string {
   const type = pictureMediaType(bytes);
   if (type !== null) return type;
-  throw new GraphError('BAD_INPUT', 'this is no picture: it must be a JPEG, PNG, WebP, AVIF or GIF file');
+  const problem = isHeic(bytes) ? 'a picture in the format HEIC is not supported' : 'this is no picture';
+  throw new GraphError('BAD_INPUT', `${problem}: it must be a JPEG, PNG, WebP, AVIF or GIF file`);
+}
+
+/** By the brands in the first box of the file (ISO/IEC 23008-12). Many phones write such files. */
+function isHeic(bytes: Uint8Array): boolean {
+  return /^ftyp(.{4})*he[iv][cxms]/s.test(Buffer.from(bytes.subarray(4, 48)).toString('latin1'));
 }

@@ -1,29 +1,77 @@
+import { Readable } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { PictureStoreAddress } from '#server/config/config.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { FolderStore } from './folder-store.ts';
-import type { ObjectStore } from './object-store.ts';
+import type { ObjectStore, StoredObject } from './object-store.ts';
+
+/** Buckets now and then answer 500 or 503, or close a connection, and expect the request again. */
+const attemptsMax = 3;
+const firstPauseMs = 100;
 
 /**
- * Touches nothing before its first use. Its methods reject with PICTURES_UNAVAILABLE. Only `onFailure` gets the cause, since that may name paths and hosts.
+ * Opens a store that repeats what fails. It touches nothing before its first use. Its methods and bodies fail with
+ * PICTURES_UNAVAILABLE. Only `onFailure` gets the cause, since that may name paths and hosts.
  */
 export function openObjectStore(
   address: PictureStoreAddress | undefined,
   onFailure: (cause: unknown) => void,
 ): ObjectStore {
   let opened: Promise<ObjectStore> | undefined;
+  const beforeRetry: BeforeRetry = async (cause, failures) => {
+    if (failures < attemptsMax) return pause(firstPauseMs * 2 ** failures * (0.25 + Math.random() / 2));
+    onFailure(cause);
+    throw new GraphError('PICTURES_UNAVAILABLE', 'the store of large pictures cannot be used now');
+  };
   const use = async <Result>(act: (store: ObjectStore) => Promise<Result>): Promise<Result> => {
-    try {
-      return await act(await (opened ??= open(address)));
-    } catch (cause) {
-      onFailure(cause);
-      throw new GraphError('PICTURES_UNAVAILABLE', 'the store of large pictures cannot be used now');
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await act(await (opened ??= open(address)));
+      } catch (cause) {
+        await beforeRetry(cause, attempt);
+      }
     }
   };
   return {
     put: (name, content) => use((store) => store.put(name, content)),
-    get: (name) => use((store) => store.get(name)),
+    get: (name) => getResuming(() => use((store) => store.get(name)), beforeRetry),
     remove: (name) => use((store) => store.remove(name)),
   };
+}
+
+/** Pauses after so many failures, or rejects if they are too many. */
+type BeforeRetry = (cause: unknown, failures: number) => Promise<void>;
+
+/** Gets an object. If its body breaks off, it gets the object again, and skips the bytes that it has passed on. */
+async function getResuming(get: () => Promise<StoredObject | null>, beforeRetry: BeforeRetry) {
+  const first = await get();
+  if (first === null) return null;
+  // An error before the first read must not be an unhandled one. That read still throws it.
+  first.body.on('error', () => undefined);
+  async function* parts({ body, bytes }: StoredObject): AsyncGenerator<Buffer> {
+    let source: AsyncIterable<Buffer> = body;
+    for (let attempt = 1, passed = 0; ; attempt++) {
+      try {
+        let read = 0;
+        for await (const part of source) {
+          read += part.length;
+          if (read > passed) yield part.subarray(passed - read);
+          passed = Math.max(passed, read);
+        }
+        return;
+      } catch (cause) {
+        // The reader has left.
+        if (resumed.destroyed) return;
+        await beforeRetry(cause, attempt);
+        const again = await get();
+        // If the object is gone or has changed, the next attempt fails too.
+        if (again?.bytes !== bytes) again?.body.destroy();
+        source = again?.body ?? source;
+      }
+    }
+  }
+  const resumed: Readable = Readable.from(parts(first), { objectMode: false });
+  return { bytes: first.bytes, body: resumed.once('close', () => first.body.destroy()) };
 }
 
 async function open(address: PictureStoreAddress | undefined): Promise<ObjectStore> {

@@ -1,6 +1,13 @@
-import { open } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
-import { DeleteObjectCommand, GetObjectCommand, NoSuchKey, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  PutObjectCommand,
+  S3Client,
+  S3ServiceException,
+} from '@aws-sdk/client-s3';
 import type { PictureStoreAddress } from '#server/config/config.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
 
@@ -8,7 +15,8 @@ type Bucket = Extract<PictureStoreAddress, { kind: 's3' }>;
 
 /** A download holds its socket for as long as its client reads. */
 const agent = { maxSockets: 1_024 };
-const timeouts = { connectionTimeout: 10_000, socketTimeout: 30_000, requestTimeout: 120_000 };
+/** A request may take any time while bytes move: `socketTimeout` counts from the last one. */
+const timeouts = { connectionTimeout: 10_000, socketTimeout: 30_000 };
 
 export class S3Store implements ObjectStore {
   readonly #client: S3Client;
@@ -23,28 +31,26 @@ export class S3Store implements ObjectStore {
       ...(endpoint !== null && { endpoint, forcePathStyle: true }),
       // The mode `auto`, which the environment may set, would ask the metadata service of the machine.
       defaultsMode: 'standard',
-      // Many other servers do not know the newer checksums of AWS.
+      // The SDK cannot send a stream again, so `openObjectStore` repeats all requests.
+      maxAttempts: 1,
+      // Many other servers do not know the newer checksums of AWS. `put` sends Content-MD5 instead.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
-      requestHandler: { ...timeouts, throwOnRequestTimeout: true, httpAgent: agent, httpsAgent: agent },
+      requestHandler: { ...timeouts, httpAgent: agent, httpsAgent: agent },
       // Otherwise it prints warnings between the lines of the log.
       logger: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     });
   }
 
   async put(name: string, content: Uint8Array | string): Promise<void> {
-    if (typeof content !== 'string') return this.#put(name, content, content.length);
-    const file = await open(content);
+    const read = (): Readable => (typeof content === 'string' ? createReadStream(content) : Readable.from([content]));
+    const headers = await lengthAndChecksum(read());
+    const body = read().on('error', ignore);
     try {
-      const { size } = await file.stat();
-      await this.#put(name, file.createReadStream().on('error', ignore), size);
+      await this.#client.send(new PutObjectCommand({ ...this.#locate(name), ...headers, Body: body }));
     } finally {
-      await file.close();
+      body.destroy();
     }
-  }
-
-  async #put(name: string, body: Uint8Array | Readable, bytes: number): Promise<void> {
-    await this.#client.send(new PutObjectCommand({ ...this.#locate(name), Body: body, ContentLength: bytes }));
   }
 
   async get(name: string): Promise<StoredObject | null> {
@@ -53,18 +59,37 @@ export class S3Store implements ObjectStore {
       if (body instanceof Readable && bytes !== undefined) return { body, bytes };
       throw new Error(`the answer for ${name} has no body or no length`);
     } catch (error) {
-      if (error instanceof NoSuchKey) return null;
+      if (isMissingObject(error)) return null;
       throw error;
     }
   }
 
   async remove(name: string): Promise<void> {
-    await this.#client.send(new DeleteObjectCommand(this.#locate(name)));
+    try {
+      await this.#client.send(new DeleteObjectCommand(this.#locate(name)));
+    } catch (error) {
+      // For a missing object AWS answers 204, and Google Cloud Storage 404.
+      if (!isMissingObject(error)) throw error;
+    }
   }
 
   #locate(name: string) {
     return { Bucket: this.#address.bucket, Key: `${this.#address.prefix}${name}` };
   }
+}
+
+async function lengthAndChecksum(parts: AsyncIterable<Uint8Array>) {
+  const md5 = createHash('md5');
+  let bytes = 0;
+  for await (const part of parts) {
+    md5.update(part);
+    bytes += part.length;
+  }
+  return { ContentLength: bytes, ContentMD5: md5.digest('base64') };
+}
+
+function isMissingObject(error: unknown): boolean {
+  return error instanceof S3ServiceException && error.$metadata.httpStatusCode === 404 && error.name !== 'NoSuchBucket';
 }
 
 function ignore(): void {}

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import sharp from 'sharp';
 
 /**
@@ -11,6 +12,11 @@ export async function photo(name: string, bytes = 400_000): Promise<Buffer<Array
     .jpeg()
     .toBuffer();
   return Buffer.concat([file, Buffer.alloc(bytes - file.length, name)]);
+}
+
+/** An animated AVIF file as avifenc writes it: a red frame and a blue one, of 64 × 64 pixels. */
+export function animation(): Buffer {
+  return readFileSync(new URL('red-then-blue.avif', import.meta.url));
 }
 
 /** The status for an address, or `same` if the answer is this file. */
