@@ -24,6 +24,7 @@ import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { pictureSteps } from './steps/private-pictures.ts';
+import { routeSteps } from './steps/routes.ts';
 import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
 import { olderDataSteps, ruleSteps } from './steps/rules.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
@@ -44,6 +45,7 @@ const closingSteps = {
   ...filteredListSteps,
   ...namesakeSteps,
   ...creationTimeSteps,
+  ...routeSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(

@@ -28,6 +28,15 @@ export async function relay({ request, asOperator }, client) {
   return true;
 }
 
+export const routes = { executeAll: { method: 'GET', path: '/api/execute' } };
+
+/** Executes documents with the rights of its caller, and answers the data of the last one. */
+export async function executeAll(request, client) {
+  let data = null;
+  for (const query of new URL(request.url).searchParams.getAll('query')) data = await client.execute(query);
+  return Response.json(data);
+}
+
 /** A migration. */
 export async function visit({ ids }) {
   appendFileSync(new URL('visited.log', import.meta.url), ids.map((id) => `${id}\n`).join(''));
