@@ -17,7 +17,7 @@ import { nearWords } from '#server/graph/query/near-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import { meets, type Expression } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
-import { fewIds, startCounts } from './index-branches.ts';
+import { fewEntities, startCounts, type FewEntities } from './index-branches.ts';
 import { planOf } from './index-starts.ts';
 import type { EntitySearch } from './schema-indexes.ts';
 import type { Flavour, Tables } from './tables.ts';
@@ -65,8 +65,10 @@ interface Source {
   readonly once: readonly Expression[];
   /** Whether there may be more than `wordCandidatesMax` rows. */
   readonly isFrequent: boolean;
-  /** Selects the ids of the few entities among which they are. Null: there are many. */
-  readonly few: Expression | null;
+  /** The number of rows, counted up to `wordCandidatesMax` + 1. */
+  readonly count: number;
+  /** The few entities among which they are. Null: there are many. */
+  readonly few: FewEntities | null;
 }
 
 /** A part of the rows of a source. `isOfTies`: they all have the word of a position. */
@@ -108,11 +110,11 @@ export function isBounded(search: Search, counts: readonly number[]): boolean {
   return ofWords.length > 0 && few === null && count > wordCandidatesMax;
 }
 
-/** `few`: selects the ids of the entities that meet the conditions, if they are few. */
+/** `few`: the entities that meet the conditions, if they are few. */
 export function readCounts(search: Search, counts: readonly number[]) {
   const { among, text } = search;
   const words = queryWords(text, search).length;
-  return { ofWords: counts.slice(0, words), few: among === null ? null : fewIds(among, counts.slice(words)) };
+  return { ofWords: counts.slice(0, words), few: among === null ? null : fewEntities(among, counts.slice(words)) };
 }
 
 /** The branches for one page, in the order of the list. */
@@ -166,9 +168,10 @@ function sourcesOf(
       ];
   const checks = checksOf(flavour, search);
   const sources = found.map((source): Source => {
-    const isFrequent = few === null && (ofWords[source.by] ?? 0) > wordCandidatesMax;
+    const count = ofWords[source.by] ?? 0;
+    const isFrequent = few === null && count > wordCandidatesMax;
     const once = isRanked ? [...source.once, isFirstText(has)] : source.once;
-    return { ...source, others: [...source.others, ...checks], once, isFrequent, few };
+    return { ...source, others: [...source.others, ...checks], once, isFrequent, count, few };
   });
   const start = after === null ? 0 : sources.findIndex((source) => isAt(source, after));
   return start < 0 ? [] : sources.slice(start);
@@ -185,7 +188,7 @@ function isAt({ stage, by }: Source, after: FindPosition | null): boolean {
   return after !== null && stage === after.stage && by === after.by;
 }
 
-type Found = Omit<Source, 'isFrequent' | 'few'>;
+type Found = Omit<Source, 'isFrequent' | 'count' | 'few'>;
 
 /** Entities with all words. For a single word, entities with exactly this word come first in the index, unless the newest come first. */
 function exactSources(
@@ -316,10 +319,10 @@ export function wordRows({ isRanked }: Search, alias: 'v' | 'o' | 'w', byId: Fla
 function rowsOf(
   flavour: Flavour,
   search: Search,
-  { stage, rows, others, once, isFrequent, isNewestFirst = false, few }: Source,
+  { stage, rows, others, once, isFrequent, isNewestFirst = false, count, few }: Source,
   range: Range,
 ): Expression {
-  const found = sql`${candidates(flavour, search, { rows, few })} and ${range.rows}`;
+  const found = sql`${candidates(flavour, search, { rows, count, few })} and ${range.rows}`;
   const conditions = allOf([...others, ...once]);
   const byId = isNewestFirst ? sql`v.id desc` : sql`v.id`;
   // MariaDB sorts the whole range if the order names a binary column that has only one value in it.
@@ -335,10 +338,26 @@ function entitiesOf(flavour: Flavour, search: Search, source: Source): Expressio
   return sql`from (${ids}) as v where ${allOf(source.others)}`;
 }
 
-/** Some rows `v` of the index. Further conditions may follow. */
-export function candidates(flavour: Flavour, search: Search, { rows, few }: Pick<Source, 'rows' | 'few'>): Expression {
-  const among = few === null ? sql`` : sql`and v.id in (${few})`;
-  return sql`from ${wordRows(search, 'v', few && flavour)} where v.type = ${search.type} and ${rows} ${among}`;
+/** About how many rows it takes to look for a word in one entity. MySQL reads all words of a long text for that. */
+const rowsPerEntity = { usual: 5, ofLongText: 200 };
+
+/**
+ * Some rows `v` of the index. Further conditions may follow. If the conditions leave few entities, the database starts
+ * either from these or from the word, whichever reads fewer rows.
+ */
+export function candidates(
+  flavour: Flavour,
+  search: Search,
+  { rows, count, few }: Pick<Source, 'rows' | 'count' | 'few'>,
+): Expression {
+  const from = (byId: Flavour | null) =>
+    sql`from ${wordRows(search, 'v', byId)} where v.type = ${search.type} and ${rows}`;
+  if (few === null) return from(null);
+  const rowsOfFew = few.count * rowsPerEntity[flavour === 'mysql' && search.isRanked ? 'ofLongText' : 'usual'];
+  // The addition keeps planners from using the index of ids.
+  return count <= Math.min(rowsOfFew, wordCandidatesMax)
+    ? sql`${from(null)} and v.id + 0 in (${few.ids})`
+    : sql`${from(flavour)} and v.id in (${few.ids})`;
 }
 
 function allOf(conditions: readonly Expression[]): Expression {

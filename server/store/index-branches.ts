@@ -76,10 +76,17 @@ export function startCounts(query: AnyIndexedQuery): readonly Expression[] {
   return planOf(query).starts.map(({ count }) => count(candidatesMax + 1));
 }
 
-/** Selects the ids of the few entities among which are all that the query finds. Null: there are many. */
-export function fewIds(query: AnyIndexedQuery, counts: readonly number[]): Expression | null {
+/** The few entities among which are all that a query finds. */
+export interface FewEntities {
+  /** Selects their ids. */
+  readonly ids: Expression;
+  readonly count: number;
+}
+
+/** Null: there are many. */
+export function fewEntities(query: AnyIndexedQuery, counts: readonly number[]): FewEntities | null {
   const chosen = fewest(query, counts);
-  return chosen !== null && isFew(chosen) ? idsOf(chosen) : null;
+  return chosen !== null && isFew(chosen) ? { ids: idsOf(chosen), count: chosen.count } : null;
 }
 
 /** A select, and another one that has a row if there are more entities than the first one has checked. Null: it checks all. */

@@ -21,7 +21,7 @@ import {
   wordRows,
   type Search,
 } from './find-branches.ts';
-import { startCounts } from './index-branches.ts';
+import { startCounts, type FewEntities } from './index-branches.ts';
 import type { Flavour, Tables } from './tables.ts';
 
 /** A search that may score or check more entities is a long read, for which other queries do not wait. */
@@ -81,8 +81,8 @@ interface Ranking {
   readonly words: readonly QueryWord[];
   /** The number of rows for each word. */
   readonly ofWords: readonly number[];
-  /** Selects the ids of the few entities that may meet the conditions. Null: there are many. */
-  readonly few: Expression | null;
+  /** The few entities that may meet the conditions. Null: there are many. */
+  readonly few: FewEntities | null;
 }
 
 /** Of the match `d`, by the sample `s`. */
@@ -137,7 +137,7 @@ function matchesOf(ranking: Ranking, rarest: QueryWord): Expression {
   const values = frequencies.map(({ value }, nth) => value.as(`frequency${nth}`));
   const conditions = [...frequencies.map(({ isFound }) => isFound), ...checksOf(ranking.flavour, ranking.search)];
   return sql`select v.id, ${lengthOf(ranking)} as words, ${sql.join(values)}
-    from (select distinct v.id ${rowsOf(ranking, [beginsWith(sql`v`, rarest.text)])}) as v ${joinsOf(frequencies)}
+    from (select distinct v.id ${rowsOf(ranking, [beginsWith(sql`v`, rarest.text)], Math.min(...ranking.ofWords))}) as v ${joinsOf(frequencies)}
     where ${sql.join(conditions, sql` and `)} ${unmerged}`;
 }
 
@@ -155,8 +155,9 @@ function given({ entities, words, having }: Sample): Expression {
   return sql`select ${entities} as entities, ${words} as words, ${sql.join(each)}`;
 }
 
-function rowsOf({ flavour, search, few }: Ranking, conditions: readonly Expression[]): Expression {
-  return candidates(flavour, search, { rows: sql.join(conditions, sql` and `), few });
+/** `count`: the number of these rows, if they were counted. */
+function rowsOf({ flavour, search, few }: Ranking, conditions: readonly Expression[], count = Infinity): Expression {
+  return candidates(flavour, search, { rows: sql.join(conditions, sql` and `), count, few });
 }
 
 function lengthOf(ranking: Ranking): Expression {

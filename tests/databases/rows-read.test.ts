@@ -23,13 +23,24 @@ const rowsReadMax = 10 * length;
 /** The middle user has so many friends, which the database sorts for a page. */
 const few = 1_000;
 const withSeveralWords = 14_000;
-const tables = ['entity', 'entity_key', 'entity_value', 'entity_word', 'association'];
+const tables = ['entity', 'entity_key', 'entity_value', 'entity_word', 'counted_word', 'association'];
 const type = 'User';
 const [owner, middle] = [1 as EntityId, (users / 2) as EntityId];
 const property = { list: false, required: false, defaultValue: undefined };
 const name = { ...property, name: 'name', kind: 'String', isSearched: true } as const;
 const level = { ...property, name: 'level', kind: 'Int', isIndexed: true } as const;
 const value = indexValue(level, 0);
+
+/** Long texts, of which every fourth has the word `heron`. */
+const guides = { count: 100, words: 500 };
+const guideIds = Array.from({ length: guides.count }, (_, nth) => (users + 1 + nth) as EntityId);
+
+function guidePut(id: EntityId): Effect {
+  const words = Array.from({ length: guides.words }, (_, nth) => `w${nth}`);
+  const properties = { name: `${words.join(' ')} ${id % 4 === 0 ? 'heron' : ''}` };
+  const stamps = { createdAt: 1, updatedAt: 1, version: 1 as LogIndex, deletingKey: null };
+  return { kind: 'entity-put', created: true, entity: { id, type: 'Guide', properties, ...stamps } };
+}
 
 function effectsOf(id: EntityId): readonly Effect[] {
   // A plan that goes through all users by id reads many others before the first match, in either direction.
@@ -115,7 +126,10 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
       timeoutMs: 60_000,
       log: { info: () => {}, warn: () => {} },
       indexes: indexedProperties({ entities }),
-      searched: [{ type, properties: [name] }],
+      searched: [
+        { type, properties: [name] },
+        { type: 'Guide', properties: [name], isRanked: true },
+      ],
     });
     await store.open();
     await store.claim(claimOf(1));
@@ -128,7 +142,11 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
       return unfinished.length === 0;
     });
     const effects = Array.from({ length: users }, (_, nth) => effectsOf((nth + 1) as EntityId)).flat();
-    await store.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [entryWith(1, effects)] });
+    await store.materialize({
+      ...claimOf(1),
+      after: 0 as LogIndex,
+      entries: [entryWith(1, [...effects, ...guideIds.map(guidePut)])],
+    });
     for (const table of tables) await server.query(`analyze table ${schema}.${table}`);
   }, 160_000);
 
@@ -175,6 +193,16 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
 
   test('a search for several words reads only the words of its candidates', async () => {
     expect(await rowsReadBy({ ...found, text: 'cyd dee eve fay' })).toBeLessThanOrEqual(30 * withSeveralWords);
+  });
+
+  test.each([
+    { ...found, text: 'heron' },
+    { ...found, text: 'hreon', isNear: true },
+    { ...found, text: 'her', kind: 'rank' },
+  ] as const)('a search among few long texts does not read all their words: $kind $text', async (query) => {
+    const rowsRead = await rowsReadBy({ ...query, type: 'Guide', where: [{ kind: 'ids', ids: guideIds }] });
+    // A match with a typing error is checked for the exact word, and for other errors.
+    expect(rowsRead).toBeLessThan((guides.count * guides.words) / (query.isNear ? 1.5 : 10));
   });
 
   test.each(Object.entries(pagesOfFew))('rules are checked only until the page is full: %s', async (_what, query) => {
