@@ -110,7 +110,7 @@ function buildReadView(
 }
 
 function buildWriting(
-  { config, functions = null, metrics, modules = [] }: InstafaceNodeOptions,
+  { config, functions = null, metrics, modules = [], version }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
   { commits, core, expiry, deduplicator, keys, readView, retention, storeReads }: Memory & Reading,
 ) {
@@ -120,7 +120,9 @@ function buildWriting(
   const deletions = new LargeDeletions(common);
   const isDeclaredByAll = () =>
     monitor().isTrueOfOthers(({ schemaDigest }) => schemaDigest === core.declarations.digest);
-  const schemaChanges = new SchemaChanges({ ...common, isDeclaredByAll });
+  const isUpgraded = () =>
+    storeReads.hasReplacedIndexes && monitor().isTrueOfOthers((other) => other.version === version) === true;
+  const schemaChanges = new SchemaChanges({ ...common, isUpgraded, isDeclaredByAll });
   background.add(schemaChanges, deletions, expiry);
   const leader = leaderTools(core, readView, storeReads);
   for (const task of modules.flatMap((module) => module.leaderTasks?.(leader, { config, log: core.log }) ?? []))

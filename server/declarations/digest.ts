@@ -10,6 +10,7 @@ import {
 } from '#server/graph/rules/access-rules.ts';
 import { constraintBounds } from '#server/graph/declarations.ts';
 import type { Declarations, PropertyConstraint, PropertyDeclaration } from '#server/graph/declarations.ts';
+import { asFormerCondition } from '#server/graph/query/former-texts.ts';
 
 /**
  * The SHA-256 of everything that two nodes must agree on. It does not depend on the order of the declarations. Nodes of successive releases
@@ -58,7 +59,7 @@ function boundsIn({ maxItems, ...bounds }: PropertyConstraint): readonly unknown
 
 /** Whether an association is single is in the digest already. */
 function withoutNewest(key: string, value: unknown): unknown {
-  return key === 'newest' ? undefined : value;
+  return key === 'newest' ? undefined : asFormerCondition(key, value);
 }
 
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */

@@ -13,6 +13,7 @@ import { builtInName } from './later-files.ts';
 import type { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { accessOf, directiveValue } from './type-nodes.ts';
+import { asFormerCondition } from '#server/graph/query/former-texts.ts';
 
 /** It asks about the account, unless the type of people has a field of this name. */
 const ofAccount = 'hasConfirmedEmail';
@@ -61,7 +62,7 @@ export class CallerReader {
     const text = ` if the caller has ${print(value)}`;
     try {
       const stated = { ...this.#conditionsIn(value), isOfDenial: directive.name.value === 'deny' };
-      const caller = { ...stated, key: JSON.stringify(stated) };
+      const caller = { ...stated, key: JSON.stringify(stated, asFormerCondition) };
       this.#read.set(value, caller);
       return { text, caller };
     } catch (error) {

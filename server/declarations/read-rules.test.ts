@@ -195,3 +195,11 @@ test('warns of a condition on the caller that people can make true themselves', 
   expect(warningsWith('')).toContain('people can set their own isBanned');
   expect(warningsWith('@access(write: [])')).toBe('[]');
 });
+
+test('rules that compare texts have the digest that they had in 0.4.0', () => {
+  const { declarations } = schemaWith(`type Member @entity(key: "name") @subject { name: String! @index }
+    type Note @entity @access(read: ["everybody"], where: { text: { startsWith: "Й" } }, caller: { name: { lt: "я" } }) {
+      text: String! @index
+    }`);
+  expect(declarations.digest).toBe('e3385c8b6ffc541c70516857221ebad0075879c74d17e31b3b3000b11e129ce9');
+});

@@ -45,6 +45,7 @@ export class RuleWhere {
     const context = { declarations: this.#declarations, schema, idOf, isPaired: () => true, isComputed: () => true };
     const conditions = conditionsOf(filterableIn(context, { type, association: null }), where, sortForm, {
       isStrict: true,
+      isRule: true,
     });
     if (conditions.length === 0) throw invalid('it states no condition');
     this.#refuseComputed(schema, type, conditions);

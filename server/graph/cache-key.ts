@@ -102,7 +102,13 @@ export type StoreQuery =
       readonly length: number;
     }
   /** The first exact matches of `find`. Unlike `find`, it also answers while the index is incomplete. */
-  | { readonly kind: 'search'; readonly type: EntityType; readonly text: string; readonly length: number }
+  | {
+      readonly kind: 'search';
+      readonly type: EntityType;
+      readonly text: string;
+      readonly isFormer?: boolean;
+      readonly length: number;
+    }
   | {
       readonly kind: 'random';
       readonly type: EntityType;

@@ -27,6 +27,9 @@ import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-
 export const schemaEntityId = 0 as EntityId;
 export const schemaEntityType: EntityType = '__Schema';
 
+/** Stands in the record once the present order and words of texts are in use. */
+const textsVersion = 2;
+
 /** An association type as it was declared when its newest inverse was recorded. */
 export type StoredAssociation = {
   /** All types that entities at this end have had (`joinTypes`). */
@@ -67,6 +70,8 @@ export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
   /** By entity type; for a further unique property by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
+  /** For stored data of 0.4.0: texts are still sorted and searched as in that release (`query/former-texts.ts`). */
+  readonly hasFormerTexts?: boolean;
   /** The progress of each backfill (`backfillsOf`). */
   readonly computed: Progresses;
   readonly guards: readonly Guard[];
@@ -91,6 +96,7 @@ export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): Store
   return {
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
+    ...(entity.properties['texts'] === undefined && { hasFormerTexts: true }),
     computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
     guards: Object.values(membersOf<Guard>(guards)),
     defaults: new Map(Object.entries(membersOf<JsonValue>(defaults))),
@@ -107,6 +113,7 @@ function membersOf<Member extends JsonValue>(value: JsonValue | undefined): Read
 export function schemaProperties({
   associations,
   keys,
+  hasFormerTexts = false,
   computed,
   defaults,
   guards,
@@ -115,6 +122,7 @@ export function schemaProperties({
   return {
     associations: Object.fromEntries(associations),
     keys: Object.fromEntries(keys),
+    ...(!hasFormerTexts && { texts: textsVersion }),
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),

@@ -10,6 +10,7 @@ import type {
   IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
 import type { Flavour } from './tables.ts';
+import { lettersEnd } from '#server/graph/query/sorted-text.ts';
 
 export type Expression = RawBuilder<unknown>;
 
@@ -277,8 +278,8 @@ const comparisons = { '<': sql`<`, '<=': sql`<=`, '>': sql`>`, '>=': sql`>=` } a
 function inRange(value: Expression, { operator, values }: IndexCondition): Expression {
   if (operator === '=') return sql`${value} in (${sql.join(values)})`;
   const [bound = ''] = values;
-  // Its first character only says that there is a value.
+  // Its first character only says that there is a value. What follows its letters is encoded otherwise.
   return operator === 'contains'
-    ? sql`instr(substr(${value}, 2), ${bound}) > 0`
+    ? sql`instr(substr(${value}, 2), ${bound}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`
     : sql`${value} ${comparisons[operator]} ${bound}`;
 }

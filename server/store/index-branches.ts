@@ -275,10 +275,10 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   const own = order === null ? null : ownCriterion(criteria, order);
   const chosen = fewest(query, counts);
   const covered = coveredBy(chosen);
+  const fewIds = fewEntities(query, counts)?.ids ?? null;
   const source = (rows: Expression, range: readonly Expression[], covers: readonly (Criterion | null)[]): Source => {
     const others = criteria.filter((criterion) => !covers.includes(criterion));
-    const checks = (among = fewIds(query, counts)) =>
-      others.map((criterion) => meets(flavour, criterion, { ...entity, among }));
+    const checks = (among = fewIds) => others.map((criterion) => meets(flavour, criterion, { ...entity, among }));
     return { rows, range, checks, isBounded: !isFew(chosen) && others.some((each) => isUnindexed(each, query)) };
   };
   const rangeOf = (criterion: ValueCriterion): readonly Expression[] => [
@@ -287,7 +287,7 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   ];
   if (entity.list !== null && isByEdgeTime(query)) {
     const listed = criteria.find((each) => each.kind === 'listed' || each.kind === 'time') ?? { kind: 'listed' };
-    const few = covered === listed ? null : fewIds(query, counts);
+    const few = covered === listed ? null : fewIds;
     const rows = edgeRows(flavour, edgeOf(listed, entity.list, sql`a`), few);
     return { ...source(rows, [sql`1 = 1`], [listed, few && covered]), sortsFirst: few !== null };
   }

@@ -15,6 +15,8 @@ export interface Migration {
   /** Recorded in the database, so it must never change. */
   readonly name: string;
   readonly tables: NamedTables;
+  /** The name of the migration that replaces this one. This one is then kept up to date only in databases that have it. */
+  readonly successor?: string;
   /** Called after each claim and each failed step: what `backfill` remembers of earlier steps may not be in the database. */
   readonly begin?: () => void;
   /** Statements for the next rows after a position (0: all), and the position that they reach; null: none are left. They can be repeated. */
@@ -60,6 +62,18 @@ export class Migrations {
     return this.#done.has(name);
   }
 
+  /** Whether its rows must be written. */
+  isKept(name: string): boolean {
+    return this.#added.has(name);
+  }
+
+  /** Whether a migration serves in place of its successor, which is not complete yet. */
+  get isReplacing(): boolean {
+    return this.#all.some(
+      ({ name, successor }) => successor !== undefined && this.isDone(name) && !this.isDone(successor),
+    );
+  }
+
   /**
    * To be called after each claim. `index`: the log index of the database. Without the right to change tables, migrations whose tables are
    * missing are left out. Rejects if the database does not answer, or if a lock is in the way: then the claim must be repeated.
@@ -81,7 +95,7 @@ export class Migrations {
       }
     };
     if (await isAllowed(() => createTables(db, flavour, { migration: addedTables.migration })))
-      for (const migration of this.#all) {
+      for (const migration of await this.#wanted()) {
         if (!(await isAllowed(() => this.#add(migration, index)))) continue;
         this.#added.add(migration.name);
         for (const table of Object.keys(migration.tables)) this.#tables.add(table);
@@ -142,6 +156,12 @@ export class Migrations {
   /** Another version, or another schema, may have more of them. Their rows must not look as if this node had kept them up to date. */
   #areKnown(): RawBuilder<unknown> {
     return sql`name in (${sql.join([...this.#added])})`;
+  }
+
+  async #wanted(): Promise<readonly Migration[]> {
+    const rows = await this.#engine.db.selectFrom('migration').select('name').execute();
+    const present = new Set(rows.map(({ name }) => name));
+    return this.#all.filter(({ name, successor }) => successor === undefined || present.has(name));
   }
 
   async #add({ name, tables }: Migration, index: LogIndex): Promise<void> {

@@ -6,7 +6,14 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Engine } from './engine.ts';
 import { loadDriver, MysqlSession } from './mysql/mysql-session.ts';
 import { MysqlEngine } from './mysql/mysql-engine.ts';
-import { indexMigration, partsMigration, searchMigration, storedIndexes, tagsMigration } from './schema-indexes.ts';
+import {
+  formerSearchMigration,
+  indexMigration,
+  partsMigration,
+  searchMigration,
+  storedIndexes,
+  tagsMigration,
+} from './schema-indexes.ts';
 import { Migrations, type Migration } from './migrations.ts';
 import { SqlGraphStore } from './sql-graph-store.ts';
 import { MemoryEngine, SqliteEngine } from './sqlite/sqlite-engine.ts';
@@ -37,6 +44,7 @@ export function openStore(url: string, options: OpenStoreOptions): GraphStore {
     ...(options.migrations ?? []),
     ...searched.map(searchMigration),
     ...storedIndexes(indexes).map(indexMigration),
+    ...searched.map(formerSearchMigration),
     ...unranked.map(partsMigration),
     ...unranked.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
   ];

@@ -7,11 +7,11 @@ import { isLongProperty } from '#server/graph/declarations.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { tagsVersion } from '#server/graph/posts/post-text.ts';
-import { orderPrefix, valueOfEntity, type IndexedProperty } from '#server/graph/query/property-indexes.ts';
-import { piecesOf } from '#server/graph/query/sorted-text.ts';
+import { orderPrefix, sortForm, valueOfEntity, type IndexedProperty } from '#server/graph/query/property-indexes.ts';
+import { formerTextOrder, piecesOf } from '#server/graph/query/sorted-text.ts';
 import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { foldingVersion } from '#server/graph/query/fold-letters.ts';
-import { indexParts, indexWords, partSign } from '#server/graph/query/search-words.ts';
+import { indexParts, indexWords, partSign, wordsVersion } from '#server/graph/query/search-words.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
 import { backfillCountedWords } from './counted-words.ts';
 import { piecesKey } from './criteria.ts';
@@ -19,6 +19,7 @@ import type { Migrations, Migration } from './migrations.ts';
 import { rowsInSlices } from './rows-in-slices.ts';
 import { addedTables, allTables, type Tables } from './tables.ts';
 import { insertInto, removalBy, statementOf, type RowWrite, type SqlValue, type Statement } from './engine.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 
 /** An index in the database. `isPieces`: it has a row for each piece of a long text, and none for other values. */
 type StoredIndex = IndexedProperty & { readonly isPieces?: true };
@@ -55,7 +56,14 @@ export class EntityIndexes {
   }
 
   rowsOf(entity: Entity): readonly Tables['entity_value'][] {
-    return (this.#ofEntities.get(entity.type) ?? []).flatMap((index) => entityValues(index, entity));
+    return this.#kept(this.#ofEntities.get(entity.type)).flatMap((index) => entityValues(index, entity));
+  }
+
+  /** Only a database that 0.4.0 has written has the former order of texts. */
+  #kept(indexes: readonly StoredIndex[] = []): readonly StoredIndex[] {
+    return indexes.filter(
+      (index) => index.form.textOrder !== formerTextOrder || this.#migrations.isKept(indexName(index)),
+    );
   }
 
   /** The keys of the indexes of computed properties. They are names of GraphQL. */
@@ -80,7 +88,7 @@ export class EntityIndexes {
   }
 
   rowsOfAssociation({ from, type, to, properties }: Association): readonly Tables['association_value'][] {
-    const indexes = this.hasAssociation(type) ? (this.#ofAssociations.get(type) ?? []) : [];
+    const indexes = this.hasAssociation(type) ? this.#kept(this.#ofAssociations.get(type)) : [];
     return indexes.flatMap((index) => associationValues(index, { from, to, properties }));
   }
 
@@ -133,12 +141,12 @@ export class EntitySearch {
 
   /** False while the words of entities that were there before are still written. */
   isComplete(type: string): boolean {
-    return this.#isDone(type, searchName);
+    return this.#isDone(type, searchName) || this.#isDone(type, formerSearchName);
   }
 
   /** The same for the parts of compound words. */
   hasParts(type: string): boolean {
-    return this.#isDone(type, this.isRanked(type) ? searchName : partsName);
+    return this.isRanked(type) ? this.isComplete(type) : this.#isDone(type, partsName);
   }
 
   #isDone(type: string, nameOf: (searched: SearchedType) => string): boolean {
@@ -153,21 +161,21 @@ const associationsPerStep = 2_000;
 const end = Number.MAX_SAFE_INTEGER;
 
 /** The name of the migration. It changes with everything that determines the values, so that the index is then built again. */
-function indexName({ type, from, property, form }: IndexedProperty): string {
+const indexName = oncePer(({ type, from, property, form }: IndexedProperty): string => {
   const { kind, defaultValue = null, computed } = property;
   const holder = from === undefined ? computed?.key : 'association';
   const text = JSON.stringify([type, form.key, kind, defaultValue, ...(holder === undefined ? [] : [holder])]);
   return `index ${digestOf(text)}`;
-}
+});
 
 function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 40);
 }
 
-/** Whether a row belongs to the index, or to one that held the same property in another order. */
-function isOfIndex({ property, form, isPieces }: StoredIndex): RawBuilder<unknown> {
-  if (form.key === property.name) return sql`property = ${form.key}`;
-  const prefix = isPieces ? piecesKey(orderPrefix(property.name)) : orderPrefix(property.name);
+/** Whether a row belongs to the index, or to one that held the same enum in another order. */
+function isOfIndex({ property, form }: StoredIndex): RawBuilder<unknown> {
+  if (form.key === property.name || form.textOrder !== undefined) return sql`property = ${form.key}`;
+  const prefix = orderPrefix(property.name);
   return sql`property >= ${prefix} and property < ${`${prefix}~`}`;
 }
 
@@ -202,11 +210,15 @@ type StoredEntity = Pick<Entity, 'id' | 'type' | 'properties' | 'createdAt' | 'u
 /** Writes the values of the entities or associations that were there before the index. */
 export function indexMigration(index: StoredIndex): Migration {
   const { type, from } = index;
-  const name = indexName(index);
+  const names = { name: indexName(index), ...successorOf(index) };
   if (from !== undefined)
-    return { name, tables: { association_value: addedTables.association_value }, ...backfillAssociations(index, from) };
+    return {
+      ...names,
+      tables: { association_value: addedTables.association_value },
+      ...backfillAssociations(index, from),
+    };
   return {
-    name,
+    ...names,
     tables: { entity_value: addedTables.entity_value },
     backfill: backfillTable({
       table: 'entity_value',
@@ -215,6 +227,13 @@ export function indexMigration(index: StoredIndex): Migration {
       rowsOf: (entity) => entityValues(index, entity),
     }),
   };
+}
+
+/** For stored data of 0.4.0: its order of texts serves until the present one is built. */
+function successorOf(index: StoredIndex): Pick<Migration, 'successor'> {
+  if (index.form.textOrder !== formerTextOrder) return {};
+  const form = sortForm(index.property);
+  return { successor: indexName({ ...index, form: index.isPieces ? { ...form, key: piecesKey(form.key) } : form }) };
 }
 
 /** An association, in the order of this migration. */
@@ -290,7 +309,11 @@ async function edgesAfter(
 }
 
 /** The name of the migration. It changes with everything that determines the words, so that they are then written again. */
-function searchName({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
+function searchName(searched: SearchedType): string {
+  return formerSearchName(searched).replace('search', `words ${wordsVersion}`);
+}
+
+function formerSearchName({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
   const texts = properties.map((property) => {
     const { name, defaultValue = null, searchWeight = 1 } = property;
     return JSON.stringify([
@@ -304,7 +327,7 @@ function searchName({ type, properties, ofPosts = false, isRanked = false }: Sea
 }
 
 function partsName(searched: SearchedType): string {
-  return searchName(searched).replace('search', 'parts');
+  return formerSearchName(searched).replace('search', 'parts');
 }
 
 /** The words of an entity, and then their parts. */
@@ -339,7 +362,7 @@ export function partsMigration(searched: SearchedType): Migration {
 export function tagsMigration(searched: SearchedType): Migration {
   const { type } = searched;
   return {
-    name: searchName(searched).replace('search', `tags ${tagsVersion}`),
+    name: formerSearchName(searched).replace('search', `tags ${tagsVersion}`),
     tables: {},
     backfill: backfillTable({
       table: 'entity_word',
@@ -368,6 +391,11 @@ export function searchMigration(searched: SearchedType): Migration {
       rowsOf: (entity) => entityWords(searched, entity).map((word) => ({ type, word, id: entity.id })),
     }),
   };
+}
+
+/** For stored data of 0.4.0: its words are searched while `searchMigration` adds their other forms, entity by entity. */
+export function formerSearchMigration(searched: SearchedType): Migration {
+  return { ...searchMigration(searched), name: formerSearchName(searched), successor: searchName(searched) };
 }
 
 const entitiesPerStep = 500;

@@ -6,7 +6,7 @@ import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } f
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { indexedProperties, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
-import { sortedBeginning } from '#server/graph/query/sorted-text.ts';
+import { textOrder } from '#server/graph/query/sorted-text.ts';
 import type {
   IndexCondition,
   IndexedCountQuery,
@@ -363,7 +363,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
     const entities = effects.flatMap((effect) => (effect.kind === 'entity-put' ? effect.entity : []));
     for (const part of parts)
       for (const isOfAssociation of [false, true]) {
-        const values = [sortedBeginning(part) ?? ''];
+        const values = [textOrder.sortedBeginning(part) ?? ''];
         const where = [{ property: orderKey('place'), isOfAssociation, operator: 'contains', values }] as const;
         const query = { kind: 'count-indexed', type: 'Photo', within: isOfAssociation ? owner : null, where } as const;
         const found = await waitFor('the index', async () => {

@@ -30,6 +30,8 @@ interface SchemaChangesOptions
   extends EntityPagesOptions, Pick<NodeCore, 'self' | 'declarations' | 'log' | 'raftStatus'> {
   /** Whether every member reports the schema of this node. Null: one has not reported yet. */
   readonly isDeclaredByAll: () => boolean | null;
+  /** Whether the indexes of this release are built, and every member runs it. */
+  readonly isUpgraded: () => boolean;
 }
 
 const conflictsMax = 100;
@@ -106,10 +108,15 @@ export class SchemaChanges implements OwnEntries {
     if (work !== undefined) return this.#changeKeys(entry, stored, work);
     const computing = unfinished(stored, declarations);
     if (computing !== null) return this.#compute(entry, stored, computing);
+    const { hasFormerTexts = false } = stored;
+    if (hasFormerTexts && this.#options.isUpgraded()) {
+      this.#options.log.info({}, 'texts are now sorted and searched by the rebuilt indexes');
+      return this.#encode(entry, { ...stored, hasFormerTexts: false }, []);
+    }
     const isLate = this.#options.clock.monotonicMs() - this.#lookedMs > lookAgainMs;
     if (schema.touched.size > 0 && isLate) return this.#encode(entry, withoutConflicts(stored, schema.touched), []);
     // Check again later: other nodes may still be started with this schema, or more entities with a key conflict may soon be changed.
-    if (begun !== stored || schema.touched.size > 0) this.#options.background.scheduleLater();
+    if (begun !== stored || schema.touched.size > 0 || hasFormerTexts) this.#options.background.scheduleLater();
     else this.#done = stored;
     if (begun !== stored) this.#logWaiting(stored);
     return null;

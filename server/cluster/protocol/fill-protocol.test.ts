@@ -6,7 +6,7 @@ import { readFillAnswer, readFillRequest, sentFillAnswer, sentFillRequest } from
 import type { FillAnswer, FillRequest } from './fill-protocol.ts';
 
 const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, waitMs: 5 };
-const words = { type: 'User', text: 'ada', isNear: false };
+const words = { type: 'User', text: 'ada', isNear: false, isFormer: false };
 const where = [{ kind: 'ids', ids: [7 as EntityId] }] as const;
 
 test.each<[string, StoreQuery]>([
@@ -39,4 +39,9 @@ test('an answer is sent and read with labels and stretches', () => {
   const sent = { values: [{ kind: 'list', stretch: prefix }], label: 4, results: [], resultsLabel: 2, statements: 1 };
   expect(sentFillAnswer(answer)).toEqual(sent);
   expect(readFillAnswer(sent, request)).toEqual(answer);
+});
+
+test('a search from a node of 0.4.0 asks for the words of that release', () => {
+  const query = { kind: 'search', type: 'User', text: 'C++', length: 3 };
+  expect(readFillRequest({ ...nothing, queries: [query] }).queries).toEqual([{ ...query, isFormer: true }]);
 });

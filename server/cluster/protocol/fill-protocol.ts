@@ -65,7 +65,8 @@ export function isWhere(value: unknown): value is Conditions {
 }
 const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), isDescending: is.flag });
 
-const isSearch = { type: is.string, text: is.string, ofPosts: is.optional(is.flag), where: is.optional(isWhere) };
+const isText = { type: is.string, text: is.string, isFormer: is.optional(is.flag) };
+const isSearch = { ...isText, ofPosts: is.optional(is.flag), where: is.optional(isWhere) };
 const isFind = { ...isSearch, isNear: is.flag, hasParts: is.optional(is.flag), by: is.optional(is.count) };
 const isAsked = { type: is.string, within: isWithin, where: isWhere, ruleConditions: is.optional(is.count) };
 
@@ -82,7 +83,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
     length: is.count,
   },
   'entities-of-type': { type: is.string, before: is.orNull(isEntity), length: is.count },
-  search: { type: is.string, text: is.string, length: is.count },
+  search: { ...isText, length: is.count },
   random: { type: is.string, length: is.count, seed: is.number },
   'most-connected': { type: is.string, length: is.count },
   'count-of-type': { type: is.string },
@@ -173,9 +174,14 @@ export function readFillRequest(payload: unknown): FillRequest {
     // For mixed nodes of 0.3.0: they send a search with conditions as a kind of its own, such as `find-where`.
     const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-(where|reversed)$/, '') }));
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
-    if (isRequest(request)) return request;
+    if (isRequest(request)) return { ...request, queries: request.queries.map(withWordsOfSender) };
   }
   throw new GraphError('BAD_INPUT', 'this version does not understand the request for values');
+}
+
+/** For mixed nodes of 0.4.0: their searches lack `isFormer`, which later nodes always state. */
+function withWordsOfSender(query: StoreQuery): StoreQuery {
+  return 'text' in query ? { isFormer: true, ...query } : query;
 }
 
 /** Checks that every value has the kind of its key. Another kind would be misread later on. */

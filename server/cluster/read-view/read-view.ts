@@ -129,7 +129,8 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     const electionMsMax = 4 * timings.electionTimeoutTicks * timings.tickMs;
     const isSingle = (type: string): boolean =>
       declarations.associations.get(type)?.single === true && !this.wasList(type);
-    const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle });
+    const hasFormerTexts = (): boolean => this.schema.stored?.hasFormerTexts === true;
+    const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle, hasFormerTexts });
     this.fills = fills;
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
     this.reads = new ReadGate({

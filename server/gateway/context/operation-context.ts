@@ -25,6 +25,10 @@ import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
 import type { RulesInForce } from './rules-in-force.ts';
 import { andThen, type MaybePromise } from './maybe-promise.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
+import { formerSortForm, sortForm } from '#server/graph/query/property-indexes.ts';
+import type { FormOf } from '#server/graph/query/where.ts';
+import { schemaEntityId } from '#server/graph/stored-schema.ts';
 
 /** An outcome that must be the same in every run. */
 export type Settled =
@@ -305,6 +309,20 @@ export class OperationContext {
   /** Whether every entity has its value of a computed property. Until then reading it fails, and answers with errors are not cached. */
   isComputed(computation: Computation): boolean {
     return this.#options.service.isComputed(computation);
+  }
+
+  /** See `StoredSchema`. While that can still change, the answer depends on the record of the schema. */
+  get hasFormerTexts(): boolean {
+    const stored = this.#options.service.storedSchema();
+    if (stored === null) this.#options.reader.readsMore();
+    if (stored?.hasFormerTexts !== true) return false;
+    this.#options.reader.noteRead([dependencyOnKey({ kind: 'entity', id: schemaEntityId })]);
+    return true;
+  }
+
+  /** The form by which the cluster sorts and compares values now. */
+  get sortForm(): FormOf {
+    return this.hasFormerTexts ? formerSortForm : sortForm;
   }
 
   /** Calls `act` only once per operation, however often the operation is run: for a mutation, or a request to another node. */

@@ -6,7 +6,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from '#server/graph/opaque-text.ts';
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
-import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { formsOf } from '#server/graph/query/property-indexes.ts';
 import { compareValues, indexedValue } from '#server/graph/query/scan.ts';
 import { conditionsOf, ordersIn, type Filterable } from '#server/graph/query/where.ts';
 import { edgeOrders, type ThroughField } from '#server/graph/through-fields.ts';
@@ -27,6 +27,7 @@ import { firstOf, positionAfter, type Entry, type Position, type Sorted, type Wa
 import { IndexedEntries } from './indexed-entries.ts';
 import { Merge } from './merge.ts';
 import { growth, Walk } from './walk.ts';
+import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
 
 /** How many entries are checked against `except` and `where`, for one page or count. */
 const checkedMax = 10_000;
@@ -105,8 +106,8 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const type = field.itemType;
     const asked = filterableOf(context, schema, { type, association: null });
     const properties = withEdgeOrders(asked.properties);
-    this.#where = conditionsOf(asked, args.where ?? {}, sortForm);
-    this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], sortForm);
+    this.#where = conditionsOf(asked, args.where ?? {}, context.sortForm);
+    this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], context.sortForm);
     if (this.#where.length > 0 || !this.#orders.every(edgeFieldOf)) this.#asked = asked;
   }
 
@@ -198,7 +199,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       touched.flatMap((each) => (each.kind === 'property' && !each.isOfAssociated ? each.property : [])),
     );
     return [...properties.values()].flatMap(({ property }) =>
-      keys.has(valueForm(property).key) || keys.has(sortForm(property).key) ? property.name : [],
+      formsOf(property).some(({ key }) => keys.has(key)) ? property.name : [],
     );
   }
 
@@ -322,7 +323,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       const { time, to } = decodeCursor(cursor);
       return positionAfter(time, to);
     }
-    const { value, id, order } = decodeIndexCursor(cursor);
+    const { value, id, order } = inTextOrderOf(this.#orders, decodeIndexCursor(cursor));
     const [time, from, type, ...texts] = [value ?? []].flat();
     const values = this.#orders.map((each, index) =>
       edgeFieldOf(each) ? Number(texts[index]) : (texts[index] ?? Number.NaN),

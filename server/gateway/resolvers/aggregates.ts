@@ -5,7 +5,7 @@ import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions, Group, GroupsQuery } from '#server/graph/query/indexed-query.ts';
-import { numberOf, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, propertyNamed, type Filterable, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
@@ -143,7 +143,7 @@ class Aggregation implements Summary {
     this.#context = context;
     this.#list = { type, within };
     this.#asked = asked;
-    this.#where = conditionsOf(asked, where, sortForm);
+    this.#where = conditionsOf(asked, where, context.sortForm);
   }
 
   count(): MaybePromise<number> {

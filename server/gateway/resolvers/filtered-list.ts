@@ -13,10 +13,11 @@ import { assert, GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
 import { compareValues } from '#server/graph/query/scan.ts';
 import { extended } from '#server/graph/payload/large-properties.ts';
 import { edgeTime, indexValue, listOrder, numberOf } from '#server/graph/query/property-indexes.ts';
-import { sortForm, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
+import { formsOf, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { propertyName, valueIn } from '#server/graph/schema-names.ts';
 import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty } from '#server/graph/query/where.ts';
 import type { OrderBy, Where } from '#server/graph/query/where.ts';
@@ -100,7 +101,7 @@ type EdgeOf = (entity: Entity) => MaybePromise<Edge | null>;
 
 /** Null: there are neither conditions nor an order. */
 function indexedList(context: OperationContext, args: ListArguments, list: List, edgeOf: EdgeOf): Connection | null {
-  const sorted = wantedOf(args, list, sortForm);
+  const sorted = wantedOf(args, list, context.sortForm);
   if (sorted.where.length === list.inTime.length && sorted.orders.length === 0) return null;
   const filtered = new FilteredList(context, args, list, { sorted, edgeOf });
   const connect = (paging: PagingArguments): Connection => twoWayConnection(filtered, paging);
@@ -136,7 +137,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
       const { time, to } = decodeCursor(cursor);
       return { value: this.#list.within && indexValue(edgeTime, time), id: to };
     }
-    const position = decodeIndexCursor(cursor);
+    const position = inTextOrderOf(orders, decodeIndexCursor(cursor));
     const isOfThisOrder = position.order === undefined ? orders.length === 1 : position.order === orderKey(orders);
     if (isOfThisOrder && [position.value].flat().length === orders.length) return position;
     throw ofAnotherOrder(argument);
@@ -287,7 +288,7 @@ function orderKey(orders: readonly IndexOrder[]): string {
 export function available(result: StoreResult, asked: Filterable): StoreResult {
   if (result.kind !== 'index-missing') return result;
   const isMissing = ({ property }: ListProperty): boolean =>
-    [valueForm, sortForm].some((formOf) => formOf(property).key === result.property);
+    formsOf(property).some(({ key }) => key === result.property);
   const property = [...asked.properties.values()].find(isMissing)?.property;
   const name = property === undefined ? 'a property' : propertyName(property);
   throw new GraphError('DATABASE_BEHIND', `the database is still building the index of ${name}: try again`);

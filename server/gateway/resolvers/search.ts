@@ -3,9 +3,9 @@ import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { decodeRankCursor, encodeRankCursor, otherCursor, type RankPosition } from '#server/graph/query/relevance.ts';
-import { partBeginning, queryWords } from '#server/graph/query/search-words.ts';
+import { nearWords } from '#server/graph/query/near-words.ts';
+import { partBeginning, partSign, queryWords } from '#server/graph/query/search-words.ts';
 import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import {
   decodeFindCursor,
@@ -38,6 +38,7 @@ interface Sought {
   readonly where: Conditions;
   readonly asked: Filterable | null;
   readonly ofPosts?: boolean;
+  readonly isFormer: boolean;
 }
 
 interface WantedPage extends Sought {
@@ -58,8 +59,9 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       // The type may be stored under a former name.
       const { type } = declaredEntity(context.declarations, name);
       const asked = filterableOf(context, info, { type, association: null });
-      const where = conditionsOf(asked, args.where ?? {}, sortForm);
-      const sought = { type, text: args.text, where, asked, ofPosts: hasPosts(context.declarations, type) };
+      const where = conditionsOf(asked, args.where ?? {}, context.sortForm);
+      const ofPosts = hasPosts(context.declarations, type);
+      const sought = { type, text: args.text, where, asked, ofPosts, isFormer: context.hasFormerTexts };
       const first = pageLength(args.first);
       const after = args.after ?? null;
       const read = (args.orderBy === 'RELEVANCE' ? byRelevance : byWords)(context, sought, after);
@@ -80,7 +82,18 @@ type ReadPage = (length: number) => MaybePromise<FoundPage>;
 
 function byWords(context: OperationContext, sought: Sought, cursor: string | null): ReadPage {
   const after = cursor === null ? null : decodeFindCursor(cursor);
-  return (length) => findPage(context, { ...sought, after, length });
+  // For clients of 0.4.0: a search goes on by the words with which it began.
+  const isFormer =
+    sought.isFormer || (after !== null && !isAtWord(after, sought) && isAtWord(after, { ...sought, isFormer: true }));
+  return (length) => findPage(context, { ...sought, isFormer, after, length });
+}
+
+/** Whether the search reads the index at this position. */
+function isAtWord({ stage, by, word }: FindPosition, sought: Sought): boolean {
+  const asked = queryWords(sought.text, sought)[by];
+  if (asked === undefined) return false;
+  if (stage === 'near') return nearWords(asked).includes(word);
+  return word.startsWith(stage === 'parts' ? partSign + asked.text : asked.text);
 }
 
 /** Relevance orders the stages `words` and `beginnings`. The other stages follow as in every search. */
@@ -192,10 +205,10 @@ type Asked =
 /** Fails with DATABASE_BEHIND while the words of some entities are not in the index. */
 function askIndex(
   { reader }: OperationContext,
-  { type, text, where, asked, ofPosts = false }: Sought,
+  { type, text, where, asked, isFormer, ofPosts = false }: Sought,
   query: Asked,
 ): MaybePromise<StoreResult> {
-  const words = { ...query, type, text, ...(ofPosts ? { ofPosts } : { hasParts: true }) };
+  const words = { ...query, type, text, isFormer, ...(ofPosts ? { ofPosts } : { hasParts: true }) };
   const whole: StoreQuery = where.length === 0 ? words : { ...words, where };
   return andThen(reader.query(whole), (result) => {
     if (result.kind !== 'index-missing') return result;

@@ -95,6 +95,45 @@ export function foldOtherSpelling(text: string): string | null {
   return spelled === composed ? null : foldLetters(spelled);
 }
 
+/** Letters that are another shape of a more common one, or that keyboards lack. */
+const variantLetters: Readonly<Record<string, string>> = {
+  // Latin letters with a hook or a stroke, and others that languages of Africa and the Americas use.
+  ...lettersFor('ɑƀƈɠǥɦɨɩɉƚɲƥɍɽʃƭʈʉʊʋʌⱳɏƶȥ', 'abcgghiijlnprrsttuuvvwyzz'),
+  // The shapes of Hebrew letters at the end of a word, and the ligatures of Yiddish.
+  ...lettersFor('ךםןףץ', 'כמנפצ'),
+  װ: 'וו',
+  ױ: 'וי',
+  ײ: 'יי',
+  ґ: 'г',
+  ٱ: 'ا',
+  // The tatweel only stretches a word.
+  '\u0640': '',
+};
+/** Letters of Urdu, Kurdish, Pashto and Sindhi, and what people type for them on an Arabic or a Persian keyboard. */
+const keyboardLetters = lettersFor('ہھۃەےېۍڪګں', 'ههههيييكگن');
+/** The zero of each script with decimal digits of its own. The other nine follow it. */
+const zeros = [
+  0x660, 0x6f0, 0x7c0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66, 0xde6, 0xe50, 0xed0, 0xf20,
+  0x1040, 0x1090, 0x17e0, 0x1810, 0x1b50, 0x1c50, 0xa9d0, 0xabf0, 0x1e950,
+];
+const digits = Object.fromEntries(
+  zeros.flatMap((zero) => Array.from('0123456789', (digit, nth) => [String.fromCodePoint(zero + nth), digit] as const)),
+);
+
+/** Folds a result of `foldLetters` further. It is a step of its own because 0.4.0 lacked it (`former-texts.ts`). */
+export const foldVariants = replacing({ ...variantLetters, ...digits });
+/** The same for a search, which also joins some letters that are sorted apart. */
+export const foldSearchVariants = replacing({ ...variantLetters, ...digits, ...keyboardLetters });
+
+function lettersFor(variants: string, plain: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(Array.from(variants, (variant, nth) => [variant, plain.charAt(nth)]));
+}
+
+function replacing(letters: Readonly<Record<string, string>>): (text: string) => string {
+  const pattern = new RegExp(`[${Object.keys(letters).join('')}]`, 'gu');
+  return (text) => text.replaceAll(pattern, (letter) => letters[letter] ?? letter);
+}
+
 /** Whether the text consists of ASCII characters alone, without apostrophes. */
 function isPlain(text: string): boolean {
   return /^[ -&(-_a-~\n]*$/.test(text);

@@ -10,7 +10,7 @@ export interface AskedWord extends QueryWord {
 
 type Position = Omit<FindPosition, 'id'>;
 
-type Search = Pick<FindQuery, 'text' | 'isNear' | 'ofPosts'>;
+type Search = Pick<FindQuery, 'text' | 'isNear' | 'ofPosts' | 'isFormer'>;
 
 export function askedWords(search: Search): readonly AskedWord[] {
   return queryWords(search.text, search).map((word) => ({

@@ -14,6 +14,8 @@ export interface IndexCondition {
   readonly operator: (typeof indexOperators)[number];
   /** One; for `=` also several, of which one must be the entity's. */
   readonly values: readonly string[];
+  /** For stored data of 0.4.0, in a rule: the same condition on the former order of texts (`former-texts.ts`). */
+  readonly former?: IndexCondition;
 }
 
 export type Condition =

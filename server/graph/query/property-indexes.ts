@@ -6,7 +6,7 @@ import type { Entity, JsonValue } from '../entity.ts';
 import { jsonEqual } from '../json.ts';
 import { valueIn } from '../schema-names.ts';
 import { instantOf } from '../date-time.ts';
-import { sortedText, sortingVersion, foldedForSorting } from './sorted-text.ts';
+import { formerTextOrder, textOrder, type TextOrder } from './sorted-text.ts';
 
 /**
  * How an index holds a property. Texts and enums have two indexes: one with their values, by which they are found, and one by which they are
@@ -19,6 +19,7 @@ export interface IndexForm {
   readonly valueOf: (value: JsonValue | undefined) => string;
   /** For the order of a text: the whole text in which `contains` looks. `valueOf` has only its beginning. */
   readonly wholeOf?: (value: JsonValue | undefined) => string;
+  readonly textOrder?: TextOrder;
 }
 
 /** A property by which entities are found and sorted (`@index`), in one of its forms. */
@@ -37,6 +38,8 @@ const hashLength = 32;
 
 /** The position of a value in its enum is written with this many digits. */
 const positionDigits = 6;
+/** A part of stored keys. If it changes, the orders of all enums are built again. */
+const enumOrderVersion = '1.1';
 
 /** Stands for a missing value, and sorts before all values. */
 export const absentValue = '0';
@@ -93,10 +96,7 @@ export function indexedProperties(declarations: IndexDeclarations): readonly Ind
   const formsIn = (properties: Iterable<PropertyDeclaration>) =>
     [...properties]
       .filter(({ isIndexed = false }) => isIndexed)
-      // The order comes first: lists are sorted by the other form only while the order of an index from earlier is built.
-      .flatMap((property) =>
-        [...new Set([sortForm(property), valueForm(property)])].map((form) => ({ property, form })),
-      );
+      .flatMap((property) => formsOf(property).map((form) => ({ property, form })));
   const own = [...declarations.entities.values()].flatMap(({ type, properties }) =>
     formsIn([...properties.values(), ...Object.values(entityTimes)]).map((index) => ({ type, ...index })),
   );
@@ -126,6 +126,11 @@ export function declaredIndex(
     ?.find(({ form, from }) => form.key === property && (from !== undefined) === isOfAssociation);
 }
 
+/** The orders come first: lists are sorted by the values only while the order of an index from earlier is built. */
+export function formsOf(property: PropertyDeclaration): readonly IndexForm[] {
+  return [...new Set([formerSortForm(property), sortForm(property), valueForm(property)])];
+}
+
 /** The form by which values are found. */
 export const valueForm = oncePer((property: PropertyDeclaration): IndexForm => ({
   key: property.name,
@@ -134,28 +139,47 @@ export const valueForm = oncePer((property: PropertyDeclaration): IndexForm => (
 
 /** The form by which lists are sorted and values compared. For numbers, times and the like it is the same. */
 export const sortForm = oncePer((property: PropertyDeclaration): IndexForm => {
-  const { kind, values, name, defaultValue = null } = property;
+  const { kind, values, name } = property;
   if (kind !== 'String' && kind !== 'ID') return valueForm(property);
-  const positions = new Map(values?.map((value, position) => [value, String(position).padStart(positionDigits, '0')]));
-  const sorted = (text: string): string =>
-    // Values that the enum no longer has come last.
-    values === undefined ? sortedText(text) : (positions.get(text) ?? '~');
+  if (values === undefined) return textForm(property, textOrder);
+  const positions = new Map(values.map((value, position) => [value, String(position).padStart(positionDigits, '0')]));
   return {
-    key: orderPrefix(name) + digestOf([sortingVersion, values ?? null]).slice(0, 8),
-    ...(values === undefined && {
-      wholeOf: (value) => {
-        const stored = value ?? defaultValue ?? '';
-        return foldedForSorting(typeof stored === 'string' ? stored : JSON.stringify(stored));
-      },
-    }),
-    valueOf: (value) => {
-      const stored = value ?? defaultValue;
-      return stored === null
-        ? absentValue
-        : present + sorted(typeof stored === 'string' ? stored : JSON.stringify(stored));
-    },
+    key: orderPrefix(name) + digestOf([enumOrderVersion, values]).slice(0, 8),
+    // Values that the enum no longer has come last.
+    valueOf: sortedBy(property, (text) => positions.get(text) ?? '~'),
   };
 });
+
+/** For stored data of 0.4.0: its `sortForm`. See `former-texts.ts`. */
+export const formerSortForm = oncePer((property: PropertyDeclaration): IndexForm =>
+  sortForm(property).textOrder === undefined ? sortForm(property) : textForm(property, formerTextOrder),
+);
+
+function textForm(property: PropertyDeclaration, order: TextOrder): IndexForm {
+  return {
+    key: orderPrefix(property.name) + textOrderSuffix(order),
+    textOrder: order,
+    wholeOf: (value) => order.lettersOf(asText(value ?? property.defaultValue ?? '')),
+    valueOf: sortedBy(property, (text) => order.sortedText(text)),
+  };
+}
+
+function sortedBy(
+  { defaultValue = null }: PropertyDeclaration,
+  sorted: (text: string) => string,
+): IndexForm['valueOf'] {
+  return (value) => {
+    const stored = value ?? defaultValue;
+    return stored === null ? absentValue : present + sorted(asText(stored));
+  };
+}
+
+function asText(value: JsonValue): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
+
+/** How the keys of all indexes with this order end. */
+export const textOrderSuffix = oncePer(({ version }: TextOrder) => digestOf([version, null]).slice(0, 8));
 
 /** How the keys begin under which a property has been sorted, in whichever order. It has the same length for all names. */
 export function orderPrefix(name: string): string {
@@ -179,7 +203,7 @@ export function indexValue({ kind, defaultValue }: PropertyDeclaration, value: J
     case 'DateTime':
       return numberValue(typeof stored === 'string' ? instantOf(stored) : Number(stored));
     default:
-      return `${present}${textValue(typeof stored === 'string' ? stored : JSON.stringify(stored))}`;
+      return `${present}${textValue(asText(stored))}`;
   }
 }
 

@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { foldingVersion, foldLetters } from './fold-letters.ts';
 import { indexWords, queryWords, wordsPerEntityMax } from './search-words.ts';
 import { nearWords } from './near-words.ts';
+import { WordCounts } from './word-counts.ts';
 
 function finds(text: string, name: string): boolean {
   const words = indexWords([name]);
@@ -62,6 +63,33 @@ test.each([
   ['علی', 'علي'],
   ['שלום', 'שָׁלוֹם'],
   ['जफर', 'ज़फ़र'],
+  ['كتاب', 'قرأت الكتاب'],
+  ['مدرسة', 'وبالمدرسة'],
+  ['المدرسة', 'بالمدرسة'],
+  ['طلاب', 'للطلاب'],
+  ['قلم', 'كتاب وقلم'],
+  ['جميلة', 'جمـــيلة'],
+  ['جمـيلة', 'جميلة'],
+  ['2024', 'سنة ٢٠٢٤'],
+  ['۲۰۲۴', '٢٠٢٤'],
+  ['२०२४', '2024'],
+  ['2567', 'ปี๒๕๖๗'],
+  ['๒๕๖๗', '2567'],
+  ['الرحمن', 'ٱلرحمن'],
+  ['لاهور', 'لاہور'],
+  ['ספר', 'הספר'],
+  ['ירושלים', 'ובירושלים'],
+  ['מלך', 'מלכים'],
+  ['צהל', 'בצה"ל'],
+  ['галаган', 'Ґалаґан'],
+  ['C++', 'Templates in C++17'],
+  ['c', 'C++'],
+  ['C#', 'C++/C#'],
+  ['f#', 'F♯ minor'],
+  ['.NET', 'ASP.NET Core'],
+  ['net', '.NET'],
+  ['c#', 'C#で書く'],
+  ['Disney+', 'Disney'],
 ])('%s finds %s', (text, name) => {
   expect(finds(text, name)).toBe(true);
   expect(finds(text.normalize('NFD'), name.normalize('NFC'))).toBe(true);
@@ -75,6 +103,11 @@ test.each([
   ['郎太', '山田太郎'],
   ['ergaard', 'Østergaard'],
   ['’', 'O’Brien'],
+  ['C++', 'Cheap C and C#'],
+  ['C#', 'C++'],
+  ['.NET', 'A fishing net'],
+  ['لد', 'ولد'],
+  ['ـــ', 'كتاب'],
 ])('%s does not find %s', (text, name) => expect(finds(text, name)).toBe(false));
 
 describe('one typing error', () => {
@@ -85,6 +118,7 @@ describe('one typing error', () => {
     ['istergaard', 'Østergaard'],
     ['иванво', 'Иванов'],
     ['müller', 'Mueller'],
+    ['الكتاب', 'كتاب'],
   ])('%s finds %s', (text, name) => expect(findsNear(text, name)).toBe(true));
 
   test.each([
@@ -163,6 +197,8 @@ test.each([
   ['#sør sea', 'The sea at #Sør', true],
   ['#boat', 'https://example.com/#boat', false],
   ['@ada', 'Thanks, @Ada.', true],
+  ['#عيد2024', '#عيد٢٠٢٤', true],
+  ['C# #boat', 'A #boat in C#', true],
   ['@ada', '@adam', false],
   ['@ada', 'mail to bob@ada.example', false],
   ['@ada.l', '@ada.l: hello', true],
@@ -171,4 +207,24 @@ test.each([
   const words = indexWords([post], { ofPosts: true });
   const asked = queryWords(text, { ofPosts: true });
   expect(asked.length > 0 && asked.every((each) => words.some((word) => word.startsWith(each.text)))).toBe(isFound);
+});
+
+test('a text finds itself, also by the words that 0.4.0 asks for', () => {
+  const unit = fc.constantFrom(...'c é + ++ # .net 7 ال و كتاب ـ ٢ ۀ ה שלום " ’ ü ปี ๒ 山'.split(' '), ' ');
+  fc.assert(
+    fc.property(fc.string({ unit }), fc.boolean(), (text, isFormer) => {
+      const counted = new WordCounts({});
+      counted.add(text);
+      for (const words of [indexWords([text]), [...counted.counts.keys()]])
+        for (const asked of queryWords(text, { isFormer }))
+          expect(words.some((word) => word.startsWith(asked.text))).toBe(true);
+    }),
+  );
+});
+
+test('C++ does not count as C for the relevance', () => {
+  const words = new WordCounts({});
+  words.add('C++, C# and C++', 2);
+  expect(Object.fromEntries(words.counts)).toEqual({ c: 0, 'c++': 4, 'c#': 2, and: 2 });
+  expect(words.length).toBe(4);
 });

@@ -1,8 +1,15 @@
 /** Splits texts into the words by which entities are found: those of an entity for the index, and those of a query. */
 import { textParts, tagsIn } from '../posts/post-text.ts';
-import { apostrophe, foldLetters, foldOtherSpelling } from './fold-letters.ts';
+import { apostrophe, foldLetters, foldOtherSpelling, foldSearchVariants } from './fold-letters.ts';
+import { abbreviationsIn, signedNamesIn, withoutArticle, withoutPrefixes, withoutSignedNames } from './word-forms.ts';
 
-/** The most rows that an entity has in the index, unless its words are counted (`word-counts.ts`). Its further words are not found. */
+/** Raise it if any text gets other words: the indexes are then built again. */
+export const wordsVersion = 2;
+
+/**
+ * The most words that an entity has in the index, unless they are counted (`word-counts.ts`). Its further words are not
+ * found. It may have as many other forms of them (`variantsOf`).
+ */
 export const wordsPerEntityMax = 500;
 /** The most words of a query that count; the longest ones. */
 const queryWordsMax = 5;
@@ -20,6 +27,7 @@ const scripts = ['Han', 'Hira', 'Kana', 'Hang', 'Thai', 'Laoo', 'Khmr', 'Mymr']
   .join('');
 const unspaced = `[[[\\p{L}\\p{M}\\p{N}]&&[${scripts}]]--[${apostrophe}]]`;
 const word = new RegExp(`${unspaced}+|[[\\p{L}\\p{M}\\p{N}]--${unspaced}]+`, 'gv');
+const ascii = /^[\n -~]*$/;
 const hasUnspaced = new RegExp(unspaced, 'v');
 /** No letter of these scripts comes before those of Thai. */
 const firstUnspaced = 0x0e00;
@@ -32,7 +40,7 @@ const syllablesMax = 8;
 
 export interface QueryWord {
   readonly text: string;
-  /** The same word in the other spelling of its letters; null if there is none. */
+  /** The same word in the other spelling of its letters, or without its article; null if there is none. */
   readonly otherSpelling: string | null;
   /** Whether it belongs to a script without spaces. */
   readonly isUnspaced: boolean;
@@ -49,11 +57,23 @@ export interface WordOptions {
   readonly ofPosts?: boolean | undefined;
 }
 
+export interface QueryOptions extends WordOptions {
+  /** For stored data of 0.4.0: the query has only words that its index holds too. See `former-texts.ts`. */
+  readonly isFormer?: boolean;
+}
+
 /** The words in the index for these texts. A query finds them by their beginnings. */
 export function indexWords(texts: readonly string[], { ofPosts = false }: WordOptions = {}): readonly string[] {
   const text = texts.join('\n').slice(0, textCharactersMax);
-  const found = new Set(ofPosts ? tagsIn(text).map(tagWord) : []);
-  for (const spelling of [foldLetters(text), foldOtherSpelling(text)]) {
+  const folded = foldLetters(text);
+  const words = writtenWords(ofPosts ? tagsIn(text) : [], [folded, foldOtherSpelling(text)]);
+  const more = [...signedNamesIn(folded), ...variantsOf(words, folded)];
+  return more.length === 0 ? words : [...new Set([...words, ...more])].slice(0, words.length + wordsPerEntityMax);
+}
+
+function writtenWords(tags: readonly string[], spellings: readonly (string | null)[]): readonly string[] {
+  const found = new Set(tags.map(tagWord));
+  for (const spelling of spellings) {
     if (spelling === null) continue;
     for (const each of wordsIn(spelling, { isJoined: true })) {
       for (const part of formsOf(each)) found.add(shortened(part));
@@ -63,17 +83,40 @@ export function indexWords(texts: readonly string[], { ofPosts = false }: WordOp
   return [...found];
 }
 
-/** As `indexWords`, but without a limit, and each as often as it occurs. `length`: the number of words, without their other forms. */
+/**
+ * The other forms of the words of a folded text: with plain letters and digits, and without prefixes. The words stay in
+ * the index beside them, so it also answers the queries of 0.4.0.
+ */
+function variantsOf(words: readonly string[], folded: string): readonly string[] {
+  if (ascii.test(folded)) return [];
+  const abbreviations = abbreviationsIn(folded).map((each) => shortened(each));
+  const variants = [...words, ...abbreviations].flatMap((each) => {
+    const plain = foldSearchVariants(each);
+    const stems = withoutPrefixes(plain);
+    if (plain === each && stems.length === 0) return [];
+    const forms = new Set([plain, ...stems]);
+    return [...forms].filter((form) => form !== each && form !== '').map((form) => shortened(form));
+  });
+  return [...abbreviations, ...variants];
+}
+
+/**
+ * As `indexWords`, but without a limit, and each as often as it occurs. `length`: the number of words, without their
+ * other forms. `uncounted`: occurrences among `words` that add nothing to the relevance, as the C of C++.
+ */
 export function occurrencesIn(text: string, { ofPosts = false }: WordOptions) {
   const words = ofPosts ? tagsIn(text).map(tagWord) : [];
   const others = wordsIn(foldOtherSpelling(text) ?? '', { isJoined: true });
+  const folded = foldLetters(text);
   let length = 0;
-  for (const [position, each] of wordsIn(foldLetters(text), { isJoined: true }).entries()) {
+  for (const [position, each] of wordsIn(folded, { isJoined: true }).entries()) {
     const [forms, other] = [formsOf(each), others[position] ?? each];
     length += isUnspaced(each) ? forms.length : 1;
     for (const form of other === each ? forms : new Set([...forms, ...formsOf(other)])) words.push(shortened(form));
   }
-  return { words, length };
+  const names = signedNamesIn(folded);
+  const uncounted = names.flatMap((name) => /^[a-z]+/.exec(name) ?? []);
+  return { words: words.concat(names, variantsOf(words, folded)), uncounted, length };
 }
 
 /** A space after a letter of a script without spaces is a `gap`, and does not end a word. */
@@ -118,20 +161,32 @@ export function partBeginning({ text, isUnspaced: isPart }: QueryWord): string |
 }
 
 /** The longest words first. */
-export function queryWords(text: string, { ofPosts = false }: WordOptions = {}): readonly QueryWord[] {
+export function queryWords(
+  text: string,
+  { ofPosts = false, isFormer = false }: QueryOptions = {},
+): readonly QueryWord[] {
   const whole = text.slice(0, queryCharactersMax);
   const tags = ofPosts ? tagsIn(whole) : [];
   const asked = tags.length === 0 ? whole : withoutTags(whole);
-  const others = wordsIn(foldOtherSpelling(asked) ?? '', { isJoined: false });
-  const words = wordsIn(foldLetters(asked), { isJoined: false }).flatMap((each, position): readonly QueryWord[] => {
+  const plain = (each: string): string => (isFormer ? each : shortened(foldSearchVariants(each)));
+  const split = (folded: string) => wordsIn(isFormer ? folded : withoutSignedNames(folded), { isJoined: false });
+  const folded = foldLetters(asked);
+  const others = split(foldOtherSpelling(asked) ?? '');
+  const words = split(folded).flatMap((each, position): readonly QueryWord[] => {
     if (isUnspaced(each))
-      return piecesOf(each).map((piece) => ({ text: shortened(piece), otherSpelling: null, isUnspaced: true }));
-    const text = shortened(joined(each));
-    const other = shortened(joined(others[position] ?? each));
+      return piecesOf(each).map((piece) => ({ text: plain(shortened(piece)), otherSpelling: null, isUnspaced: true }));
+    const text = plain(shortened(joined(each)));
+    if (text === '') return [];
+    const spelled = plain(shortened(joined(others[position] ?? each)));
+    const other = isFormer ? spelled : withoutArticle(spelled);
     return [{ text, otherSpelling: other === text ? null : other, isUnspaced: false }];
   });
-  // Like a word of a script without spaces, a tag is found neither by its parts nor with a typing error.
-  const signed = tags.map((each) => ({ text: tagWord(each), otherSpelling: null, isUnspaced: true }));
+  // As in a script without spaces, tags and names such as C++ are found neither as parts nor with a typing error.
+  const signed = [...tags.map(tagWord), ...(isFormer ? [] : signedNamesIn(folded))].map((each) => ({
+    text: plain(each),
+    otherSpelling: null,
+    isUnspaced: true,
+  }));
   const distinct = new Map([...signed, ...words].map((each) => [each.text, each]));
   return [...distinct.values()].sort((a, b) => b.text.length - a.text.length).slice(0, queryWordsMax);
 }
@@ -145,7 +200,7 @@ function withoutTags(text: string): string {
 /** `isJoined`: the parts of a name in a script without spaces are one word. */
 function wordsIn(folded: string, { isJoined }: { readonly isJoined: boolean }): readonly string[] {
   // The same for most names, in a tenth of the time.
-  if (/^[\n -~]*$/.test(folded)) return folded.match(/[a-z0-9]+/g) ?? [];
+  if (ascii.test(folded)) return folded.match(/[a-z0-9]+/g) ?? [];
   return (isJoined ? folded.replaceAll(gap, '') : folded).match(word) ?? [];
 }
 

@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sameTexts, sortedBeginning, sortedText } from './sorted-text.ts';
+import { formerTextOrder, textOrder } from './sorted-text.ts';
+import { alphabets } from './alphabets.ts';
 
 const compare = (one: string, other: string): number =>
-  Buffer.compare(Buffer.from(sortedText(one)), Buffer.from(sortedText(other)));
+  Buffer.compare(Buffer.from(textOrder.sortedText(one)), Buffer.from(textOrder.sortedText(other)));
 const sorted = (texts: readonly string[]): readonly string[] => texts.toSorted(compare);
 
 /** Letters with and without accents, of several scripts, and what stands between words. */
@@ -16,6 +17,13 @@ const others = [
   'σ',
   'Σ',
   'Ж',
+  'й',
+  'Є',
+  'آ',
+  'پ',
+  'ـ',
+  '٢',
+  'ם',
   'か',
   'が',
   'カ',
@@ -71,15 +79,15 @@ test('a text is found by each of its beginnings', () => {
     fc.property(text, text, (beginning, rest) => {
       // Where a mark or another letter is added to the last one, it becomes another letter.
       fc.pre(!/^\p{M}/u.test(rest));
-      expect(sortedText(beginning + rest).startsWith(sortedBeginning(beginning) ?? '?')).toBe(true);
+      expect(textOrder.sortedText(beginning + rest).startsWith(textOrder.sortedBeginning(beginning) ?? '?')).toBe(true);
     }),
   );
 });
 
 test('texts that differ only in case and accents are between the same bounds, and no others', () => {
   const isSame = (one: string, other: string): boolean => {
-    const [from, to] = sameTexts(one);
-    const position = sortedText(other);
+    const [from, to] = textOrder.sameTexts(one);
+    const position = textOrder.sortedText(other);
     return position >= from && position < to;
   };
   expect(['Spade', 'SPÄDE', 'spade'].every((each) => isSame('spade', each))).toBe(true);
@@ -90,5 +98,55 @@ test('texts that differ only in case and accents are between the same bounds, an
 
 test('long texts fit into the column of an index', () => {
   for (const each of ['x', 'ä', '한', '👍', '–', '﷽'])
-    expect(Buffer.byteLength(`1${sortedText(each.repeat(500))}`)).toBeLessThanOrEqual(256);
+    expect(Buffer.byteLength(`1${textOrder.sortedText(each.repeat(500))}`)).toBeLessThanOrEqual(256);
+});
+
+const collator = new Intl.Collator('en');
+
+test.each(
+  Object.entries({
+    Russian: 'абвгдеёжзийклмнопрстуфхцчшщъыьэюя',
+    Ukrainian: 'абвгґдеєжзиіїйклмнопрстуфхцчшщьюя',
+    Belarusian: 'абвгдеёжзійклмнопрстуўфхцчшыьэюя',
+    Serbian: 'абвгдђежзијклљмнњопрстћуфхцчџш',
+    Macedonian: 'абвгдѓежзѕијклљмнњопрстќуфхцчџш',
+    Kazakh: 'аәбвгғдеёжзийкқлмнңоөпрстуұүфхһцчшщъыіьэюя',
+    Persian: 'آابپتثجچحخدذرزژسشصضطظعغفقکگلمنوهی',
+    Urdu: 'آابپتٹثجچحخدڈذرڑزژسشصضطظعغفقکگلمنںوہھءیے',
+    Pashto: 'ابپتټثجځچڅحخدډذرړزژږسشښصضطظعغفقکګلمنڼوهيېۍئ',
+    Kurdish: 'ئابپتجچحخدرڕزژسشعغفڤقکگلڵمنهەوۆیێ',
+    Hebrew: 'אבגדהוזחטיכךלמםנןסעפףצץקרשת',
+    Punjabi: 'ੳਅੲਸਹਕਖਗਘਙਚਛਜਝਞਟਠਡਢਣਤਥਦਧਨਪਫਬਭਮਯਰਲਵੜ',
+    Tamil: 'அஆஇஈஉஊஎஏஐஒஓஔகஙசஞடணதநபமயரலவழளறனஜஷஸஹ',
+    digits: '19٢٨۳۷४๕a',
+  }),
+)('words are sorted as by the default collation of Unicode: %s', (_, alphabet) => {
+  const letters = Array.from(alphabet);
+  const words = sorted(letters.flatMap((first) => [0, -1].map((nth) => first.toUpperCase() + letters.at(nth))));
+  expect(words).toEqual(words.toSorted(new Intl.Collator('en', { sensitivity: 'base' }).compare));
+});
+
+test('the letters of each listed alphabet are in the default order, and have one length in UTF-8', () => {
+  for (const letters of alphabets.map((alphabet) => Array.from(alphabet))) {
+    expect(sorted(letters)).toEqual(letters);
+    expect(letters.toSorted(collator.compare)).toEqual(letters);
+    expect(new Set(letters.map((letter) => Buffer.byteLength(letter))).size).toBe(1);
+  }
+});
+
+test('Latin letters that Unicode does not decompose are sorted with their plain letter', () => {
+  const names = ['Zara', 'Ɲama', 'Ʋeta', 'Ɨsa', 'Ɓala', 'Omar', 'Musa', 'Ʉta', 'Wale', 'Ǥela'];
+  expect(sorted(names)).toEqual(names.toSorted(collator.compare));
+});
+
+test('a position is converted between the order of 0.4.0 and the present one', () => {
+  const long = fc.constantFrom('z!'.repeat(200), 'Ärmel, '.repeat(20), 'Євген '.repeat(50), 'Андрій '.repeat(8));
+  fc.assert(
+    fc.property(fc.oneof(text, long), (each) => {
+      const [former, present] = [formerTextOrder.sortedText(each), textOrder.sortedText(each)];
+      expect(textOrder.converted(former, formerTextOrder)).toBe(present);
+      // Variants of letters, such as other digits, cannot be told from the present position.
+      if (!/[ـ٢ם]/.test(each)) expect(formerTextOrder.converted(present, textOrder)).toBe(former);
+    }),
+  );
 });

@@ -1,14 +1,12 @@
 /** How lists are sorted by texts: as people look names up, without regard to case and accents. Every node and database sorts alike. */
 import { normalized } from '../key-text.ts';
-import { apostrophe, foldingVersion, foldLetters } from './fold-letters.ts';
-
-/** Raise it if `sortedText` changes for any text: the indexes are then built again. */
-export const sortingVersion = `${foldingVersion}.1`;
+import { decodeAlphabets, encodeAlphabets } from './alphabets.ts';
+import { apostrophe, foldingVersion, foldLetters, foldVariants } from './fold-letters.ts';
 
 /** As many as fit into the column of an index. Texts that are the same so far are sorted by id. */
 const bytesMax = 255;
 /** After the folded text. It sorts before every character of one. */
-const end = '\u0001';
+export const lettersEnd = '\u0001';
 const afterEnd = '\u0002';
 
 const apostrophes = /['’‘`´ʹʻʼ′＇]/gu;
@@ -16,21 +14,78 @@ const punctuation = /[\p{P}\p{S}]/gu;
 const spaces = /[\s\p{Cc}]/gu;
 const encoder = new TextEncoder();
 
-/**
- * A text whose UTF-8 sorts as the text does. Texts that differ only in case and accents follow each other: those without accents first, and
- * then small letters before capital ones.
- */
-export function sortedText(text: string): string {
-  const letters = foldedForSorting(text);
-  const accents = text.toLowerCase();
-  return shortened(`${letters}${end}${accents === letters ? '' : accents}${end}${withSmallFirst(text)}`);
+/** Unicode composes these of a letter and a mark, but they have their own place in their alphabets. */
+const ownLetters = /([йЙآئ])/;
+
+interface Letters {
+  /** The letters by which a text is sorted. `folded`: its `foldedForSorting`, if that is at hand. */
+  readonly encode: (text: string, folded?: string) => string;
+  readonly decode: (letters: string) => string;
 }
 
-/** The bounds of all texts that are the same as this one, apart from case and accents. The second is exclusive. */
-export function sameTexts(text: string): readonly [from: string, to: string] {
-  const from = shortened(foldedForSorting(text));
-  return [from, from + afterEnd];
+export class TextOrder {
+  /** Raise it if `sortedText` changes for any text: the indexes are then built again. */
+  readonly version: string;
+  readonly #letters: Letters;
+
+  constructor(version: number, letters: Letters) {
+    this.version = `${foldingVersion}.${version}`;
+    this.#letters = letters;
+  }
+
+  /** The whole text without case and accents, in which `contains` looks. */
+  lettersOf(text: string): string {
+    return this.#letters.encode(text);
+  }
+
+  /**
+   * A text whose UTF-8 sorts as the text does. Texts that differ only in case and accents follow each other: those
+   * without accents first, and then small letters before capital ones.
+   */
+  sortedText(text: string): string {
+    const [folded, accents] = [foldedForSorting(text), text.toLowerCase()];
+    const letters = this.#letters.encode(text, folded);
+    return shortened(`${letters}${lettersEnd}${accents === folded ? '' : accents}${lettersEnd}${withSmallFirst(text)}`);
+  }
+
+  /** The bounds of all texts that are the same as this one, apart from case and accents. The second is exclusive. */
+  sameTexts(text: string): readonly [from: string, to: string] {
+    const from = shortened(this.lettersOf(text));
+    return [from, from + afterEnd];
+  }
+
+  /** The beginning that `sortedText` has for all texts with this beginning. Null: it is too long to be looked for. */
+  sortedBeginning(text: string): string | null {
+    const beginning = this.lettersOf(text);
+    return encoder.encode(beginning).length <= soughtBytesMax ? beginning : null;
+  }
+
+  /** Converts a `sortedText` of another order. Where that was cut, its accents are lost, and its letters must do. */
+  converted(sorted: string, from: TextOrder): string {
+    const [letters = '', accents = ''] = sorted.split(lettersEnd);
+    const rest = from.#letters.decode(letters.slice(from.lettersOf(accents).length));
+    const text = accents + rest.replaceAll(/!(.)/gu, '$1');
+    return shortened(this.lettersOf(text) + sorted.slice(letters.length));
+  }
 }
+
+export const textOrder = new TextOrder(2, {
+  encode: (text, folded) => {
+    if (/^[ -~]*$/.test(text)) return folded ?? foldedForSorting(text);
+    const parts = normalized(text, 'NFC').split(ownLetters);
+    const foldPart = (part: string, nth: number) => (nth % 2 === 0 ? foldedForSorting(part) : part.toLowerCase());
+    return encodeAlphabets(
+      foldVariants(parts.length === 1 && folded !== undefined ? folded : parts.map(foldPart).join('')),
+    );
+  },
+  decode: decodeAlphabets,
+});
+
+/** For stored data of 0.4.0: it sorted folded letters by their code points. */
+export const formerTextOrder = new TextOrder(1, {
+  encode: (text, folded) => folded ?? foldedForSorting(text),
+  decode: (letters) => letters,
+});
 
 /** The most bytes of a folded text that is looked for. It then lies within two pieces of a long text. */
 const soughtBytesMax = 250;
@@ -53,14 +108,8 @@ export function piecesOf(whole: string): readonly string[] {
   return pieces;
 }
 
-/** The beginning that `sortedText` has for all texts with this beginning. Null: it is too long to be looked for. */
-export function sortedBeginning(text: string): string | null {
-  const beginning = foldedForSorting(text);
-  return encoder.encode(beginning).length <= soughtBytesMax ? beginning : null;
-}
-
 /** As for search, but with everything between the words: spaces come first, then punctuation, digits and letters. */
-export function foldedForSorting(text: string): string {
+function foldedForSorting(text: string): string {
   // Most names are like that, and every write folds some.
   if (/^[a-zA-Z0-9 ]*$/.test(text)) return text.toLowerCase();
   return normalized(foldLetters(text.replaceAll(apostrophes, "'")).replaceAll(apostrophe, "'"), 'NFC')

@@ -10,6 +10,7 @@ import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexO
 import {
   absentValue,
   entityTimes,
+  formerSortForm,
   lastCharacter,
   sortedCharactersMax,
   sortForm,
@@ -17,7 +18,7 @@ import {
   valuePrefix,
   type IndexForm,
 } from './property-indexes.ts';
-import { sameTexts, sortedBeginning } from './sorted-text.ts';
+import { textOrder } from './sorted-text.ts';
 import { propertyName, shownProperties, storedValue } from '../schema-names.ts';
 
 /** The conditions of a client, by the names of properties, associations and operators. */
@@ -130,9 +131,15 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
   return found.filter((order, position) => !isRepeated(order, position));
 }
 
-/** `isStrict`: a part that states no condition is refused. In a query it asks for nothing, like an empty field of a form. */
-export function conditionsOf(asked: Filterable, where: Where, formOf: FormOf, { isStrict = false } = {}): Conditions {
-  const conditions = new WhereReader(formOf, isStrict).conditions(asked, where, 0);
+interface WhereOptions {
+  /** A part that states no condition is refused. In a query it asks for nothing, like an empty field of a form. */
+  readonly isStrict?: boolean;
+  /** A rule is read only once, so its conditions are made for both orders of texts. */
+  readonly isRule?: boolean;
+}
+
+export function conditionsOf(asked: Filterable, where: Where, formOf: FormOf, options: WhereOptions = {}): Conditions {
+  const conditions = new WhereReader(formOf, options).conditions(asked, where, 0);
   const count = countOf(conditions);
   if (count <= conditionsMax) return conditions;
   throw new GraphError('BAD_INPUT', `where takes at most ${conditionsMax} conditions, not ${count}`);
@@ -150,11 +157,13 @@ function countOf(conditions: Conditions): number {
 class WhereReader {
   readonly #formOf: FormOf;
   readonly #isStrict: boolean;
+  readonly #isRule: boolean;
   #objects = 0;
 
-  constructor(formOf: FormOf, isStrict: boolean) {
+  constructor(formOf: FormOf, { isStrict = false, isRule = false }: WhereOptions) {
     this.#formOf = formOf;
     this.#isStrict = isStrict;
+    this.#isRule = isRule;
   }
 
   /** `steps`: how many associations away the entities are. */
@@ -194,17 +203,19 @@ class WhereReader {
   }
 
   #ofProperty(found: ListProperty, filter: Where): Conditions {
+    const { property } = found;
     return membersOf(filter).flatMap(([operator, value]) => {
-      const isExact = operator === 'eq' || operator === 'in';
-      const form = isExact
-        ? valueForm(found.property)
-        : operator === 'contains'
-          ? sortForm(found.property)
-          : this.#formOf(found.property);
-      const ranges = isExact
-        ? [sameValues(found.property, operator, value)]
-        : rangesOf(found.property, { operator, value, form });
-      return ranges.map((range) => ({ ...range, ...indexOf(found, form) }));
+      if (operator === 'eq' || operator === 'in')
+        return { ...sameValues(property, operator, value), ...indexOf(found, valueForm(property)) };
+      const conditionsOn = (form: IndexForm): readonly IndexCondition[] =>
+        rangesOf(property, { operator, value, form }).map((range) => ({ ...range, ...indexOf(found, form) }));
+      const form = this.#formOf(property);
+      // The index of the values cannot answer `contains`.
+      const conditions = conditionsOn(
+        operator === 'contains' && form.textOrder === undefined ? sortForm(property) : form,
+      );
+      if (!this.#isRule || form.textOrder === undefined) return conditions;
+      return conditionsOn(formerSortForm(property)).map((former, nth) => ({ ...former, ...conditions[nth], former }));
     });
   }
 
@@ -324,16 +335,14 @@ function rangesOf(
   { operator, value, form }: { readonly operator: string; readonly value: unknown; readonly form: IndexForm },
 ): readonly Range[] {
   const given = required(property, operator, value);
-  const isFolded = typeof given === 'string' && form !== valueForm(property);
-  if (operator === 'startsWith' && typeof given === 'string')
-    return beginsWith(propertyName(property), given, isFolded);
+  if (operator === 'startsWith' && typeof given === 'string') return beginsWith(propertyName(property), given, form);
   const isPresent: Range = { operator: '>', values: [absentValue] };
   if (operator === 'contains' && typeof given === 'string')
-    return [isPresent, { operator, values: [partOf(propertyName(property), operator, given)] }];
+    return [isPresent, { operator, values: [partOf(propertyName(property), operator, given, form)] }];
   // Entities without a value sort before all others, but no comparison holds for them.
   const withValue: readonly Range[] = operator.startsWith('l') ? [isPresent] : [];
-  if (isFolded) {
-    const [from, to] = sameTexts(given).map(valuePrefix);
+  if (typeof given === 'string' && form.textOrder !== undefined) {
+    const [from, to] = form.textOrder.sameTexts(given).map(valuePrefix);
     const isAfter = operator === 'lte' || operator === 'gt';
     return [{ operator: operator.startsWith('l') ? '<' : '>=', values: [(isAfter ? to : from) ?? ''] }, ...withValue];
   }
@@ -348,9 +357,9 @@ function alternatives(value: unknown, name: string): readonly unknown[] {
   return values;
 }
 
-function beginsWith(name: string, text: string, isFolded: boolean): readonly Range[] {
-  const part = partOf(name, 'startsWith', text);
-  const prefix = valuePrefix(isFolded ? part : text);
+function beginsWith(name: string, text: string, form: IndexForm): readonly Range[] {
+  const part = partOf(name, 'startsWith', text, form);
+  const prefix = valuePrefix(form.textOrder === undefined ? text : part);
   return [
     { operator: '>=', values: [prefix] },
     { operator: '<', values: [prefix + lastCharacter] },
@@ -358,9 +367,9 @@ function beginsWith(name: string, text: string, isFolded: boolean): readonly Ran
 }
 
 /** A part of a text as it is in the value by which the text is sorted. */
-function partOf(name: string, operator: string, text: string): string {
+function partOf(name: string, operator: string, text: string, form: IndexForm): string {
   const isShort = text.length <= 2 * sortedCharactersMax && Array.from(text).length <= sortedCharactersMax;
-  const part = isShort ? sortedBeginning(text) : null;
+  const part = isShort ? (form.textOrder ?? textOrder).sortedBeginning(text) : null;
   if (part !== null) return part;
   throw new GraphError('BAD_INPUT', `${operator} of ${name} takes at most ${sortedCharactersMax} characters`);
 }

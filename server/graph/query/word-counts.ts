@@ -26,8 +26,12 @@ export class WordCounts {
 
   /** For callers that pause between the sections of a long text. */
   addSection(section: string, weight = 1): void {
-    const { words, length } = occurrencesIn(section, this.#options);
+    const { words, uncounted, length } = occurrencesIn(section, this.#options);
     for (const word of words) this.counts.set(word, (this.counts.get(word) ?? 0) + weight);
+    for (const word of uncounted) {
+      const count = this.counts.get(word) ?? 0;
+      if (count >= weight) this.counts.set(word, count - weight);
+    }
     this.length += length;
   }
 }

@@ -7,7 +7,7 @@ import type { AssociationType, EntityType } from '../identifiers.ts';
 import { spellingsOf } from '../key-text.ts';
 import { oncePer } from '../once-per.ts';
 import { touchedBy } from '../query/touched-by.ts';
-import { sortForm, valueForm } from '../query/property-indexes.ts';
+import { formsOf } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Rule } from './access-rules.ts';
 import { edgesDuringDeletion, isExposedByDeletion } from './during-deletion.ts';
@@ -85,7 +85,7 @@ export class ReadRights {
     for (const { type, properties } of entities.values()) {
       const guarded = [...properties.values()].flatMap((property) => {
         const rule = rules?.properties.get(type)?.get(property.name)?.read ?? noRule;
-        return isOpen(rule) ? [] : { property, rule, indexes: [valueForm(property).key, sortForm(property).key] };
+        return isOpen(rule) ? [] : { property, rule, indexes: formsOf(property).map(({ key }) => key) };
       });
       if (guarded.length > 0) this.#guarded.set(type, guarded);
     }

@@ -7,6 +7,7 @@ import { idOf, View, type Query } from '../model/reads.ts';
 import { itOf, type Run, type Who } from '../run.ts';
 import { newNames } from '../site/names.ts';
 import { checkRelevance } from './relevance.ts';
+import { checkTextOrder } from './text-order.ts';
 
 export async function auditPeople(run: Run, draws: Draws): Promise<void> {
   if (!run.app.hasRules) return;
@@ -15,6 +16,7 @@ export async function auditPeople(run: Run, draws: Draws): Promise<void> {
   for (const handle of [null, ...run.graph.all(run.app.person).map(({ values }) => String(values['handle']))]) {
     const [who, node] = [run.as(handle), draws.below(3)];
     await lookUpAll(run, who, node);
+    await checkTextOrder(run, who, node);
     await checkRelevance(run, who, node);
     for (const query of queries) {
       await run.read(() => who, query, { node });

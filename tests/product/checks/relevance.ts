@@ -36,7 +36,7 @@ function documentOf({ tag, values }: Entity, searched: readonly Property[]) {
   const counts = new Map<string, number>();
   let length = 0;
   for (const { name, searchWeight = 1 } of searched)
-    for (const word of String(values[name] ?? '').match(/[a-z\d]+/gi) ?? []) {
+    for (const word of String(values[name] ?? '').match(/[\p{L}\d]+/gu) ?? []) {
       counts.set(word, (counts.get(word) ?? 0) + searchWeight);
       length += 1;
     }

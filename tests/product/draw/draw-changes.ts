@@ -15,7 +15,8 @@ import { write } from '../model/writes.ts';
 import type { Draws } from './draws.ts';
 
 export const handles = ['ada', 'bob', 'cyd', 'dan', 'eve'];
-export const words = ['harbour', 'mountain', 'sunrise', 'festival'];
+/** The code points of the Ukrainian words are not in the order of their alphabet. */
+export const words = ['harbour', 'mountain', 'єдність', 'майдан'];
 /** Only long texts have it. */
 export const lastWord = 'finale';
 export const pictures = ['picture1', 'picture2', 'picture3'];

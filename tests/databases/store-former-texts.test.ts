@@ -1,0 +1,98 @@
+// Goal: the indexes of texts that 0.4.0 has built serve, and follow writes, until the present ones are complete.
+// Method: a migration that comes first keeps the others waiting.
+import { expect, it, onTestFinished } from 'vitest';
+import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { formerSortForm, indexedProperties, sortForm } from '#server/graph/query/property-indexes.ts';
+import { textOrder } from '#server/graph/query/sorted-text.ts';
+import type { Migration } from '#server/store/migrations.ts';
+import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
+import { formerSearchMigration, indexMigration } from '#server/store/schema-indexes.ts';
+import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
+import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
+import { waitFor } from '#tests/support/wait.ts';
+
+const type = 'User';
+const name = {
+  name: 'name',
+  kind: 'String',
+  list: false,
+  required: false,
+  defaultValue: undefined,
+  isIndexed: true,
+} as const;
+const indexes = indexedProperties({
+  entities: new Map([[type, { type, key: null, properties: new Map([['name', name]]) }]]),
+});
+const listed = { kind: 'indexed', type, within: null, where: [], order: null, after: null, length: 99 } as const;
+const inFormerOrder = { ...listed, order: { property: formerSortForm(name).key, isDescending: false } };
+const inOrder = { ...listed, order: { property: sortForm(name).key, isDescending: false } };
+const year = { kind: 'find', type, text: '٢٠٢٤', isNear: false, after: null, length: 9 } as const;
+
+/** Opens the database for the term `index`, and writes users from this id on. */
+async function write(url: string, index: number, names: readonly string[], options: Partial<OpenStoreOptions>) {
+  const store = openStore(url, { timeoutMs: 60_000, log: { info: () => {}, warn: () => {} }, ...options });
+  onTestFinished(() => store.close());
+  await store.open();
+  await store.claim(claimOf(index));
+  const effects = names.map((each, nth) =>
+    userPut((index + nth) as EntityId, { handle: `u${index + nth}`, name: each }),
+  );
+  await store.materialize({ ...claimOf(index), after: (index - 1) as LogIndex, entries: [entryWith(index, effects)] });
+  const ask = async (...queries: readonly StoreQuery[]) => {
+    const { results } = await store.read({ keys: [], queries, mutations: [] });
+    return results.map((result) => (result.kind === 'index-missing' ? null : idsIn(result)));
+  };
+  return { store, ask };
+}
+
+await describeEveryStore('the indexes of texts', (databases) => {
+  it.each([false, true])('of 0.4.0 serve during the rebuild (ranked: %s)', async (isRanked) => {
+    const url = databases.freshUrl();
+    const searched = { type, properties: [name], isRanked };
+    await (await write(url, 1, ['Катерина ٢٠٢٤'], {})).store.close();
+    const former = [
+      formerSearchMigration(searched),
+      indexMigration({ type, property: name, form: formerSortForm(name) }),
+    ];
+    const built = new Set<unknown>();
+    const older = await write(url, 2, [], {
+      migrations: former.map(({ name, tables, backfill }) => ({ name, tables, backfill })),
+      log: { info: (line: unknown) => void built.add(line), warn: () => {} },
+    });
+    await waitFor('the former indexes', () => built.size === former.length);
+    await older.store.close();
+
+    let position: number | null = 1;
+    const first: Migration = { name: 'first', tables: {}, backfill: () => Promise.resolve({ rows: [], position }) };
+    const { store, ask } = await write(url, 3, ['Євген ٢٠٢٤'], { indexes, searched: [searched], migrations: [first] });
+    expect(store.isReplacingIndexes).toBe(true);
+    expect(await ask(inFormerOrder, { ...year, isFormer: true }, inOrder)).toEqual([[1, 3], [1, 3], null]);
+    position = null;
+    await waitFor('the rebuild', () => store.isReplacingIndexes === false);
+    expect(await ask(inFormerOrder, year, inOrder)).toEqual([
+      [1, 3],
+      [1, 3],
+      [3, 1],
+    ]);
+  });
+
+  it('have only the present order in a new database, where no letter is taken for another', async () => {
+    const letters = Array.from('абвгдеєжзиійклмн');
+    const { ask } = await write(
+      databases.freshUrl(),
+      1,
+      letters.map((each) => each.toUpperCase()),
+      { indexes },
+    );
+    expect(await ask(inFormerOrder)).toEqual([null]);
+    for (const [nth, letter] of letters.entries()) {
+      const condition = {
+        property: sortForm(name).key,
+        operator: 'contains',
+        values: [textOrder.lettersOf(letter)],
+      } as const;
+      expect(await ask({ ...listed, where: [condition] })).toEqual([[nth + 1]]);
+    }
+  });
+});
