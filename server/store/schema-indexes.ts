@@ -426,7 +426,7 @@ function backfillTable(options: {
   readonly rowsOf: (entity: StoredEntity) => readonly Row[];
 }): Migration['backfill'] {
   const { table, type, replaced, rowsOf } = options;
-  return async (db, { after }) => {
+  return async (db, { after, flavour }) => {
     const page = await db
       .selectFrom('entity')
       .select(['id', 'properties', 'created_at', 'updated_at'])
@@ -450,9 +450,11 @@ function backfillTable(options: {
       return own;
     });
     const isLast = page.length < entitiesPerStep && position === (page.at(-1)?.id ?? after);
+    // The sign makes SQLite use the range of ids. It would otherwise read all rows of the type in each step.
+    const typeColumn = sql.raw(flavour === 'sqlite' && !isLast ? '+type' : 'type');
     // Entities may have been changed and removed by a version that does not write these rows.
     const gone = sql`delete from ${sql.table(table)}
-      where type = ${type} and ${replaced} and id > ${after} and id <= ${isLast ? Number.MAX_SAFE_INTEGER : position}`;
+      where ${typeColumn} = ${type} and ${replaced} and id > ${after} and id <= ${isLast ? Number.MAX_SAFE_INTEGER : position}`;
     return { rows: replacement(table, statementOf(db, gone), rows), position: isLast ? null : position };
   };
 }
