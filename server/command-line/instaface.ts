@@ -183,7 +183,11 @@ withCluster(program.command('account'))
 withCluster(program.command('migrate'))
   .argument('<name>', 'a name in the export `migrations` of the functions')
   .description('run a data migration over all entities of its type, and show its progress')
-  .option('--page <length>', 'entities that the function gets at a time', wholeNumber(1, 100), 100)
+  .option(
+    '--page <length>',
+    'entities that the function gets at a time (default: 100, or as before)',
+    wholeNumber(1, 100),
+  )
   .option('--again', 'start it again if it is complete', false)
   .action(async (name: string, options) => {
     const { migrateCommand } = await import('./migrate-command.ts');

@@ -4,7 +4,7 @@ import type { MigrationProgress } from '#server/gateway/context/async-functions.
 import type { ClusterTarget } from './cluster-commands.ts';
 
 const fields = '{ done total isComplete failures error }';
-const startDocument = `mutation StartMigration($name: String!, $page: Int!, $again: Boolean!) {
+const startDocument = `mutation StartMigration($name: String!, $page: Int, $again: Boolean!) {
   progress: startMigration(name: $name, pageLength: $page, again: $again) ${fields}
 }`;
 const progressDocument = `query MigrationProgress($name: String!) { progress: migrationProgress(name: $name) ${fields} }`;
@@ -17,7 +17,7 @@ type Answer = { readonly progress: MigrationProgress | null };
 /** Starts a data migration unless it has been started, and shows its progress until it ends. The cluster runs it, also without this command. */
 export async function migrateCommand(
   name: string,
-  { urls, json, page, again }: ClusterTarget & { readonly page: number; readonly again: boolean },
+  { urls, json, page, again }: ClusterTarget & { readonly page?: number; readonly again: boolean },
 ): Promise<string> {
   const client = connect(urls);
   let { progress } = await client.mutate<Answer>(startDocument, { name, page, again });

@@ -202,7 +202,8 @@ export class Jobs {
     const outcome = await this.#runner.run(call, job.error).finally(() => this.#receipts.delete(key));
     if (outcome.kind === 'failed') return this.#writeFailure(job, { times, error: outcome.error, receipts });
     if (outcome.kind === 'interrupted') return;
-    if (page !== null) return this.#write('update', { id: job.id, ...(await this.#migrations.afterPage(page)) });
+    if (page !== null)
+      return this.#write('update', async () => ({ id: job.id, ...(await this.#migrations.afterPage(page)) }));
     if (times === null) return this.#write('delete', { id: job.id });
     const at = nextTime(times, new Date())?.toISOString() ?? null;
     await this.#write('update', { id: job.id, at, firstAt: null, failures: null, error: null, receipts: null });
@@ -262,11 +263,14 @@ export class Jobs {
   }
 
   /** Writes the end of a job. Giving up at the first error would repeat the job at once. */
-  async #write(act: 'update' | 'delete', input: object): Promise<void> {
+  async #write(
+    act: 'update' | 'delete',
+    input: Readonly<Record<string, unknown>> | (() => Promise<object>),
+  ): Promise<void> {
     const untilMs = performance.now() + writeMsMax;
     const isFinal = (error: unknown): boolean => hasCode(error, 'NOT_FOUND') || hasCode(error, 'TOO_LARGE');
     const until = (error: unknown): boolean => isFinal(error) || !this.#isLeading || performance.now() > untilMs;
-    await retry(() => this.#store.change(act, input), {
+    await retry(async () => this.#store.change(act, typeof input === 'function' ? await input() : input), {
       clock: processClock,
       firstMs: retryMs,
       maxMs: retryMs,

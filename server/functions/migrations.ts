@@ -14,6 +14,8 @@ import { hasCode, type JobStore } from './job-store.ts';
 export const migrationPrefix = 'migration ';
 /** The ids of a page fit into the job, and into the condition `in`. */
 const pageLengthMax = 100;
+/** How often a start is tried while the job keeps changing. */
+const startsMax = 20;
 
 const isPage = is.fields({
   name: is.string,
@@ -22,13 +24,15 @@ const isPage = is.fields({
   pageLength: is.count,
   /** Empty: the migration is complete. */
   ids: is.listOf(is.string),
+  /** How many of the ids the function gets now, if an operator has shortened the pages since they were listed. */
+  cutAt: is.optional(is.count),
   /** The cursor of the next page. Null: this is the last one. */
   after: is.orNull(is.string),
   /** The entities before this page. */
   done: is.count,
   total: is.count,
 });
-type Page = is.Checked<typeof isPage>;
+type Page = Omit<is.Checked<typeof isPage>, 'cutAt'> & { readonly cutAt?: number };
 type StoredJob = Pick<Job, 'id' | 'input' | 'schedule' | 'failures' | 'error'> & {
   readonly version: string;
   readonly at: string | null;
@@ -44,9 +48,10 @@ export function pageOf({ input, schedule }: Pick<Job, 'input' | 'schedule'>): Pa
   return schedule?.startsWith(migrationPrefix) && isPage(input) ? input : null;
 }
 
-/** Its key is the same whenever the page runs, even if a former leader has set the job back to it. */
-export function callForPage({ name, ids, key, done }: Page): JobCall {
-  return { function: name, input: { ids }, key: `${key}-${done}` };
+/** The key is the same whenever the function gets the same ids, even if a former leader has set the job back to it. */
+export function callForPage({ name, ids, cutAt, key, done }: Page): JobCall {
+  const cut = cutAt === undefined ? '' : `-${cutAt}`;
+  return { function: name, input: { ids: ids.slice(0, cutAt) }, key: `${key}-${done}${cut}` };
 }
 
 export class Migrations {
@@ -59,13 +64,16 @@ export class Migrations {
   }
 
   readonly start: AsyncFunctions['startMigration'] = async (start) => {
-    if (start.pageLength < 1 || start.pageLength > pageLengthMax)
+    if (typeof start.pageLength === 'number' && (start.pageLength < 1 || start.pageLength > pageLengthMax))
       throw new GraphError('BAD_INPUT', `a page has 1 to ${pageLengthMax} entities, not ${start.pageLength}`);
-    await this.#start(start).catch((error: unknown) => {
-      // Another start has been faster.
-      if (!hasCode(error, 'CONFLICT')) throw error;
-    });
-    return this.progress(start.name);
+    for (let attempt = 1; ; attempt++)
+      try {
+        await this.#start(start);
+        return await this.progress(start.name);
+      } catch (error) {
+        // Another start has been faster, or a page has ended.
+        if (!hasCode(error, 'CONFLICT') || attempt === startsMax) throw error;
+      }
   };
 
   readonly progress: AsyncFunctions['migrationProgress'] = async (name) => {
@@ -76,26 +84,33 @@ export class Migrations {
     return { done, total, isComplete: ids.length === 0, failures: job.failures ?? 0, error: job.error };
   };
 
-  /** The properties of the job once this page is done. */
+  /** The change of the job once this page is done. */
   async afterPage(page: Page): Promise<object> {
-    const next = { ...page, ids: [], done: page.done + page.ids.length };
-    return jobWith(page.after === null ? next : await this.#filled(next));
+    // An operator may have chosen another length while the page ran.
+    const job = await this.#jobOf(page.name);
+    const { pageLength } = (job && pageOf(job)) ?? page;
+    const { cutAt = page.ids.length, ...uncut } = page;
+    const next = { ...uncut, pageLength, ids: page.ids.slice(cutAt), done: page.done + cutAt };
+    const isListed = next.ids.length > 0 || page.after === null;
+    return { ...jobWith(isListed ? withLength(next, pageLength) : await this.#filled(next)), ifVersion: job?.version };
   }
 
-  async #start({ again, ...start }: MigrationStart): Promise<void> {
+  async #start({ again, pageLength, ...start }: MigrationStart): Promise<void> {
     const list = this.#listOf(start.name);
     const job = await this.#jobOf(start.name);
     const page = job && pageOf(job);
     const same = job && { id: job.id, ifVersion: job.version };
     if (job && page && page.ids.length > 0) {
-      if (job.error === null && job.at !== null) return;
-      return this.#store.change('update', { ...same, at: new Date(), failures: null, error: null });
+      const input = withLength(page, pageLength ?? page.pageLength);
+      if (job.error === null && job.at !== null && input.pageLength === page.pageLength) return;
+      return this.#store.change('update', { ...same, input, at: new Date(), failures: null, error: null });
     }
     if (page && (!again || page.key === start.key)) return;
     const { all } = await this.#store.execute<{ all: { totalCount: number | null } }>(
       `{ all: ${list} { totalCount } }`,
     );
-    const first = jobWith(await this.#filled({ ...start, ids: [], after: null, done: 0, total: all.totalCount ?? 0 }));
+    const empty = { ...start, pageLength: pageLength ?? pageLengthMax, ids: [], after: null, done: 0 };
+    const first = jobWith(await this.#filled({ ...empty, total: all.totalCount ?? 0 }));
     const name = migrationPrefix + start.name;
     await this.#store.change(job ? 'update' : 'create', { ...same, ...first, function: name, schedule: name });
   }
@@ -135,6 +150,11 @@ export class Migrations {
     );
     return job;
   }
+}
+
+/** A shorter length holds at once, and a longer one from the next page on. */
+function withLength(page: Page, pageLength: number): Page {
+  return { ...page, pageLength, ...(pageLength < (page.cutAt ?? page.ids.length) && { cutAt: pageLength }) };
 }
 
 function jobWith(input: Page): object {

@@ -31,7 +31,8 @@ export type RouteCall = AsyncCall & { readonly request: SentRequest };
 
 export interface MigrationStart {
   readonly name: string;
-  readonly pageLength: number;
+  /** Without it, a migration that is under way keeps its length. */
+  readonly pageLength?: number | null;
   readonly again: boolean;
   /** The same in a retry. */
   readonly key: string;
