@@ -69,6 +69,8 @@ export class GraphCache implements GraphView {
   #appliedIndex: LogIndex;
   /** Lists that are not cached, of entities that got an edge in the entry that is being applied. */
   #grown: CacheKey[] = [];
+  /** The last list that the tail did not hold. For a long list it takes milliseconds to find that out. */
+  #lastUnrecalled: { readonly from: EntityId; readonly type: AssociationType; readonly index: LogIndex } | null = null;
   #hits = 0;
   #misses = 0;
 
@@ -319,7 +321,12 @@ export class GraphCache implements GraphView {
   /** The list of a new entity is cached as a whole, because it then answers for every other edge too. */
   #recallEdge(from: EntityId, type: AssociationType, to: EntityId): boolean {
     const hasList = this.#records.listRecord(from, type) >= 0;
-    if (!hasList && this.#recall({ kind: 'list', from, type, length: 1 })) return true;
+    const last = this.#lastUnrecalled;
+    const hasFailed = last?.from === from && last.type === type && last.index === this.#appliedIndex;
+    if (!hasList && !hasFailed) {
+      if (this.#recall({ kind: 'list', from, type, length: 1 })) return true;
+      this.#lastUnrecalled = { from, type, index: this.#appliedIndex };
+    }
     return this.#recall({ kind: 'association', from, type, to });
   }
 
