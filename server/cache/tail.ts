@@ -7,7 +7,7 @@ import type {
   RecordedMutation,
   ScannedPayload,
 } from '#server/graph/payload/log-payload.ts';
-import { dependentOfKey } from '#server/graph/deletion/large-deletion.ts';
+import { entityOfKey } from '#server/graph/deletion/delete-entity.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
@@ -223,16 +223,19 @@ export class Tail {
     return this.#lastStep.begunAt;
   }
 
-  /** The deletion of a dependent entity began in a step of another one. That of a client has the same key in all of its entries. */
+  /** A deletion with a key of its own began where its entity was marked. Any other has one key in all of its entries. */
   #findBeginning(step: LogIndex): LogIndex | null {
     for (let index: LogIndex | null = step, level = 0; index !== null && level < deletionLevelsMax; level++) {
       const data = index > this.#horizon ? this.#data[this.#positionOf(index)] : null;
       const scanned = data ? scanPayload(data, index) : null;
       const [record, other] = scanned?.kind === 'mutations' ? scanned.records : [];
-      if (record === undefined || other !== undefined) return null;
-      const dependent = dependentOfKey(record.key);
-      if (dependent === null) return this.#firstPending(record.key, index);
-      index = this.#markedAt(dependent);
+      if (record === undefined) return null;
+      const marking: LogIndex | null = level > 0 ? index : null;
+      // A step is alone in its entry.
+      if (other !== undefined) return marking;
+      const marked = entityOfKey(record.key);
+      if (marked === null) return this.#firstPending(record.key, index) ?? marking;
+      index = this.#markedAt(marked);
     }
     return null;
   }

@@ -129,6 +129,7 @@ function buildWriting(
     background.repeat(task);
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
+    deletions,
     deduplicator,
     raft,
     retention,

@@ -38,6 +38,8 @@ export interface Commit {
 }
 
 export interface MutationAnswer {
+  /** The index by which later commits have removed the entities that this one has only marked. */
+  readonly deletedAt?: LogIndex | undefined;
   readonly commit: Commit;
   readonly results: readonly OperationResult[];
 }

@@ -28,7 +28,7 @@ export async function purgeCommand(
       deleted += purgeType.count;
       first = Math.min(2 * first, pageLengthMax);
     } catch (error) {
-      // An entity with many associations can only be deleted alone.
+      // Large entities may not fit into one commit together.
       if (!(error instanceof GraphError) || error.code !== 'TOO_LARGE' || first === 1) throw error;
       first = Math.ceil(first / 4);
     }

@@ -109,9 +109,9 @@ export const Loan = (now, before) => console.log('loan:', names(before), '->', n
   ]);
 });
 
-test('the function of a type also sees what a large deletion takes with it', async () => {
+test('the function of a type can refuse a large deletion that would take its entity along', async () => {
   countOnlyProcessorTime();
-  const { graph, lines } = await appWith(
+  const { graph } = await appWith(
     tools,
     `
 export const Loan = (now, before, graph) => {
@@ -138,9 +138,9 @@ ${borrow}`,
   expect(await codeOf(change(graph, '($one: ID!) { deleteLoan(input: { id: $one }) { deletedId } }', { one }))).toBe(
     'REFUSED',
   );
-  await change(graph, '($tool: ID!) { deleteTool(input: { id: $tool }) { deletedId } }', { tool });
-  expect(await graph.query('{ loans { totalCount } }')).toEqual({ loans: { totalCount: 0 } });
-  expect(lines.join()).toContain('cannot refuse a part of this deletion: a loan stays');
+  const deleting = change(graph, '($tool: ID!) { deleteTool(input: { id: $tool }) { deletedId } }', { tool });
+  await expect(deleting).rejects.toMatchObject({ code: 'REFUSED', message: 'a loan stays' });
+  expect(await graph.query('{ loans { totalCount } }')).toEqual({ loans: { totalCount: 250 } });
 });
 
 test('a function that reads what is not in memory runs again when it is loaded', async () => {

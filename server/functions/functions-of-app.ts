@@ -331,10 +331,10 @@ async function endThread({ mailbox, worker }: Thread): Promise<void> {
   await worker.terminate();
 }
 
-function momentOf({ actor, draft }: FunctionContext): Moment {
+function momentOf({ actor, draft, now }: FunctionContext): Moment {
   const subject = draft.declarations.rules?.subject ?? null;
   const me = subject && typeof actor === 'string' ? (subjectEntity(draft, subject, actor) ?? null) : null;
-  const entity = me === null ? null : draft.entity(me);
+  const entity = me === null ? null : now.entity(me);
   return { nowMs: draft.now, me: entity && sentEntity(entity, draft.declarations) };
 }
 

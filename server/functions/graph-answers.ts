@@ -4,9 +4,10 @@ import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/r
 import type { ReadInput } from '#server/gateway/resolvers/resolver.ts';
 import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
+import { isDoomedByCommand } from '#server/graph/deletion/doomed.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { FunctionContext } from '#server/graph/evaluation/app-functions.ts';
-import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
@@ -41,9 +42,9 @@ export function answerOf(
 ): Answers[GraphRequest['kind']] {
   switch (request.kind) {
     case 'entity':
-      return entityById(request, context.draft);
+      return entityById(request, context);
     case 'unique':
-      return entityByKey(request, context.draft);
+      return entityByKey(request, context);
     case 'ends':
       return endsOf(request, context);
     case 'count': {
@@ -53,7 +54,10 @@ export function answerOf(
     case 'edge': {
       const { from, type, graph } = namedList(request, context);
       const edge = graph.association(from, type, decodeGlobalId(request.to).id);
-      return edge && toSchemaNames(edge.properties, graph.declarations.associations.get(type)?.properties?.properties);
+      return (
+        edge &&
+        toSchemaNames(edge.properties, context.draft.declarations.associations.get(type)?.properties?.properties)
+      );
     }
     case 'computed':
       // A trigger runs when the command has changed everything, computed properties included.
@@ -78,16 +82,19 @@ export function sentEntity(entity: Entity, declarations: Declarations): SentEnti
   };
 }
 
-function entityById({ type: name, id }: Asked<'entity'>, draft: GraphDraft): SentEntity {
+function entityById({ type: name, id }: Asked<'entity'>, { draft, now }: FunctionContext): SentEntity {
   const { declarations } = draft;
   const { type } = declaredEntity(declarations, name);
-  const entity = draft.entity(idOfType(id, type, 'id', declarations));
+  const entity = now.entity(idOfType(id, type, 'id', declarations));
   // A client can make up an id with this type and the number of another entity.
-  if (entity?.deletingKey === null && entity.type === type) return sentEntity(entity, declarations);
+  if (entity?.type === type) return sentEntity(entity, declarations);
   throw new Refusal('NOT_FOUND', `there is no ${name} ${id}`);
 }
 
-function entityByKey({ type: name, property, value }: Asked<'unique'>, draft: GraphDraft): SentEntity | null {
+function entityByKey(
+  { type: name, property, value }: Asked<'unique'>,
+  { draft, now }: FunctionContext,
+): SentEntity | null {
   const declaration = declaredEntity(draft.declarations, name);
   const spaces = keySpaces(declaration).map(({ space, property: own }) => ({
     space,
@@ -102,8 +109,8 @@ function entityByKey({ type: name, property, value }: Asked<'unique'>, draft: Gr
   const spellings = spellingsOf(value);
   draft.need(spellings.map((key) => ({ kind: 'unique', type: found.space, key })));
   const id = spellings.map((key) => draft.unique(found.space, key)).find((each) => each !== null) ?? null;
-  const entity = id === null ? null : draft.entity(id);
-  return entity?.deletingKey === null ? sentEntity(entity, draft.declarations) : null;
+  const entity = id === null ? null : now.entity(id);
+  return entity && sentEntity(entity, draft.declarations);
 }
 
 function endsOf(request: Asked<'ends'>, context: FunctionContext): Answers['ends'] {
@@ -115,28 +122,34 @@ function endsOf(request: Asked<'ends'>, context: FunctionContext): Answers['ends
   if (length > endsMax)
     throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list, not ${length}`);
   const edges = length === 0 ? [] : graph.list(from, type, length).edges.slice(0, length);
-  if (offset === 0) graph.need(edges.map(({ to: id }) => ({ kind: 'entity', id })));
+  const { draft } = graph;
+  if (offset === 0) draft.need(edges.map(({ to: id }) => ({ kind: 'entity', id })));
   const end = offset + entitiesPerMessageMax;
-  const found = edges.slice(offset, end).flatMap(({ to }) => graph.entity(to) ?? []);
-  const entities = found.map((entity) => ({ ...sentEntity(entity, graph.declarations), isBefore }));
+  // An association without an inverse outlives its end.
+  const found = readEach(edges.slice(offset, end), ({ to }) =>
+    isDoomedByCommand(draft, to) ? [] : (draft.entity(to) ?? []),
+  ).flat();
+  const entities = found.map((entity) => ({ ...sentEntity(entity, draft.declarations), isBefore }));
   return { entities, next: end < edges.length ? end : null };
 }
 
-function namedList({ association, id, isBefore }: ListName, { before, draft }: FunctionContext) {
+function namedList({ association, id, isBefore }: ListName, { before, draft, now }: FunctionContext) {
   const { type } = declaredAssociation(draft.declarations, association);
-  return { from: decodeGlobalId(id).id, type, graph: isBefore ? before : draft };
+  return { from: decodeGlobalId(id).id, type, graph: isBefore ? before : now };
 }
 
 function computedValueOf(
   { id: text, name, isBefore }: Asked<'computed'>,
   context: FunctionContext,
 ): Answers['computed'] {
-  const graph = isBefore ? context.before : context.draft;
-  const { declarations } = graph;
+  const graph = isBefore ? context.before : context.now;
+  const { declarations } = context.draft;
   const { id, type } = decodeGlobalId(text);
   const property = shownProperties(declarations.entities.get(type)?.properties ?? new Map()).get(name);
   if (property?.computed === undefined || !isComputed(declarations, property.computed)) throw notComputedYet(name);
-  return valueIn(property, graph.entity(id)?.properties ?? {}) ?? property.defaultValue ?? null;
+  return (
+    valueIn(property, graph.withComputed(id, property.computed)?.properties ?? {}) ?? property.defaultValue ?? null
+  );
 }
 
 const loadedTexts = oncePer<FunctionContext, { ids: Set<EntityId>; bytes: number }>(() => ({
@@ -153,7 +166,7 @@ function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): str
   loaded.ids.add(reference.id);
   if (loaded.bytes > loadedTextBytesMax)
     throw new Refusal('TOO_LARGE', `the functions of a mutation can read ${loadedTextBytesMax} bytes of long texts`);
-  return textIn(context.before.entity(reference.id));
+  return textIn(context.before.draft.entity(reference.id));
 }
 
 function mutate({ name, input }: Asked<'mutate'>, context: FunctionContext, writes: Writes | null): SentEntity | null {
@@ -166,6 +179,6 @@ function mutate({ name, input }: Asked<'mutate'>, context: FunctionContext, writ
   const results = context.carryOut(storedCommand({ operations }, declarations).operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;
-  const entity = id === undefined ? null : draft.entity(id);
+  const entity = id === undefined || isDoomedByCommand(draft, id) ? null : draft.entity(id);
   return entity && sentEntity(entity, declarations);
 }

@@ -29,6 +29,8 @@ export const effectsPerCommandMax = 10_000;
 export const smallDeletionEdgesMax = bound(200, { small: 3 });
 /** Effects of one commit of such a deletion. */
 export const deletionStepEffectsMax = bound(1_000, { small: 64 });
+/** The edges that one check of such a deletion follows, in search of triggers or `RESTRICT`. Each takes memory. */
+export const checkedDeletionEdgesMax = 1_000_000;
 
 /** The years 1 to 9999, which every DateTime scalar and every database can write. */
 export const timeMsMin = -62_135_596_800_000;

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { decodeJwt } from 'jose';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { checkMsMax } from '#server/cluster/leader/deletion-checks.ts';
+import { checkedEntriesMax } from '#server/graph/deletion/remaining-graph.ts';
 import { pinnedBytesMax } from '#server/cluster/read-view/pinned-values.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
@@ -348,6 +350,10 @@ test.each<[string, string, number]>([
   ['limits', '# friends of one person', pathBounds.friendsPerPersonMax],
   ['limits', 'a long text | # bytes', stored.longTextBytesMax],
   ['limits', 'those of one entity # bytes', stored.longTextsBytesMax],
+  ['limits', 'of a mutation writes | #', stored.effectsPerCommandMax],
+  ['limits', 'check of a large deletion | #', stored.checkedDeletionEdgesMax],
+  ['limits', '`RESTRICT`; # minutes', checkMsMax / 60_000],
+  ['functions', 'a list with more than # entries', checkedEntriesMax],
   ['types', 'more than # associations', stored.smallDeletionEdgesMax],
   ['limits', '(pictures.md) | # MiB', largePictureBytesMax / 2 ** 20],
   ['limits', '# megapixels', picturePixelsMax / 1e6],

@@ -34,7 +34,7 @@ export const kinds = {
     'a cache that begins empty',
   ],
   value: ['a long text', 'a key with a space'],
-  bound: ['a deletion of several commits', 'TOO_LARGE'],
+  bound: ['a deletion of several commits'],
   takingBack: ['a hidden entity is taken back', 'an association is taken back'],
   outsider: ['an outsider hears of an entity', 'an outsider hears of an association'],
   olderData: ['a removed property that stays hidden', 'a single association with older entries'],

@@ -16,7 +16,7 @@ import { clientSessionSteps } from './steps/client-sessions.ts';
 import { deletedDataSteps } from './steps/deleted-data.ts';
 import { creationTimeSteps, fileSteps } from './steps/files.ts';
 import { filteredListSteps } from './steps/filtered-lists.ts';
-import { answerSteps, functionSteps, visitorSteps } from './steps/functions.ts';
+import { answerSteps, functionSteps, guardSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
 import { operationSteps } from './steps/operations.ts';
@@ -46,6 +46,7 @@ const closingSteps = {
   ...namesakeSteps,
   ...creationTimeSteps,
   ...routeSteps,
+  ...guardSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -76,7 +77,7 @@ const firstSteps = 16;
 const shrinkMs = 1_000 * Number(process.env['PRODUCT_SHRINK_SECONDS'] ?? 60);
 
 /** The bounds that the manual states, and their values after an import of `small-bounds.ts`. */
-const bounds = { followedMax: bound(100, { small: 2 }), deletedEdgesMax: bound(200, { small: 3 }) };
+const bounds = { followedMax: bound(100, { small: 2 }) };
 
 export interface Playing {
   readonly seed: number;

@@ -18,6 +18,7 @@ import { queryRequest, type Request } from './site/documents.ts';
 import { plural, uncapitalized } from './site/names.ts';
 import { Site, waitMsMax, type Asking, type Sender, type Setup, type Way } from './site/site.ts';
 import { clientOf } from './site/transports.ts';
+import { isGradual } from './site/gradual.ts';
 
 export interface Session {
   /** The tag of the person. */
@@ -212,7 +213,7 @@ export class Run {
       key: newKey(),
     };
     const asked = this.ask(who, mutation.request, asking);
-    const result = await (after.isGradual ? this.outsiders.askDuring(asked) : asked);
+    const result = await (isGradual(after) ? this.outsiders.askDuring(asked) : asked);
     const refusals = who.refusal === undefined ? faults : [who.refusal, ...faults];
     if (refusals.length > 0) {
       this.compareRefusal(result, refusals, named);
@@ -242,7 +243,7 @@ export class Run {
     this.saw('done');
     const deleted = this.graph.all().filter(({ tag }) => !after.entities.has(tag));
     this.gone = [...this.gone, ...deleted].slice(-20);
-    if (after.isGradual && deleted.length > 0) await this.outsiders.askDuring(this.#untilGone(deleted));
+    if (isGradual(after) && deleted.length > 0) await this.outsiders.askDuring(this.#untilGone(deleted));
     this.graph = after;
     for (const { values } of after.all()) {
       if (String(values[longText]).length > 8_192) this.saw('a long text');

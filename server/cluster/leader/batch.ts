@@ -1,5 +1,6 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import type { CheckProgress } from '#server/graph/deletion/check-progress.ts';
 import { withCheckedMatches } from '#server/graph/evaluation/changed-matches.ts';
 import { PayloadEncoder } from '#server/graph/payload/encode-payload.ts';
 import type { Effect, EffectHead, CommandRecord } from '#server/graph/payload/log-payload.ts';
@@ -55,6 +56,10 @@ export class Batch {
     this.#overlay = new GraphOverlay(this.#end.view);
   }
 
+  get index(): LogIndex {
+    return this.#options.index;
+  }
+
   get size(): number {
     return this.records.length;
   }
@@ -71,7 +76,7 @@ export class Batch {
   }
 
   /** The batch changes only if the command is added. So it can go on after any error that this throws. */
-  add(request: CommandRequest, view: GraphView): Added {
+  add(request: CommandRequest, view: GraphView, progress?: CheckProgress): Added {
     const { idempotencyKey: key, hash, command, client } = request;
     const { index, time, commandsMax, bytesMax } = this.#options;
     const isFirst = this.records.length === 0;
@@ -84,7 +89,7 @@ export class Batch {
     };
     let evaluation: Evaluation;
     try {
-      evaluation = ofClient(this.#evaluate(request, view, nextId), client);
+      evaluation = ofClient(this.#evaluate(request, view, { nextId, progress }), client);
     } catch (error) {
       if (error instanceof KeysMissing) return { kind: 'missing', keys: error.keys };
       if (!(error instanceof EntryFull)) throw error;
@@ -106,6 +111,10 @@ export class Batch {
     return { kind: 'added' };
   }
 
+  /** The effects after an index, up to those of this batch. Undefined: they are not known. */
+  readonly changesAfter = (index: LogIndex): readonly EffectHead[] | undefined =>
+    this.#options.changesAfter?.(index)?.concat(this.records.flatMap(({ effects }) => effects));
+
   encode(): Uint8Array {
     return this.#encoder.finish({ ...this.#options.keyTimes, futureUntil: this.#futureUntil });
   }
@@ -126,21 +135,21 @@ export class Batch {
   #evaluate(
     { command: sent, idempotencyKey: key }: CommandRequest,
     view: GraphView,
-    nextId: () => EntityId,
+    { nextId, progress }: { readonly nextId: () => EntityId; readonly progress: CheckProgress | undefined },
   ): Evaluation {
     const { index, date: now, declarations, functions } = this.#options;
     this.#end.applied = view;
     try {
       const command = sent.matches === undefined ? sent : this.#checked(sent, sent.matches);
-      return evaluate({ view: this.#overlay, command, key, now, index, nextId, declarations, functions });
+      return evaluate({ view: this.#overlay, command, key, now, index, nextId, declarations, functions, progress });
     } finally {
       this.#end.applied = null;
     }
   }
 
   #checked(command: Command, matches: Matches): Command {
-    const { changesAfter, declarations } = this.#options;
-    const changes = changesAfter?.(matches.asOfIndex)?.concat(this.records.flatMap(({ effects }) => effects));
+    const { declarations } = this.#options;
+    const changes = this.changesAfter(matches.asOfIndex);
     return withCheckedMatches(command, matches, { view: this.#overlay, declarations, changes });
   }
 }

@@ -1,12 +1,14 @@
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import type { Command } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
-import { deletionStep, dependentOfKey } from '#server/graph/deletion/large-deletion.ts';
+import { entityOfKey } from '#server/graph/deletion/delete-entity.ts';
+import { deletionStep } from '#server/graph/deletion/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
@@ -30,12 +32,20 @@ interface LargeDeletionsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock
   readonly background: BackgroundWork;
 }
 
+/** What triggers need to know of the command that began a deletion. */
+interface Sender {
+  readonly actor?: Command['actor'];
+  readonly skipsFunctions?: Command['skipsFunctions'];
+}
+
 interface Deletion {
   readonly id: EntityId;
   /** The hash of the command that began it; null if not known yet. */
   hash: string | null;
   /** The client that sent that command. */
   client: string | undefined;
+  /** The log does not hold it, so it is empty at any other leader. */
+  sender: Sender;
   pinned: PinnedValues;
   isLoading: boolean;
   /** How many edges of a list the next step removes at most. It adapts to the time that the functions of the app take. */
@@ -79,12 +89,31 @@ export class LargeDeletions implements OwnEntries {
   readonly #asking = { isLoading: false };
   /** For loading the key `deletionUnderWay`. Null: the graph is known not to have it. */
   #announcement: Pick<Deletion, 'pinned' | 'isLoading'> | null = null;
+  /** The dependents that this step marks take over its sender. */
+  #lastStep: { readonly index: LogIndex; readonly sender: Sender } | null = null;
 
   constructor(options: LargeDeletionsOptions) {
     this.#options = options;
   }
 
+  /** Whether the applied graph may have a marked entity. */
+  get isUnderWay(): boolean {
+    return this.#deletions.size > 0 || this.#mayBeMore;
+  }
+
+  /** Whether the deletion of this entity may be unfinished. */
+  mayHave(id: EntityId): boolean {
+    return this.#deletions.has(id) || this.#mayBeMore;
+  }
+
+  /** Call it when the entry that marks the entity is applied. */
+  noteSender(id: EntityId, { actor, skipsFunctions }: Command): void {
+    const deletion = this.#deletions.get(id);
+    if (deletion !== undefined) deletion.sender = { actor, skipsFunctions };
+  }
+
   onLeadership(): void {
+    this.#lastStep = null;
     // If the tail reaches back to the first entry, this node has seen every mark.
     this.#mayBeMore ||= this.#options.cache.tail.horizon > 0;
     this.#expectAnnouncement();
@@ -97,7 +126,7 @@ export class LargeDeletions implements OwnEntries {
         if (effect.kind === 'entity-removed') this.#deletions.delete(effect.id);
         if (effect.kind !== 'entity-put' || effect.entity.deletingKey === null) continue;
         this.#options.background.schedule();
-        if (this.#begin(effect.entity.id)) continue;
+        if (this.#begin(effect.entity.id, this.#lastStep?.index === index ? this.#lastStep.sender : {})) continue;
         this.#mayBeMore = true;
         this.#skippedAt = index;
       }
@@ -130,6 +159,7 @@ export class LargeDeletions implements OwnEntries {
       // The next step does not need the values of this one.
       deletion.pinned = new PinnedValues(this.#options.cache);
       this.#expectAnnouncement();
+      this.#lastStep = { index: entry.index, sender: deletion.sender };
       return this.#encode(record, entry);
     }
     return this.#deletions.size === 0 && !this.#mayBeMore ? this.#announceEnd(entry) : null;
@@ -162,7 +192,7 @@ export class LargeDeletions implements OwnEntries {
   }
 
   /** Remembers a marked entity. Returns false if `rememberedMax` is reached. */
-  #begin(id: EntityId): boolean {
+  #begin(id: EntityId, sender: Sender = {}): boolean {
     if (this.#deletions.has(id)) return true;
     if (this.#deletions.size === rememberedMax) return false;
     const pinned = new PinnedValues(this.#options.cache);
@@ -170,6 +200,7 @@ export class LargeDeletions implements OwnEntries {
       id,
       hash: null,
       client: undefined,
+      sender,
       pinned,
       isLoading: false,
       edgesMax: edgesPerStepMax,
@@ -189,8 +220,8 @@ export class LargeDeletions implements OwnEntries {
         this.#deletions.delete(id);
         return null;
       }
-      // This deletion follows from that of another entity, so no client waits for it.
-      if (dependentOfKey(key) !== null) deletion.hash = '';
+      // No client retries a mutation under this key.
+      if (entityOfKey(key) !== null) deletion.hash = '';
       deletion.hash ??= keys.recorded(key)?.hash ?? null;
       deletion.client ??= keys.recorded(key)?.outcome.client;
       const { hash, client } = deletion;
@@ -226,7 +257,8 @@ export class LargeDeletions implements OwnEntries {
   /** Shows a step to the functions of the app. Throws StepTooLarge, unless the step is as small as it can be. */
   #showToFunctions(deletion: Deletion, draft: GraphDraft): void {
     const { clock, functions = null, log } = this.#options;
-    if (functions === null) return;
+    const { actor, skipsFunctions } = deletion.sender;
+    if (functions === null || (actor === undefined && skipsFunctions === true)) return;
     const mayShrink = deletion.edgesMax > 1;
     const beganMs = clock.monotonicMs();
     let [ids, seen] = [0, 0];
@@ -249,6 +281,7 @@ export class LargeDeletions implements OwnEntries {
     triggerDeletionStep(draft, {
       functions: withCheck(functions, checkTime),
       view: deletion.pinned,
+      actor,
       nextId,
       onFailure,
     });

@@ -59,6 +59,7 @@ class Bench {
     this.background = new BackgroundWork({ clock, log, raftStatus, onDue: () => this.queue.schedule() });
     this.background.add(...ownEntries);
     this.queue = new LeaderQueue({
+      deletions: { isUnderWay: false, mayHave: () => false, noteSender: ignore },
       self,
       raft: this.raft,
       cache: this.cache,
@@ -73,7 +74,7 @@ class Bench {
       deduplicator: new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads }),
       retention: this.retention,
       // Every key is absent in an empty database.
-      fills: { load: this.#load },
+      fills: { load: this.#load, query: () => Promise.reject(new Error('no command here needs a query')) },
       storeReads: {} as StoreReads,
       clock: this.clock,
       progress: this.progress,

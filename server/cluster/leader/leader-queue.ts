@@ -27,11 +27,14 @@ import type { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
 import { Batch } from './batch.ts';
 import { PendingCommand, copiesMax, CommandPreparation, type CommandPreparationOptions } from './pending-command.ts';
+import { leaderState } from './deletion-checks.ts';
+import type { LargeDeletions } from './large-deletions.ts';
 import { SentKey } from './deduplicator.ts';
 
 interface LeaderQueueOptions
   extends Pick<NodeCore, 'self' | 'raftStatus' | 'log' | 'ended'>, Omit<CommandPreparationOptions, 'isCurrent'> {
   readonly raft: Pick<RaftNode, 'status' | 'propose'>;
+  readonly deletions: Pick<LargeDeletions, 'isUnderWay' | 'mayHave' | 'noteSender'>;
   readonly retention: LogRetention;
   readonly storeReads: StoreReads;
   readonly limits: {
@@ -59,6 +62,8 @@ type Evaluated = 'added' | 'full' | 'later' | 'settled';
  * lack values count too, although they do not fill the batch.
  */
 const evaluationMsMax = 10;
+/** How many checks of large deletions go on after their deadline. Each takes memory, and turns from other commands. */
+const outlastingMax = 4;
 
 export class LeaderQueue {
   readonly #options: LeaderQueueOptions;
@@ -69,6 +74,8 @@ export class LeaderQueue {
   readonly #commands = new BriefMap<string, PendingCommand>();
   /** The large deletions among them. */
   readonly #deleting = new Set<PendingCommand>();
+  /** Those with `outlastsRequests` that are not appended yet. */
+  readonly #outlasting = new Set<PendingCommand>();
   /** The keys in the entries in flight. */
   readonly #keysInFlight = new Set<string>();
   readonly #timer: DeadlineTimer;
@@ -78,6 +85,8 @@ export class LeaderQueue {
   #isDelayed = false;
   /** Own entries and batches alternate. */
   #isOwnNext = false;
+  /** How many commands have begun a large deletion, and the entry of the last one. */
+  #begun = { count: 0, index: 0 };
 
   constructor(options: LeaderQueueOptions) {
     this.#options = options;
@@ -106,7 +115,7 @@ export class LeaderQueue {
         throw new GraphError('OVERLOADED', `${copiesMax} requests with this idempotency key are already waiting`);
       const deadline = this.#options.clock.monotonicMs() + waitMs;
       const answer = pending.wait(deadline);
-      this.#timer.watch(deadline);
+      this.#timer.watch(pending.held === null ? deadline : this.#options.clock.monotonicMs());
       // Only after `wait`, because a command without a waiting request is dropped.
       if (known === undefined) this.#prepare(pending);
       return answer;
@@ -270,13 +279,33 @@ export class LeaderQueue {
     const { name } = pending.key;
     // Another client has used the key. Once its mutation is applied, this one gets a key of its own.
     if (this.#keysInFlight.has(name)) return 'later';
-    const added = batch.add({ ...pending.request, idempotencyKey: name }, pending.pinned);
+    const added = this.#add(pending, batch);
     if (added.kind === 'added') this.#keysInFlight.add(name);
     if (added.kind !== 'missing') return added.kind;
     pending.wanted = added.keys;
     pending.wasEvaluated = true;
     this.#prepare(pending);
     return 'settled';
+  }
+
+  #add(pending: PendingCommand, batch: Batch): ReturnType<Batch['add']> {
+    const { cache, clock, deletions } = this.#options;
+    const { key, pinned, progress, request } = pending;
+    progress.leader = leaderState(clock, {
+      appliedIndex: cache.appliedIndex,
+      isDeleting: deletions.isUnderWay || this.#begun.index > cache.appliedIndex,
+      deletionsBegun: this.#begun.count,
+      changesAfter: batch.changesAfter,
+    });
+    const added = batch.add({ ...request, idempotencyKey: key.name }, pinned, progress);
+    if (added.kind === 'added') this.#outlasting.delete(pending);
+    else if (progress.done > 0 && this.#outlasting.size < outlastingMax) this.#outlasting.add(pending);
+    pending.outlastsRequests = this.#outlasting.has(pending);
+    if (added.kind !== 'added') return added;
+    for (const effect of batch.records.at(-1)?.effects ?? [])
+      if (effect.kind === 'entity-put' && effect.entity.deletingKey !== null) pending.marked.push(effect.entity.id);
+    if (pending.marked.length > 0) this.#begun = { count: this.#begun.count + 1, index: batch.index };
+    return added;
   }
 
   /** Null: it has failed, and the commands are answered. */
@@ -331,7 +360,7 @@ export class LeaderQueue {
     const { index, term, payload } = entry;
     if (commands.length === 0) return;
     assert(payload?.kind === 'mutations', `entry ${index} was appended as mutations and applied as something else`);
-    const { clock, onCommitted } = this.#options;
+    const { clock, deletions, onCommitted } = this.#options;
     const { leader, time, records } = payload;
     const now = clock.monotonicMs();
     onCommitted({ bytes, ms: now - appendedAt, latenciesMs: commands.map((pending) => now - pending.arrivedAt) });
@@ -340,10 +369,19 @@ export class LeaderQueue {
       const isSame = records[position]?.key === pending.key.name && outcome !== undefined;
       assert(isSame, `entry ${index} holds another command at position ${position}`);
       const commit = { index, term, leader, time, replayed: false };
-      if (outcome.kind === 'done') this.#settle(pending, { kind: 'done', commit, results: outcome.results });
+      for (const id of pending.marked) deletions.noteSender(id, pending.request.command);
+      if (outcome.kind === 'done') this.#settleOrHold(pending, { kind: 'done', commit, results: outcome.results });
       else if (outcome.kind === 'refused') this.#settle(pending, { ...outcome, commit });
       else this.#awaitDeletion(pending);
     });
+  }
+
+  /** A client expects that what it has deleted is gone when it gets the answer. */
+  #settleOrHold(pending: PendingCommand, answer: NonNullable<PendingCommand['held']>): void {
+    if (pending.marked.length === 0) return this.#settle(pending, answer);
+    pending.held = answer;
+    this.#awaitDeletion(pending);
+    this.#timer.watch(this.#options.clock.monotonicMs());
   }
 
   #settleRecorded(pending: PendingCommand, recorded: RecordedMutation): void {
@@ -362,9 +400,14 @@ export class LeaderQueue {
 
   /** The last commit of a large deletion answers all requests that wait for it. */
   #settleDeletions(): void {
+    const { cache, deduplicator, deletions } = this.#options;
     for (const pending of this.#deleting) {
-      const recorded = this.#options.deduplicator.check(pending.key);
-      if (typeof recorded === 'object') this.#settleRecorded(pending, recorded);
+      const { held, key, marked } = pending;
+      if (held === null) {
+        const recorded = deduplicator.check(key);
+        if (typeof recorded === 'object') this.#settleRecorded(pending, recorded);
+      } else if (cache.appliedIndex > held.commit.index && !marked.some((id) => deletions.mayHave(id)))
+        this.#settle(pending, { ...held, deletedAt: cache.appliedIndex });
     }
   }
 
@@ -377,6 +420,7 @@ export class LeaderQueue {
     const { own } = pending.key;
     if (this.#commands.get(own) === pending) this.#commands.delete(own);
     this.#deleting.delete(pending);
+    this.#outlasting.delete(pending);
   }
 
   #expire(nowMs: number): number {
@@ -422,6 +466,8 @@ export class LeaderQueue {
     this.#inFlight.clear();
     this.#keysInFlight.clear();
     this.#deleting.clear();
+    this.#outlasting.clear();
+    this.#begun = { count: 0, index: 0 };
     this.#ready = [];
     const commands = [...this.#commands].map(([, pending]) => pending);
     this.#commands.clear();

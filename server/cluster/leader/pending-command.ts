@@ -1,4 +1,6 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
+import { CheckProgress } from '#server/graph/deletion/check-progress.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import type { CommandRequest } from '#server/graph/evaluation/command.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -10,14 +12,15 @@ import type { NodeCore } from '../node-core.ts';
 import type { Clock } from '../clock.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
 import { fetchMsMax, type Fills } from '../read-view/fills.ts';
-import type { PinnedValues } from '../read-view/pinned-values.ts';
+import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { SchemaInForce } from '../read-view/schema-watch.ts';
 import type { SentKey, Deduplicator } from './deduplicator.ts';
+import { untilResumable } from './deletion-checks.ts';
 import type { KeyMemory } from './key-memory.ts';
 
 /**
  * `preparing`: the values that it needs are being loaded. `ready`: it waits for a batch. `appended`: it is in an entry that is not
- * committed yet. `deleting`: it is a large deletion whose first commit is applied, and whose last is still to come.
+ * committed yet. `deleting`: it has begun a large deletion whose first commit is applied, and whose last is still to come.
  */
 type PendingCommandState = 'preparing' | 'ready' | 'appended' | 'deleting';
 
@@ -31,15 +34,20 @@ interface Waiter {
 
 /** How many copies of one command may wait for its answer. More are refused. */
 export const copiesMax = 64;
+/** An answer that is held back is sent this long before the deadline at the latest, so that it arrives in time. */
+const heldMarginMs = 400;
 
 /** One command at the leader, from its arrival to its answer, and the requests that wait for it. */
 export class PendingCommand {
   readonly request: CommandRequest;
   readonly key: SentKey;
-  readonly pinned: PinnedValues;
+  readonly progress = new CheckProgress();
+  pinned: PinnedValues;
+  /** How far the checks were when `pinned` was last replaced. */
+  pinnedSince = 0;
   readonly arrivedAt: number;
   state: PendingCommandState = 'preparing';
-  /** How many rounds of loading it has taken. */
+  /** How many rounds of loading have brought no further value. */
   rounds = 0;
   /** Keys that were missing when a batch evaluated it, beyond those that the command itself names. */
   wanted: readonly CacheKey[] = [];
@@ -47,6 +55,12 @@ export class PendingCommand {
   wasEvaluated = false;
   /** True if this leader appended its entry; false if a record of it was found. */
   isOwn = false;
+  /** It is never abandoned, because the check of its large deletion may take longer than any request waits. */
+  outlastsRequests = false;
+  /** The entities that it has marked for a large deletion. */
+  readonly marked: EntityId[] = [];
+  /** Its answer, while that is held back until the marked entities are gone. */
+  held: Extract<CommandAnswer, { kind: 'done' }> | null = null;
   readonly #waiters = new Set<Waiter>();
   #everJoined = false;
 
@@ -64,7 +78,7 @@ export class PendingCommand {
 
   /** No request waits for it any more. If it is not in the log yet, it need not be appended. */
   get isAbandoned(): boolean {
-    return this.#waiters.size === 0;
+    return this.#waiters.size === 0 && !this.outlastsRequests;
   }
 
   get copies(): number {
@@ -86,33 +100,34 @@ export class PendingCommand {
   expire(nowMs: number, late: () => CommandAnswer): number {
     let next = Infinity;
     for (const waiter of this.#waiters) {
-      if (waiter.deadline > nowMs) {
-        next = Math.min(next, waiter.deadline);
+      const deadline = waiter.deadline - (this.held === null ? 0 : heldMarginMs);
+      if (deadline > nowMs) {
+        next = Math.min(next, deadline);
         continue;
       }
       this.#waiters.delete(waiter);
       const mayHappen = this.state === 'appended' || this.state === 'deleting' || !this.isAbandoned;
-      waiter.answer(mayHappen ? { kind: 'unknown' } : late());
+      answerTo(waiter, this.held ?? (mayHappen ? { kind: 'unknown' } : late()));
     }
     return next;
   }
 
   settle(answer: CommandAnswer): void {
-    for (const waiter of this.#waiters) {
-      const isCommitted = answer.kind === 'done' || answer.kind === 'refused';
-      waiter.answer(
-        isCommitted && waiter.joined ? { ...answer, commit: { ...answer.commit, replayed: true } } : answer,
-      );
-    }
+    for (const waiter of this.#waiters) answerTo(waiter, answer);
     this.#waiters.clear();
   }
+}
+
+function answerTo(waiter: Waiter, answer: CommandAnswer): void {
+  const isCommitted = answer.kind === 'done' || answer.kind === 'refused';
+  waiter.answer(isCommitted && waiter.joined ? { ...answer, commit: { ...answer.commit, replayed: true } } : answer);
 }
 
 export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
   readonly schema: SchemaInForce;
   readonly keys: Pick<KeyMemory, 'now'>;
   readonly deduplicator: Deduplicator;
-  readonly fills: Pick<Fills, 'load'>;
+  readonly fills: Pick<Fills, 'load' | 'query'>;
   /** Null: the app has none. */
   readonly functions?: AppFunctions | null;
   /** Whether the command is still under way, and this node has led in the same term since it began. */
@@ -120,12 +135,14 @@ export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clo
 }
 
 /**
- * Rounds of loading for one command. Deleting an entity takes four: its type, its counts, its edges, the counts at their other ends.
- * Entities that depend on it take three more for each level.
+ * How often a command may load only values that it had before. The other rounds are bounded by its deadline, and by the
+ * bytes that it may pin.
  */
 const roundsMax = 20;
-/** The same with functions of the app. They may read one value after the other, and each unknown one takes a round. */
+/** The same with functions of the app. They may ask for ever more of a list. */
 const functionRoundsMax = 200;
+/** The check of a large deletion lets go of its values after so many entities and lists. */
+const pinnedChecksMax = 1_000;
 
 /** Loads what evaluating a command will read, and what the table knows of its idempotency key. */
 export class CommandPreparation {
@@ -142,6 +159,7 @@ export class CommandPreparation {
    */
   async prepare(pending: PendingCommand): Promise<'ready' | 'gone' | RecordedMutation> {
     const { cache, fills, functions = null, clock, isCurrent, deduplicator, progress, schema } = this.#options;
+    if (pending.progress.done > 0 || pending.progress.awaited !== null) await this.#resume(pending);
     for (;;) {
       // Only a batch knows whether the command needs functions. The others do not wait while they are loaded again.
       if (pending.wasEvaluated && functions?.loading) await functions.loading;
@@ -158,17 +176,26 @@ export class CommandPreparation {
         await schema.changed();
         continue;
       }
-      pending.rounds += 1;
-      if (pending.rounds > (functions === null ? roundsMax : functionRoundsMax))
+      const { size } = pending.pinned;
+      if (pending.rounds >= (functions === null ? roundsMax : functionRoundsMax))
         throw new GraphError('BUSY', 'the data that this mutation depends on keeps changing: try again');
       const options = { min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
       const [asOfIndex] = await Promise.all([
         fills.load(pending.pinned, missing, options),
         decision === 'ask-table' ? deduplicator.askTable(pending.key) : null,
       ]);
+      if (pending.pinned.size <= size) pending.rounds += 1;
       // The database may be ahead of a node that has just started. This node then waits until it has applied as much.
       await progress.whenApplied(asOfIndex, options.deadline)?.catch(() => undefined);
     }
+  }
+
+  async #resume(pending: PendingCommand): Promise<void> {
+    await untilResumable(pending, this.#options);
+    if (pending.progress.done - pending.pinnedSince < pinnedChecksMax) return;
+    pending.pinned = new PinnedValues(this.#options.cache);
+    pending.pinnedSince = pending.progress.done;
+    pending.rounds = 0;
   }
 
   /**

@@ -5,7 +5,7 @@ import { errorCodes, GraphError, type ErrorCode, type RecordedDetails } from '#s
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
-import type { Commit, MutationStatusAnswer } from '../node-service.ts';
+import type { Commit, MutationAnswer, MutationStatusAnswer } from '../node-service.ts';
 import { withDatedKinds, withoutDatedKinds } from './dated-operations.ts';
 import { isWhere } from './fill-protocol.ts';
 
@@ -74,7 +74,7 @@ function receivedCommand(request: CommandRequest): CommandRequest {
 
 /** The leader's answer to one command. */
 export type CommandAnswer =
-  | { readonly kind: 'done'; readonly commit: Commit; readonly results: readonly OperationResult[] }
+  | ({ readonly kind: 'done' } & MutationAnswer)
   /** Refused by the rules of the graph, and recorded in the log: every copy of the command gets this answer. */
   | ({
       readonly kind: 'refused';
@@ -109,7 +109,11 @@ const refusal = { code: is.oneOf(errorCodes), message: is.string };
 
 const isCommandAnswer: is.Check<CommandAnswer> = is.variants('kind', {
   // The results come from the leader of this cluster, so only their outer form is checked.
-  done: { commit: isCommit, results: is.listOf(is.recordOf<OperationResult>()) },
+  done: {
+    commit: isCommit,
+    results: is.listOf(is.recordOf<OperationResult>()),
+    deletedAt: is.optional(is.branded<LogIndex>(is.count)),
+  },
   refused: { commit: isCommit, ...refusal },
   rejected: { ...refusal, details: is.optional(is.record) },
   moved: { appended: is.flag },

@@ -124,7 +124,9 @@ export class MutationForwarder {
     };
     if (isLarge(command)) await nextTick(clock);
     const answer = await this.#untilAnswered(request, { deadline, requestId, traceparent });
-    const { index, leader } = answer.commit;
+    const { leader } = answer.commit;
+    const deletedAt = answer.kind === 'done' ? answer.deletedAt : undefined;
+    const index = deletedAt ?? answer.commit.index;
     const applying = traced.begin('apply', 'internal', traceparent);
     onAnswered(index);
     if (progress.applied < index) await this.#applied(index, deadline.untilDone);
@@ -136,7 +138,7 @@ export class MutationForwarder {
         commit: answer.commit,
         idempotencyKey: key,
       });
-    return { commit: answer.commit, results: answer.results };
+    return { commit: answer.commit, results: answer.results, ...(deletedAt && { deletedAt }) };
   }
 
   async mutationStatus(idempotencyKey: string, sender: string | null = null): Promise<MutationStatusAnswer> {

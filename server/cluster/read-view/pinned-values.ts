@@ -37,6 +37,11 @@ export class PinnedValues implements GraphView {
     this.#cache = cache;
   }
 
+  /** How many values are pinned. */
+  get size(): number {
+    return this.#pinned?.size ?? 0;
+  }
+
   clear(): void {
     this.#pinned = null;
   }

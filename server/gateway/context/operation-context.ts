@@ -432,7 +432,7 @@ export class OperationContext {
     const answer = await (request.aroundMutation?.(mutation, (sent) => service.mutate(sent)) ??
       service.mutate(mutation));
     // Usually the commit is applied already, and there is nothing to wait for.
-    const including = this.include(answer.commit.index);
+    const including = this.include(answer.deletedAt ?? answer.commit.index);
     if (including !== undefined) await including;
     return answer;
   }

@@ -56,6 +56,11 @@ export function exchanged(
   return [values, exactSum([sum, String(-(before ?? 0)), String(now ?? 0)])];
 }
 
+/** The accumulator of the values of both. */
+export function combined(one: Accumulator, other: Accumulator): Accumulator {
+  return [one[0] + other[0], exactSum([one[1], other[1]])];
+}
+
 /** Adds decimal numbers. The same sum always has the same text. */
 function exactSum(texts: readonly string[]): string {
   // Floating point adds a few such whole numbers exactly.

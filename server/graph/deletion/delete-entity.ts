@@ -4,36 +4,42 @@ import { assert } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import type { OperationOf } from '../evaluation/command.ts';
-import { deletionExtent } from './dependents.ts';
+import { refuseRestricted, smallDeletionOf } from './dependents.ts';
 import { refuseOtherVersion, declarationOf } from '../evaluation/evaluate-entity.ts';
 import { keysBehind, type GraphDraft } from '../evaluation/graph-draft.ts';
-import { existingEntity, largeDeletion, type EvaluationContext } from '../evaluation/evaluation-context.ts';
-import { nameOf, Refusal } from '../evaluation/refusal.ts';
+import { existingEntity, type EvaluationContext } from '../evaluation/evaluation-context.ts';
+import { nameOf } from '../evaluation/refusal.ts';
 import { heldKeys, removeKeysOf } from '../evaluation/unique-keys.ts';
 import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
 import { removeTexts } from '../long-texts.ts';
 
-export function deleteEntity(
-  operation: OperationOf<'delete-entity'>,
-  context: EvaluationContext,
-): OperationResult | typeof largeDeletion {
+/** The prefix of the key under which a deletion goes on, unless it is all that a client has asked for. */
+const ownDeletionKey = '__Deletion:';
+
+export function deleteEntity(operation: OperationOf<'delete-entity'>, context: EvaluationContext): OperationResult {
   const { draft } = context;
   const entity = existingEntity(context, operation.id, operation.expectedType);
   refuseOtherVersion(draft, entity, operation.ifVersion);
-  const extent = deletionExtent(draft, entity);
-  if (extent.kind === 'large') {
-    if (!context.alone)
-      throw new Refusal(
-        'TOO_LARGE',
-        `${nameOf(draft.declarations, entity)} ${extent.reason}, so it can only be deleted by a separate mutation`,
-        `${nameOf(draft.declarations, entity)} has so many edges that it can only be deleted by a separate mutation`,
-      );
-    draft.putEntity({ ...entity, deletingKey: context.key }, { created: false });
+  const entities = smallDeletionOf(context, entity);
+  const deletion = { id: entity.id, type: entity.type, isLarge: entities === null };
+  draft.noteDeletion(deletion);
+  if (entities !== null) removeWhole(draft, entities);
+  else {
+    markEntity(draft, entity, context.alone ? context.key : null);
     announceDeletion(draft, entity);
-    return largeDeletion;
+    refuseRestricted(context, deletion);
   }
-  removeWhole(draft, extent.entities);
   return { id: null, changed: true, type: null };
+}
+
+/** Marks an entity for a deletion in several commits. `key`: that of these commits; null: one of its own. */
+export function markEntity(draft: GraphDraft, entity: Entity, key: string | null): void {
+  draft.putEntity({ ...entity, deletingKey: key ?? `${ownDeletionKey}${entity.id}` }, { created: false });
+}
+
+/** The entity that is deleted under this key of its own. Null: it is the key of a client. */
+export function entityOfKey(key: string): EntityId | null {
+  return key.startsWith(ownDeletionKey) ? (Number(key.slice(ownDeletionKey.length)) as EntityId) : null;
 }
 
 /** Tells the rules that a deletion of several commits is under way, if they need to know. */
@@ -48,7 +54,7 @@ export function removeWhole(draft: GraphDraft, entities: readonly Entity[]): voi
   if (entities.length > 1) needForRemoval(draft, entities);
   for (const { id, type } of entities)
     for (const declaration of associationsFrom(draft.declarations, type)) {
-      const others = othersIn(draft, id, declaration.type);
+      const others = draft.ends(id, declaration.type);
       if (others.length > 0) draft.removeEdges(id, declaration, others);
     }
   for (const entity of entities) removeBareEntity(draft, entity);
@@ -69,15 +75,9 @@ function needForRemoval(draft: GraphDraft, entities: readonly Entity[]): void {
     })),
   );
   draft.need([
-    ...lists.flatMap(({ from, declaration }) => keysBehind(from, declaration, othersIn(draft, from, declaration.type))),
+    ...lists.flatMap(({ from, declaration }) => keysBehind(from, declaration, draft.ends(from, declaration.type))),
     ...entities.flatMap((entity) => heldKeys(declarationOf(draft, entity.type), entity)),
   ]);
-}
-
-/** The entities at the other ends of a list. */
-function othersIn(draft: GraphDraft, from: EntityId, type: string): readonly EntityId[] {
-  const count = draft.count(from, type);
-  return count === 0 ? [] : draft.list(from, type, count + 1).edges.map(({ to }) => to);
 }
 
 /** Removes an entity without edges, with its keys and its long texts. */

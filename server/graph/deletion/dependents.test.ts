@@ -97,7 +97,7 @@ describe('the deletion of an entity', () => {
     let last = comment(graph, photo);
     for (let n = 1; n < 300; n++)
       last = comment(graph, photo, ...(n % 3 === 0 ? [] : [join({ created: 0 }, 'replyto', last)]));
-    expect(graph.codeOf(remove(photo), create('Photo'))).toBe('TOO_LARGE');
+    expect(graph.codeOf(remove(photo), remove(last))).toBe('NOT_FOUND');
     expect(graph.run(remove(photo)).outcome).toEqual({ kind: 'pending' });
     expect(graph.codeOf(create('Comment'), join({ created: 0 }, 'on', photo))).toBe('NOT_FOUND');
     for (let steps = 0; graph.replayed.entities.size > 0; steps++) {
@@ -126,14 +126,16 @@ describe('the deletion of an entity', () => {
     expect([...graph.replayed.associations.keys()]).toEqual([]);
   });
 
-  test('that needs several commits is refused if something below may forbid it', () => {
+  test('that needs several commits is refused just if something below forbids it', () => {
     const rules = new Map(declarations.associations);
     for (const [type, rule] of both(['pins', 'Frame', 'Comment'], 'pinned', { onDelete: 'RESTRICT' }))
       rules.set(type, rule);
     const graph = new SocialGraph({ ...declarations, associations: rules });
     const photo = made(graph, create('Photo'));
     for (let n = 0; n < 201; n++) comment(graph, photo);
-    expect(graph.run(remove(photo)).outcome).toMatchObject({ code: 'TOO_LARGE' });
+    const frame = made(graph, create('Frame'), join({ created: 0 }, 'pins', comment(graph, photo)));
+    expect(graph.codeOf(remove(photo))).toBe('CONFLICT');
+    expect(graph.codeOf(remove(frame), remove(photo))).toBeNull();
   });
 });
 

@@ -1,77 +1,71 @@
 /** Finds the entities that depend on a deleted one (`onDelete`): they are deleted too, or forbid the deletion. */
-import { associationsFrom, dependentsOn, constrains, typesIn } from '../declarations.ts';
-import type { AssociationDeclaration, Declarations } from '../declarations.ts';
+import { associationsFrom, dependentsOn, constrains, declaredInverse } from '../declarations.ts';
+import type { AssociationDeclaration } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
-import type { EntityId, EntityType } from '../identifiers.ts';
+import type { EntityId } from '../identifiers.ts';
 import { entityTypeName } from '../schema-names.ts';
 import type { CacheKey } from '../cache-key.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
-import type { GraphDraft } from '../evaluation/graph-draft.ts';
+import type { Deletion, GraphDraft } from '../evaluation/graph-draft.ts';
 import { nameOf, Refusal } from '../evaluation/refusal.ts';
+import { walkOf } from './deletion-walk.ts';
+import { isDoomed, noteDoomed, type DeletionScope } from './doomed.ts';
 
 /** Dependents of dependents are looked up at most this far. Each level takes several rounds of loading. */
 const levelsMax = 3;
 
-type DeletionExtent =
-  /** All of them are deleted in one commit; the entity itself is the first. */
-  | { readonly kind: 'small'; readonly entities: readonly Entity[] }
-  | { readonly kind: 'large'; readonly reason: string };
-
-/** Everything that is deleted with an entity. Throws Refusal if the entity may not be deleted. */
-export function deletionExtent(draft: GraphDraft, entity: Entity): DeletionExtent {
-  if (dependentsOn(draft.declarations, entity.type).length === 0) {
-    const count = edgesCount(draft, entity);
-    if (count <= smallDeletionEdgesMax) return { kind: 'small', entities: [entity] };
-    return { kind: 'large', reason: `has ${count} edges` };
-  }
+/**
+ * The entity and all that is deleted with it, if this commit can remove them. Null: it takes a large deletion. Throws
+ * Refusal if the entity may not be deleted.
+ */
+export function smallDeletionOf(scope: DeletionScope, entity: Entity): readonly Entity[] | null {
+  const { draft } = scope;
+  // Many small deletions may be too much for one commit too.
+  const edgesMax = draft.isHalfFull ? 0 : smallDeletionEdgesMax;
+  if (dependentsOn(draft.declarations, entity.type).length === 0)
+    return edgesCount(draft, entity) <= edgesMax ? [entity] : null;
   const found = new Map<EntityId, Entity>([[entity.id, entity]]);
   let edges = 0;
   for (let level = [entity], depth = 1; level.length > 0; depth++) {
     draft.need(level.flatMap((each) => countKeys(draft, each)));
     for (const each of level) edges += edgesCount(draft, each);
-    const reason = edges > smallDeletionEdgesMax ? `has ${edges} edges` : 'has much that depends on it';
-    const isTooMuch = edges > smallDeletionEdgesMax || (depth > levelsMax && hasDependents(draft, level));
-    if (isTooMuch) return large(draft, entity, reason);
+    if (edges > edgesMax || (depth > levelsMax && hasDependents(draft, level))) return null;
     const ids = new Set(
       level.flatMap((each) => idsOfDependents(draft, each, 'CASCADE')).filter((id) => !found.has(id)),
     );
     draft.need([...ids].map((id) => ({ kind: 'entity', id })));
     level = [...ids].flatMap((id) => draft.entity(id) ?? []);
     // Another large deletion is at work there.
-    if (level.some(({ deletingKey }) => deletingKey !== null)) return large(draft, entity, reason);
+    if (level.some(({ deletingKey }) => deletingKey !== null)) return null;
     for (const each of level) found.set(each.id, each);
   }
   for (const each of found.values()) {
-    const left = idsOfDependents(draft, each, 'RESTRICT').find((id) => !found.has(id));
+    const left = idsOfDependents(draft, each, 'RESTRICT').find((id) => !found.has(id) && !isDoomed(scope, id));
     if (left !== undefined) throw refusalFor(draft, each);
   }
-  return { kind: 'small', entities: [...found.values()] };
+  return [...found.values()];
 }
 
-/** A deletion in several commits cannot be undone once it has begun. So it is refused if another entity may forbid a part of it. */
-function large(draft: GraphDraft, entity: Entity, reason: string): DeletionExtent {
+/** Refuses a large deletion if an entity that stays needs one that it dooms (`RESTRICT`). Call it after the mark is put. */
+export function refuseRestricted(scope: DeletionScope, root: Deletion): void {
+  const { draft, progress } = scope;
   const { declarations } = draft;
-  for (const { association, rule } of dependentsOn(declarations, entity.type))
-    if (rule === 'RESTRICT' && draft.count(entity.id, association.type) > 0) throw refusalFor(draft, entity);
-  const forbidding = restrictedBelow(declarations, entity.type);
-  if (forbidding !== null && hasDependents(draft, [entity]))
-    throw new Refusal(
-      'TOO_LARGE',
-      `${nameOf(declarations, entity)} ${reason}, and a ${entityTypeName(declarations, forbidding)} among it may forbid the deletion: delete what depends on it first`,
-      `${nameOf(declarations, entity)} has too much that depends on it: delete that first`,
-    );
-  return { kind: 'large', reason };
-}
-
-/** A type whose entities would be deleted with one of `type`, although others may forbid it (RESTRICT). Null: there is no such type. */
-function restrictedBelow(declarations: Declarations, type: EntityType): EntityType | null {
-  const seen = new Set([type]);
-  for (const each of seen)
-    for (const { association, rule } of dependentsOn(declarations, each)) {
-      if (rule === 'RESTRICT' && each !== type) return each;
-      if (rule === 'CASCADE') for (const dependent of typesIn(association.toType)) seen.add(dependent);
-    }
-  return null;
+  const walk = walkOf(draft, progress, {
+    name: 'restrictions',
+    roots: [root],
+    isWanted: (association) => declaredInverse(declarations, association)?.onDelete === 'RESTRICT',
+  });
+  noteDoomed(draft, walk.doomed);
+  walk.finish(draft, (id) => {
+    const entity = draft.entity(id);
+    if (entity === null || isDoomed(scope, id)) return;
+    const neededId = associationsFrom(declarations, entity.type)
+      .filter((each) => each.onDelete === 'RESTRICT' && constrains(each, entity.type))
+      .flatMap(({ type }) => draft.ends(id, type))
+      .find((end) => walk.doomed.has(end));
+    const needed = neededId === undefined ? null : draft.entity(neededId);
+    if (needed !== null) throw refusalFor(draft, needed);
+  });
 }
 
 function refusalFor(draft: GraphDraft, entity: Entity): Refusal {

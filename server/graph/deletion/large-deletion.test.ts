@@ -6,6 +6,7 @@ import { checkGraph } from '../testing/check-graph.ts';
 import { socialDeclarations } from '../testing/social-declarations.ts';
 import { change, cut, join, remove, SocialGraph } from '../testing/social-graph.ts';
 import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
+import { entityOfKey } from './delete-entity.ts';
 import { deletionStep } from './large-deletion.ts';
 
 function popular(edges: number): { graph: SocialGraph; star: EntityId; fan: EntityId } {
@@ -49,9 +50,15 @@ test('a marked entity is still readable and not found by every command', () => {
   );
 });
 
-test('a batch that would need a large deletion is TOO_LARGE', () => {
+test('in a batch, the entity is marked under a key of its own, and is gone for the operations after it', () => {
   const { graph, star, fan } = popular(smallDeletionEdgesMax + 1);
-  expect(graph.codeOf(remove(star), change(fan, { bio: 'x' }))).toBe('TOO_LARGE');
+  expect(graph.codeOf(remove(star), cut(fan, 'friend', star))).toBe('NOT_FOUND');
+  const namesake = { kind: 'create-entity', type: 'User', properties: { handle: 'star', name: 'New' } } as const;
+  expect(graph.run(remove(star), change(fan, { bio: 'x' }), namesake).outcome.kind).toBe('done');
+  expect(entityOfKey(graph.entity(star).deletingKey ?? '')).toBe(star);
+  expect(graph.deletionStep(star).finished).toBe(true);
+  expect(graph.entity(graph.replayed.unique('User', 'star') ?? star).properties['name']).toBe('New');
+  checkGraph(graph.replayed, socialDeclarations);
 });
 
 test('its steps are bounded, split no edge, and end with the entity and its key', () => {

@@ -16,7 +16,7 @@ import { assert } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax, listLengthMax } from '../limits.ts';
-import { announceDeletion, removeBareEntity, removeWhole } from './delete-entity.ts';
+import { announceDeletion, markEntity, removeBareEntity, removeWhole } from './delete-entity.ts';
 import { countKeys, edgesCount, hasDependents } from './dependents.ts';
 import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
 import { afterCommand } from '../evaluation/graph-module.ts';
@@ -24,17 +24,10 @@ import { heldKeys } from '../evaluation/unique-keys.ts';
 import { textReferences } from '../long-texts.ts';
 import { newestFollowed } from '../rules/during-deletion.ts';
 
-/** The prefix of the key of a deletion that no client requested: the entity depended on a deleted one. */
-const ownDeletionKey = '__Deletion:';
 /** How many dependents one step looks at. */
 const dependentsPerStepMax = bound(100, { small: 2 });
 /** A dependent with more edges than this is deleted in separate steps. */
 const smallDependentEdgesMax = bound(20, { small: 2 });
-
-/** The dependent entity that is deleted under this key. Null: it is the key of a client. */
-export function dependentOfKey(key: string): EntityId | null {
-  return key.startsWith(ownDeletionKey) ? (Number(key.slice(ownDeletionKey.length)) as EntityId) : null;
-}
 
 /** The most effects that it takes to remove an entity without edges, with its keys and its long texts. */
 function bareEffects(declarations: Declarations, { type, properties }: Entity): number {
@@ -169,7 +162,6 @@ function removeDependents(
     others.map(({ id }) => id),
   );
   for (const other of others)
-    if (other.deletingKey === null && constrains(inverse, other.type))
-      draft.putEntity({ ...other, deletingKey: `${ownDeletionKey}${other.id}` }, { created: false });
+    if (other.deletingKey === null && constrains(inverse, other.type)) markEntity(draft, other, null);
   return small.length + others.length < dependents.length || length < count;
 }

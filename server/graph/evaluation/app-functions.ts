@@ -3,16 +3,19 @@
  * change the draft of the command that calls them, so they see the end of the log, and no other commit comes in between.
  */
 import { followComputed } from '../computed/follow-changes.ts';
-import { typesIn } from '../declarations.ts';
+import { inverseTypes, typesIn } from '../declarations.ts';
+import { walkOf } from '../deletion/deletion-walk.ts';
+import { isDoomed, isDoomedByCommand, noteDoomed } from '../deletion/doomed.ts';
+import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import type { Command, Operation, PropertyChanges, OperationOf } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
-import { largeDeletion, type EvaluationContext } from './evaluation-context.ts';
+import type { EvaluationContext } from './evaluation-context.ts';
 import { Refusal } from './refusal.ts';
-import type { GraphView } from './graph-view.ts';
+import { readEach, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
 
@@ -38,8 +41,9 @@ export interface AppFunctions {
 /** What a function sees and does of a command. */
 export interface FunctionContext {
   readonly draft: GraphDraft;
-  /** The graph before the command. It is only read. */
-  readonly before: GraphDraft;
+  /** The graph that functions read: with the changes so far, and before the command. */
+  readonly now: RemainingGraph;
+  readonly before: RemainingGraph;
   readonly actor: Command['actor'];
   /** The idempotency key of the command, which is the same each time it is evaluated. */
   readonly key: string;
@@ -67,10 +71,7 @@ export class FunctionFailed extends GraphError {
 
 interface CalledFunctionsOptions {
   readonly functions: AppFunctions;
-  readonly evaluateOperation: (
-    operation: Operation,
-    context: EvaluationContext,
-  ) => OperationResult | typeof largeDeletion;
+  readonly evaluateOperation: (operation: Operation, context: EvaluationContext) => OperationResult;
   readonly context: EvaluationContext;
   /** The graph before the command. */
   readonly view: GraphView;
@@ -85,12 +86,13 @@ export class CalledFunctions {
 
   constructor(options: CalledFunctionsOptions) {
     const { command, context, view } = options;
-    const { draft } = context;
+    const { draft, progress } = context;
     const { declarations, index, now } = draft;
     this.#options = options;
     this.#functionContext = {
       draft,
-      before: new GraphDraft({ view, declarations, index, now }),
+      now: new RemainingGraph(context),
+      before: new RemainingGraph({ draft: new GraphDraft({ view, declarations, index, now }), progress }),
       actor: command.actor,
       key: context.key,
       carryOut: (operations) => this.#carryOut(operations),
@@ -112,9 +114,35 @@ export class CalledFunctions {
   runTriggers(incomplete: ReadonlySet<EntityId>): void {
     const changes = this.#changes(incomplete);
     if (changes.length > 0) this.#options.functions.runTriggers(changes, this.#functionContext);
+    if (this.#functionContext.draft.deletions.length > 0) this.#checkLargeDeletions();
   }
 
-  /** The same for changes that can no longer be refused. */
+  /** Lets the trigger of each entity that the later commits will change or delete refuse the result of them all. */
+  #checkLargeDeletions(): void {
+    const { context, functions } = this.#options;
+    const { draft, progress } = context;
+    const walk = walkOf(draft, progress, {
+      name: 'triggers',
+      roots: draft.deletions,
+      isWanted: (each) =>
+        inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
+    });
+    noteDoomed(draft, walk.doomed);
+    walk.finish(draft, (id) => {
+      const isDeleted = isDoomedByCommand(draft, id);
+      // Its trigger has already allowed its deletion.
+      if (present(draft.entity(id)) === null || (!isDeleted && isDoomed(context, id))) return;
+      const change = this.#changeOf(id, isDeleted ? null : draft.entity(id));
+      // A new context has its own time limit. It drops the jobs, which the steps of the deletion ask for again.
+      if (change !== null) functions.runTriggers([change], { ...this.#functionContext, carryOut: () => [] });
+    });
+    // Earlier triggers did not know of a deletion that has begun since. Its steps make the walk visit their entities again.
+    const { leader } = progress;
+    if (leader?.isDeleting && leader.deletionsBegun !== walk.deletionsBegun && walk.hasFoundAny)
+      progress.pause({ kind: 'deletions' });
+  }
+
+  /** Runs the triggers for changes that can no longer be refused. */
   runEachTrigger(onFailure: (error: Error) => void): void {
     for (const change of this.#changes(new Set()))
       try {
@@ -127,7 +155,7 @@ export class CalledFunctions {
 
   /** The entities with a trigger that the command has changed so far: their properties, or their associations. */
   #changes(incomplete: ReadonlySet<EntityId>): readonly EntityChange[] {
-    const { before, draft } = this.#functionContext;
+    const { draft } = this.#functionContext;
     const { functions } = this.#options;
     const ids = new Set<EntityId>();
     for (const effect of draft.effects) {
@@ -141,13 +169,22 @@ export class CalledFunctions {
       }
     }
     draft.need([...ids].map((id) => ({ kind: 'entity', id })));
-    return [...ids].flatMap((id) => {
+    return readEach([...ids], (id) => {
       const now = present(draft.entity(id));
-      const old = draft.view.hasCreated(id) ? null : present(before.entity(id));
-      const type = (now ?? old)?.type;
-      if (type === undefined || !functions.hasTrigger(type)) return [];
-      return [{ now, before: old, isIncomplete: incomplete.has(id) }];
-    });
+      // A later commit deletes it.
+      if (now !== null && isDoomedByCommand(draft, id)) return [];
+      const change = this.#changeOf(id, now);
+      return change === null ? [] : { ...change, isIncomplete: incomplete.has(id) };
+    }).flat();
+  }
+
+  /** Null: no trigger sees it. */
+  #changeOf(id: EntityId, now: Entity | null): EntityChange | null {
+    const { before, draft } = this.#functionContext;
+    const old = draft.view.hasCreated(id) ? null : present(before.draft.entity(id));
+    const type = (now ?? old)?.type;
+    if (type === undefined || !this.#options.functions.hasTrigger(type)) return null;
+    return { now, before: old, isIncomplete: false };
   }
 
   /** Lets a function change the graph with operations like those of clients. It may catch a refusal, so that leaves no effects. */
@@ -160,8 +197,7 @@ export class CalledFunctions {
       // Loaded together: one by one, each unknown value would be a read of the database.
       draft.need(keysOfCommand({ operations }, declarations, view));
       for (const operation of operations) {
-        const result = evaluateOperation(operation, { ...context, draft, results, alone: false, hidden: new Set() });
-        if (result !== largeDeletion) results.push(result);
+        results.push(evaluateOperation(operation, { ...context, draft, results, alone: false, hidden: new Set() }));
         draft.refuseTooMany();
       }
       // Only the effects of this step: following all effects for each read would take quadratic time.

@@ -13,6 +13,9 @@ import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName, valueIn } from '../schema-names.ts';
 import { jsonEqual } from '../json.ts';
+import type { CheckProgress } from '../deletion/check-progress.ts';
+import { RemainingGraph } from '../deletion/remaining-graph.ts';
+import { GraphOverlay } from './graph-overlay.ts';
 import { RuleCheck } from './rule-check.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
 import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
@@ -48,7 +51,7 @@ export class CommandAuthorization {
   /** Operations that may name a hidden entity, because the subject takes back what is its own. */
   readonly takingBack = new Set<Operation>();
   readonly #draft: GraphDraft;
-  readonly #view: CheckedGraph;
+  #view: CheckedGraph;
   readonly #rules: AccessRules;
   /** The subject of the token; null: it has none. */
   readonly #actor: string | null;
@@ -83,9 +86,14 @@ export class CommandAuthorization {
   }
 
   /** Call it when all operations are evaluated. Throws as before. */
-  authorizeAfter(results: readonly OperationResult[]): void {
+  authorizeAfter(results: readonly OperationResult[], progress: CheckProgress): void {
     const hasChecksLeft = this.#changed.size + this.#ofCreated.length + this.#kept.length > 0;
     if (!hasChecksLeft && results.every(({ id }) => id === null)) return this.#end();
+    const draft = this.#draft;
+    if (draft.deletions.length > 0) {
+      const remaining = new GraphOverlay(new RemainingGraph({ draft, progress }));
+      this.#view = new CheckedGraph(remaining, draft.declarations, budget);
+    }
     this.#check = new RuleCheck(this.#view, this.#actor, this.#check);
     // A person who will be refused all changes may still sign up, but not use that command for more.
     if (!this.#hadSubject && this.#operations.length > 1) this.#authorizeAction(anyChange);

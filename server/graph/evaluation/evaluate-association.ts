@@ -1,7 +1,8 @@
 import { declaredAssociation, declaredInverse, isOneOf, type AssociationDeclaration } from '../declarations.ts';
+import { isDoomed, isDoomedByCommand } from '../deletion/doomed.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import type { EntityId, TimeMs, AssociationType } from '../identifiers.ts';
-import { smallDeletionEdgesMax } from '../limits.ts';
+import { effectsPerCommandMax } from '../limits.ts';
 import type { Association, Properties } from '../entity.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import { associationName, entityTypeName, inStoredNames, replacingNewNames } from '../schema-names.ts';
@@ -23,7 +24,7 @@ export function addAssociation(operation: OperationOf<'add-association'>, contex
   const given = newProperties(edge, operation.properties);
   if (present === null) {
     refuseSecond(draft, edge);
-    putNew(draft, edge, { time, properties: given });
+    putNew(context, edge, { time, properties: given });
     return changed;
   }
   if (operation.ifPresent === 'keep') return unchanged;
@@ -43,7 +44,7 @@ export function setAssociation(operation: OperationOf<'set-association'>, contex
   const to = operation.to === null ? null : existingEntity(context, operation.to, declaration.toType).id;
   const count = draft.count(from, declaration.type);
   // There are several only if the type was declared as a list before.
-  if (count > smallDeletionEdgesMax)
+  if (count > effectsPerCommandMax)
     throw new Refusal(
       'TOO_LARGE',
       `${nameOfEnd(draft, from, declaration.fromType)} has ${count} ${associationName(declaration)}`,
@@ -60,7 +61,7 @@ export function setAssociation(operation: OperationOf<'set-association'>, contex
     return isMerged || others.length > 0 ? changed : unchanged;
   }
   refuseSecond(draft, edge);
-  putNew(draft, edge, { time: draft.now, properties: newProperties(edge, operation.properties) });
+  putNew(context, edge, { time: draft.now, properties: newProperties(edge, operation.properties) });
   return changed;
 }
 
@@ -90,11 +91,15 @@ function newProperties({ declaration }: DeclaredEdge, given: PropertyChanges): P
 }
 
 function putNew(
-  draft: GraphDraft,
+  context: EvaluationContext,
   edge: DeclaredEdge,
   content: { readonly time: TimeMs; readonly properties: Properties },
 ): void {
+  const { draft } = context;
   const { from, declaration, to } = edge;
+  // The deletion was checked without this association.
+  for (const id of [from, to])
+    if (isDoomed(context, id)) throw new Refusal('NOT_FOUND', `${nameOfEnd(draft, id, '')} is being deleted`);
   // Validation refuses ids that are the same, but `put-entity` may turn out to stand for the other end.
   if (from === to && declaration.inverse === declaration.type)
     throw new Refusal('BAD_INPUT', `${associationName(declaration)} cannot join an entity with itself`);
@@ -128,8 +133,13 @@ function presentEdge(context: EvaluationContext, operation: OperationOf<'remove-
   if (typeof from !== 'number' || typeof to !== 'number' || hidden.has(from) || hidden.has(to)) return null;
   if (draft.association(from, type, to) === null) return null;
   // An edge without an inverse outlives its target, and must still be removable.
-  for (const end of draft.entity(to) === null ? [from] : [from, to]) existingEntity(context, end, null);
+  for (const end of isDangling(draft, type, to) ? [from] : [from, to]) existingEntity(context, end, null);
   return { from, declaration: declaredAssociation(draft.declarations, type), to };
+}
+
+function isDangling(draft: GraphDraft, type: AssociationType, to: EntityId): boolean {
+  if (draft.entity(to) === null) return true;
+  return declaredAssociation(draft.declarations, type).inverse === null && isDoomedByCommand(draft, to);
 }
 
 /** Refuses ids of types that the association has never had. The gateway leaves this to the leader, which knows the former types. */
@@ -166,7 +176,7 @@ export function changeAssociationType(
     throw new Refusal('CONFLICT', `the ${nameOfEdge(draft, after)} already exists`);
   }
   refuseSecond(draft, after);
-  putNew(draft, after, { time: present.time, properties: present.properties });
+  putNew(context, after, { time: present.time, properties: present.properties });
   return changed;
 }
 
@@ -191,8 +201,8 @@ function refuseSecond(draft: GraphDraft, edge: DeclaredEdge): void {
 function refuseSecondOf(draft: GraphDraft, declaration: AssociationDeclaration, from: EntityId): void {
   if (!declaration.single || draft.count(from, declaration.type) === 0) return;
   const [present] = draft.list(from, declaration.type, 1).edges;
-  // The edge leads to a deleted entity. It had no inverse, so the deletion left it behind.
-  if (present !== undefined && draft.entity(present.to) === null) {
+  // The edge leads to a deleted entity. It had no inverse, or the deletion takes several commits.
+  if (present !== undefined && (draft.entity(present.to) === null || isDoomedByCommand(draft, present.to))) {
     draft.removeEdge({ from, declaration, to: present.to });
     return;
   }

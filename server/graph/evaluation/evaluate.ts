@@ -9,8 +9,10 @@ import { isCall, type Command, type Operation, type OperationOf } from './comman
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
 import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from '../deletion/delete-entity.ts';
+import { CheckProgress } from '../deletion/check-progress.ts';
+import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
-import { largeDeletion, type EvaluationContext } from './evaluation-context.ts';
+import type { EvaluationContext } from './evaluation-context.ts';
 import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing } from './graph-view.ts';
@@ -29,6 +31,8 @@ interface EvaluateOptions extends DraftOptions {
   readonly nextId: () => EntityId;
   /** The functions of the app. Null: there are none. */
   readonly functions?: AppFunctions | null | undefined;
+  /** The same for all evaluations of the command. By default, large deletions are checked without a pause. */
+  readonly progress?: CheckProgress | undefined;
 }
 
 /**
@@ -62,7 +66,7 @@ export function evaluate(options: EvaluateOptions): Evaluation {
 }
 
 function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCommand): Evaluation {
-  const { view, declarations, functions = null, index, now } = options;
+  const { view, declarations, functions = null, index, now, key, nextId, progress = new CheckProgress() } = options;
   const draft = new GraphDraft({ view, declarations, index, now });
   const results: OperationResult[] = [];
   const alone = command.operations.length === 1;
@@ -71,7 +75,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const isRestricted = rules !== undefined && command.actor !== undefined && !isCall(command);
   const authorization = isRestricted ? new CommandAuthorization(draft, rules, command) : null;
   const hidden = authorization?.hidden ?? nothing;
-  const context: EvaluationContext = { draft, results, key: options.key, nextId: options.nextId, alone, hidden };
+  const context: EvaluationContext = { draft, results, progress, key, nextId, alone, hidden };
   const app = functions === null ? null : new CalledFunctions({ functions, evaluateOperation, context, view, command });
   /** The position of the operation that is being evaluated. */
   let position: number | null = null;
@@ -87,18 +91,13 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
       if (operation.kind === 'call') results.push(...(app ?? noFunctions(operation)).call(operation));
       else {
         const isTakenBack = authorization?.takingBack.has(operation) === true;
-        const result = evaluateOperation(operation, isTakenBack ? { ...context, hidden: nothing } : context);
-        if (result === largeDeletion) {
-          app?.runTriggers(nothing);
-          return { outcome: { kind: 'pending' }, effects: draft.takeEffects() };
-        }
-        results.push(result);
+        results.push(evaluateOperation(operation, isTakenBack ? { ...context, hidden: nothing } : context));
       }
       draft.refuseTooMany();
     }
     position = null;
-    refuseIncomplete(draft, command, results);
-    authorization?.authorizeAfter(results);
+    refuseIncomplete(context, command, results);
+    authorization?.authorizeAfter(results, progress);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);
@@ -114,6 +113,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     const { message, details } = located(shown, position, command);
     return { outcome: { kind: 'refused', code, message, ...recordedDetails(details) }, effects: [] };
   }
+  if (alone && !isCall(command) && draft.deletions.length > 0)
+    return { outcome: { kind: 'pending' }, effects: draft.takeEffects() };
   for (const [at, { reference, type }] of present) {
     const id = typeof reference === 'number' ? reference : (results[reference.created]?.id ?? null);
     results[at] = { id, changed: results[at]?.changed === true, type };
@@ -138,23 +139,26 @@ function noFunctions({ name }: OperationOf<'call'>): never {
 }
 
 /**
- * Shows the step of a large deletion to the functions of the types whose entities it changes. They can ask for jobs, but no longer refuse the deletion:
- * `onFailure` gets their errors.
+ * Shows the step of a large deletion to the functions of the types whose entities it changes. They have allowed
+ * the deletion as a whole, and now ask for their jobs. `onFailure` gets their errors.
  */
 export function triggerDeletionStep(
   draft: GraphDraft,
   options: Pick<EvaluateOptions, 'view' | 'nextId'> & {
     readonly functions: AppFunctions;
+    readonly actor: Command['actor'];
     readonly onFailure: (error: Error) => void;
   },
 ): void {
-  const { functions, nextId, view, onFailure } = options;
-  const context: EvaluationContext = { draft, results: [], key: '', nextId, alone: false, hidden: nothing };
-  const called = new CalledFunctions({ functions, evaluateOperation, context, view, command: { operations: [] } });
+  const { actor, functions, nextId, view, onFailure } = options;
+  const progress = new CheckProgress();
+  const context: EvaluationContext = { draft, progress, results: [], key: '', nextId, alone: false, hidden: nothing };
+  const command = { operations: [], ...(actor !== undefined && { actor }) };
+  const called = new CalledFunctions({ functions, evaluateOperation, context, view, command });
   called.runEachTrigger(onFailure);
 }
 
-function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult | typeof largeDeletion {
+function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult {
   switch (operation.kind) {
     case 'create-entity':
     case 'put-entity':
@@ -183,7 +187,8 @@ function evaluateOperation(operation: Operation, context: EvaluationContext): Op
  * Refuses a command that creates an entity without an association that its type requires, or takes that association away. Checked at the end:
  * the operations in between may leave it out.
  */
-function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly OperationResult[]): void {
+function refuseIncomplete(scope: DeletionScope, command: Command, results: readonly OperationResult[]): void {
+  const { draft } = scope;
   const { declarations } = draft;
   if (!requiresAny(declarations)) return;
   // A node whose schema has no `@subject` yet passes on that a person claims to import.
@@ -196,7 +201,7 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
       const missing = associationsFrom(declarations, entity.type).find(
         (each) => each.required === true && constrains(each, entity.type) && draft.count(entity.id, each.type) === 0,
       );
-      if (missing !== undefined) {
+      if (missing !== undefined && !isDoomed(scope, entity.id)) {
         const needed = `${associationName(missing)} is required: a ${entityName(entity.type)} needs a ${entityName(missing.toType)}`;
         const position = results.findIndex(({ id }) => id === entity.id);
         const error = new GraphError('BAD_INPUT', needed, { field: associationName(missing) });
@@ -208,7 +213,7 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
     if (association?.required !== true) continue;
     const entity = draft.entity(effect.from);
     if (entity === null || entity.deletingKey !== null || draft.count(effect.from, effect.type) > 0) continue;
-    if (!constrains(association, entity.type)) continue;
+    if (!constrains(association, entity.type) || isDoomed(scope, entity.id)) continue;
     throw new Refusal(
       'CONFLICT',
       `${nameOf(declarations, entity)} cannot be without its ${associationName(association)}: replace it, or delete the ${entityName(entity.type)}`,

@@ -4,23 +4,19 @@ import type { OperationResult } from '../payload/log-payload.ts';
 import { isOneOf } from '../declarations.ts';
 import { assert } from '../errors.ts';
 import type { EntityReference } from './command.ts';
-import type { GraphDraft } from './graph-draft.ts';
+import { isDoomedByCommand, type DeletionScope } from '../deletion/doomed.ts';
 import { nameOf, Refusal } from './refusal.ts';
 
 /** The inputs of an operation: the draft, the results of earlier operations, and values that only the leader can give. */
-export interface EvaluationContext {
-  readonly draft: GraphDraft;
+export interface EvaluationContext extends DeletionScope {
   readonly results: readonly OperationResult[];
   readonly key: string;
   readonly nextId: () => EntityId;
-  /** The command has only this operation, so it may become a large deletion. */
+  /** The command has only this operation, so a large deletion goes on under its key. */
   readonly alone: boolean;
   /** Entities that do not exist for the client, since it may not read them. */
   readonly hidden: ReadonlySet<EntityId>;
 }
-
-/** The result of an operation that needs several commits. */
-export const largeDeletion = 'large-deletion';
 
 /** The entity that a reference names. NOT_FOUND if it is missing, has another type than the client's id says, or is being deleted. */
 export function existingEntity(
@@ -29,7 +25,7 @@ export function existingEntity(
   expectedType: string | null,
 ): Entity {
   const id = resolveReference(context, reference);
-  const entity = context.hidden.has(id) ? null : context.draft.entity(id);
+  const entity = context.hidden.has(id) || isDoomedByCommand(context.draft, id) ? null : context.draft.entity(id);
   if (entity === null || (expectedType !== null && !isOneOf(expectedType, entity.type))) {
     const missing =
       expectedType === null ? 'such entity any more' : nameOf(context.draft.declarations, { type: expectedType, id });

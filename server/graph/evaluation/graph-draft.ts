@@ -16,6 +16,13 @@ export interface DeclaredEdge {
   readonly to: EntityId;
 }
 
+/** An entity that a command deletes. `isLarge`: it is only marked, and later commits remove it. */
+export interface Deletion extends Pick<Entity, 'id' | 'type'> {
+  readonly isLarge: boolean;
+}
+
+const noDeletions: readonly Deletion[] = [];
+
 export interface DraftOptions {
   /** The graph at the end of the leader's log. */
   readonly view: GraphView;
@@ -41,6 +48,9 @@ export class GraphDraft {
   /** The positions of the rows. Null until a row is changed again: few commands do that, and rows are named by texts. */
   #positions: Map<string, number> | null = null;
   #writtenTexts: Map<string, string> | null = null;
+  #deletions = noDeletions;
+  /** How many effects the drafts below this one have (`allOrNothing`). */
+  #effectsBelow = 0;
 
   constructor(options: DraftOptions) {
     this.#base = options.view;
@@ -53,6 +63,15 @@ export class GraphDraft {
   /** The long texts that the command has written, by their hashes. A function may still read one that was replaced since. */
   get writtenTexts(): Map<string, string> {
     return (this.#writtenTexts ??= new Map<string, string>());
+  }
+
+  /** The deletions of the command, from its first large one on. Each further one makes a new array. */
+  get deletions(): readonly Deletion[] {
+    return this.#deletions;
+  }
+
+  noteDeletion(deletion: Deletion): void {
+    if (deletion.isLarge || this.#deletions.length > 0) this.#deletions = [...this.#deletions, deletion];
   }
 
   entity(id: EntityId): Entity | null {
@@ -85,6 +104,12 @@ export class GraphDraft {
     throw this.#missing([{ kind: 'list', from, type, length }]);
   }
 
+  /** The entities at the other ends of a whole list. */
+  ends(from: EntityId, type: AssociationType): readonly EntityId[] {
+    const count = this.count(from, type);
+    return count === 0 ? [] : this.list(from, type, count + 1).edges.map(({ to }) => to);
+  }
+
   /** Asks for all of these values together: one by one, each unknown one would be a read of the database. */
   need(keys: readonly CacheKey[]): void {
     const missing = keys.filter((key) => !isKnown(this.view, key));
@@ -96,9 +121,12 @@ export class GraphDraft {
     const { declarations, index, now, view } = this;
     const step = new GraphDraft({ view, declarations, index, now });
     step.#writtenTexts = this.writtenTexts;
+    step.#deletions = this.#deletions;
+    step.#effectsBelow = this.#effectsBelow + this.effectsCount;
     try {
       const result = change(step);
       for (const effect of step.takeEffects()) this.#put(effect);
+      this.#deletions = step.#deletions;
       return result;
     } catch (error) {
       throw error instanceof KeysMissing ? this.#missing(error.keys) : error;
@@ -162,6 +190,11 @@ export class GraphDraft {
   /** The most effects that `takeEffects` would return now. */
   get effectsCount(): number {
     return this.#effects.length;
+  }
+
+  /** Whether the command has half of the effects that it may have. */
+  get isHalfFull(): boolean {
+    return this.#effectsBelow + this.effectsCount > effectsPerCommandMax / 2;
   }
 
   /** Called after each operation. Throws Refusal. */

@@ -72,6 +72,12 @@ export class GraphOverlay implements GraphView {
     return this.#entities?.has(id) === true;
   }
 
+  /** Whether the effects of this overlay, or of one below it, have removed the edge. */
+  hasRemoved(edge: EdgeName): boolean {
+    const changed = this.#changes(edge.from, edge.type).get(edge.to);
+    return changed === undefined ? this.#base instanceof GraphOverlay && this.#base.hasRemoved(edge) : changed === null;
+  }
+
   /** Whether an effect so far was on the same row as this one. */
   hasChanged(effect: Effect): boolean {
     const key = changedKey(effect);

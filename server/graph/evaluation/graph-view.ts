@@ -37,3 +37,20 @@ export class KeysMissing extends Error {
     this.keys = keys;
   }
 }
+
+/** Calls `read` for all items, so that all values that it lacks are loaded together. */
+export function readEach<Item, Value>(items: readonly Item[], read: (item: Item) => Value): Value[] {
+  const values: Value[] = [];
+  const missing: (readonly CacheKey[])[] = [];
+  for (const item of items)
+    try {
+      values.push(read(item));
+    } catch (error) {
+      if (!(error instanceof KeysMissing)) throw error;
+      missing.push(error.keys);
+      // Without keys, the error asks for a pause.
+      if (error.keys.length === 0) break;
+    }
+  if (missing.length > 0) throw new KeysMissing(missing.flat());
+  return values;
+}

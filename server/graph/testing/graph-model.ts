@@ -142,10 +142,9 @@ export class GraphModel {
     const entity = this.#found(operation.id, operation.expectedType, context.results);
     if (operation.ifVersion !== null && operation.ifVersion !== entity.version) throw new Refused('CONFLICT');
     if (this.edges.filter((edge) => edge.from === entity.id).length > 200) {
-      if (!context.alone) throw new Refused('TOO_LARGE');
-      const marked = { ...entity, deletingKey: context.commit.key };
+      const marked = { ...entity, deletingKey: context.alone ? context.commit.key : `__Deletion:${entity.id}` };
       this.entities = this.entities.map((other) => (other.id === entity.id ? marked : other));
-      return 'pending';
+      return context.alone ? 'pending' : { id: null, type: null, changed: true };
     }
     this.finishDeletion(entity.id);
     return { id: null, type: null, changed: true };

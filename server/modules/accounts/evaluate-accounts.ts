@@ -1,4 +1,5 @@
 /** Checks the session of a command, changes accounts, and keeps their names apart. */
+import { isDoomedByCommand } from '#server/graph/deletion/doomed.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
 import { checkProperties } from '#server/graph/evaluation/validate-properties.ts';
@@ -159,7 +160,7 @@ function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string):
     { kind: 'unique', type: foldedNames, key: foldedKey(name) },
   ]);
   const holders = [draft.unique(space, foldedName(name)), foldedHolder(draft, name)?.id ?? null];
-  if (holders.every((holder) => holder === null || holder === id)) return;
+  if (holders.every((holder) => holder === null || holder === id || isDoomedByCommand(draft, holder))) return;
   const declaration = draft.declarations.entities.get(type);
   assert(declaration !== undefined, `the entity type ${type} is not declared`);
   const { details, message } = takenKey(declaration, property, name);

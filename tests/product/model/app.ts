@@ -104,8 +104,6 @@ export interface AbstractType {
 export interface Bounds {
   /** How many entries a rule follows where its path goes on after a list. */
   readonly followedMax: number;
-  /** How many associations one commit of a deletion may affect. */
-  readonly deletedEdgesMax: number;
 }
 
 export interface App {
@@ -129,6 +127,8 @@ export const shades = ['LOW', 'MID', 'HIGH'];
 /** The property for long texts. It is written, read and renamed together with `title`. */
 export const longText = 'titleStory';
 export const refusedSize = 7;
+/** While an entity has this size, its guard refuses that it is deleted, or that its list `counted` gets shorter. */
+export const keptSize = -77;
 export const lengthMax = 4;
 
 export const typeOf = (app: App, name: string): EntityType =>

@@ -16,12 +16,8 @@ export function* remove(graph: Graph, entity: Entity): Iterable<string> {
       .filter((field) => !isEndOfOneWay(app, field))
       .map((field) => ({ from, field })),
   );
-  if (sum(lists.map(({ from, field }) => from.ends[field]?.length ?? 0)) > app.bounds.deletedEdgesMax) {
-    graph.isGradual = true;
-    // Several commits cannot be undone, so they do not begin if anything could forbid one of them.
-    if (dependents(entity, 'RESTRICT').length > 0) yield 'CONFLICT';
-    if (deleted.size > 1 && isRestrictedBelow(app, entity.type)) yield 'TOO_LARGE';
-  }
+  const edges = sum(lists.map(({ from, field }) => from.ends[field]?.length ?? 0));
+  graph.deletedEdges = Math.max(graph.deletedEdges, edges);
   for (const { from, field } of lists) for (const to of graph.storedEnds(from, field)) graph.unlink(from, field, to);
   for (const { tag } of deleted) graph.entities.delete(tag);
 }
@@ -32,10 +28,4 @@ function fieldsTo(app: App, type: string, onDelete: Field['onDelete']): Field[] 
 
 function isEndOfOneWay(app: App, field: string): boolean {
   return app.fields.some(({ inverse, isOneWay }) => isOneWay && inverse === field);
-}
-
-function isRestrictedBelow(app: App, above: string): boolean {
-  return fieldsTo(app, above, 'CASCADE').some(
-    ({ type }) => fieldsTo(app, type, 'RESTRICT').length > 0 || isRestrictedBelow(app, type),
-  );
 }

@@ -30,8 +30,8 @@ export type Actor = 'operator' | { readonly handle: string | null };
 export class Graph {
   readonly app: App;
   readonly entities = new Map<string, Entity>();
-  /** The change that has led to this graph is a deletion of several commits. */
-  isGradual = false;
+  /** How many associations the largest deletion has affected in the change that has led to this graph. */
+  deletedEdges = 0;
   /** While the change that leads to this graph is judged: the graph before it, in which its caller counts. */
   #before: Graph = this;
 

@@ -1,5 +1,5 @@
 /** What a mutation does to the graph, as `docs/types.md` and `docs/functions.md` describe it. */
-import { fieldOf, fieldsOf, lengthMax, refusedSize, typeOf } from './app.ts';
+import { fieldOf, fieldsOf, keptSize, lengthMax, refusedSize, typeOf } from './app.ts';
 import type { Change, Link } from './changes.ts';
 import { remove } from './deletions.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
@@ -24,8 +24,8 @@ type Fault = string | NamedFault;
 export function write(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
   const after = new Graph(before.app, before.entities);
   const faults = changes.flatMap((change) => [...apply(after, change)]);
-  if (after.isGradual && changes.length > 1) faults.push('TOO_LARGE');
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
+  if (before.all().some((entity) => isKeptFrom(entity, { before, after }))) faults.push('REFUSED');
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
   return {
     after,
@@ -34,15 +34,11 @@ export function write(before: Graph, actor: Actor, changes: readonly Change[]): 
   };
 }
 
-/** A function has all rights, but cannot take its caller around a block. It has only one commit. */
+/** A function has all rights, but cannot take its caller around a block. */
 export function writeInFunction(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
   const outcome = write(before, 'operator', changes);
   const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after: outcome.after, actor });
-  const faults = [
-    ...outcome.faults,
-    ...(isBlocked ? ['FORBIDDEN'] : []),
-    ...(outcome.after.isGradual ? ['TOO_LARGE'] : []),
-  ];
+  const faults = [...outcome.faults, ...(isBlocked ? ['FORBIDDEN'] : [])];
   return { ...outcome, faults };
 }
 
@@ -73,7 +69,6 @@ function* faultsOfValues(graph: Graph, { act, type, tag, values }: Change): Iter
 function* applyLink(graph: Graph, from: Entity, { how, field, rank, to: tag }: Link): Iterable<string> {
   const { inverse, isSingle } = fieldOf(graph.app, field);
   const present = graph.storedEnds(from, field);
-  if (how === 'set' && present.length > graph.app.bounds.deletedEdgesMax) yield 'TOO_LARGE';
   if (how === 'set') for (const other of present) if (other.tag !== tag) graph.unlink(from, field, other);
   if (tag === null) return;
   const to = graph.entities.get(tag);
@@ -94,6 +89,18 @@ function* faultsOfEntity(graph: Graph, entity: Entity, isNew: boolean): Iterable
   if (graph.value(entity, 'size') === refusedSize) yield { code: 'REFUSED', field: 'size' };
   if (guard.counted !== undefined && graph.ends(entity, guard.counted).length > lengthMax)
     yield { code: 'REFUSED', field: 'tally' };
+}
+
+/** Whether the guard of an entity with `keptSize` refuses the change. */
+function isKeptFrom(entity: Entity, { before, after }: { readonly before: Graph; readonly after: Graph }): boolean {
+  const { guard } = typeOf(before.app, entity.type);
+  if (guard === undefined || entity.values['size'] !== keptSize) return false;
+  const now = after.entities.get(entity.tag);
+  if (now === undefined) return true;
+  return (
+    guard.counted !== undefined &&
+    after.storedEnds(now, guard.counted).length < before.storedEnds(entity, guard.counted).length
+  );
 }
 
 /** `befriend`, which with accounts is a request until the other one asks too. */

@@ -1,6 +1,6 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fieldOf, fieldsOf, typeOf, lengthMax, refusedSize, shades } from '../model/app.ts';
+import { fieldOf, fieldsOf, typeOf, keptSize, lengthMax, refusedSize, shades } from '../model/app.ts';
 import type { AbstractType, App, Condition, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
 import { filterOf, literal } from './documents.ts';
 import { builtInType, withNewNames } from './names.ts';
@@ -56,7 +56,8 @@ function guardOf({ guard, name }: EntityType): string[] {
   const refusal = (field: string, test: string): string =>
     `if (now?.${field} ${test}) throw Object.assign(new Error('refused'), { field: '${field}' });`;
   const ofLength = guard.counted === undefined ? '' : refusal('tally', `> ${lengthMax}`);
-  return [`export function ${name}(now) { ${refusal('size', `=== ${refusedSize}`)} ${ofLength} }`];
+  const ofKept = `if (before?.size === ${keptSize} && (now === null${guard.counted === undefined ? '' : ' || now.tally < before.tally'})) throw new Error('kept');`;
+  return [`export function ${name}(now, before) { ${ofKept} ${refusal('size', `=== ${refusedSize}`)} ${ofLength} }`];
 }
 
 /** A declaration with today's names, and with `@was` if `name` is no longer one of them. */

@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { waitFor } from '#tests/support/wait.ts';
 import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
-import { readFieldsOf, typeOf } from '../model/app.ts';
+import { keptSize, readFieldsOf, typeOf } from '../model/app.ts';
 import { idOf, type View } from '../model/reads.ts';
-import type { Change } from '../model/changes.ts';
+import { deletionOf, type Change } from '../model/changes.ts';
 import { write, writeInFunction } from '../model/writes.ts';
 import { shortened, sorted, visitor, type Run } from '../run.ts';
 import { mutationRequest, typedOperation, withPositions } from '../site/documents.ts';
 import { builtInType, uncapitalized, withNewNames } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
+import { sendTyped } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const functionSteps = {
@@ -83,6 +84,40 @@ export const functionSteps = {
     play: (run, draws) => runJobs(run, draws, draws.pick(['none', 'none', 'none', 'throws', 'exits'])),
   },
   'a job whose leader is killed': { weight: 0.2, play: (run, draws) => runJobs(run, draws, 'killed') },
+} satisfies Steps;
+
+export const guardSteps = {
+  'deletions that a trigger of another entity refuses': {
+    weight: 1,
+    async play(run, draws) {
+      const guarded = run.graph.all().filter(({ type }) => typeOf(run.app, type).guard !== undefined);
+      const kept = draws.among(guarded.filter(({ ends }) => Object.values(ends).flat().length > 1));
+      if (kept === undefined) throw new NotApplicable();
+      const resize = (size: number): Promise<void> =>
+        sendTyped(run, draws, run.operator, {
+          act: 'update',
+          type: kept.type,
+          tag: kept.tag,
+          values: { size },
+          links: [],
+        });
+      await resize(keptSize);
+      const refused = run.graph
+        .all()
+        .map(deletionOf)
+        .filter(
+          (change) => change.tag !== kept.tag && write(run.graph, 'operator', [change]).faults.includes('REFUSED'),
+        );
+      for (const change of refused.slice(0, 5)) {
+        await sendTyped(run, draws, run.operator, change);
+        const query = 'mutation ($calls: JSON!) { it: callForNothing(calls: $calls) }';
+        const request = { query, variables: { calls: callsOf(run, [change]) } };
+        await run.mutate(draws, run.operator, writeInFunction(run.graph, 'operator', [change]), { request });
+      }
+      await resize(1);
+      if (refused.length === 0) throw new NotApplicable();
+    },
+  },
 } satisfies Steps;
 
 export const visitorSteps = {

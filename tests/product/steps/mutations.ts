@@ -114,17 +114,6 @@ export const mutationSteps = {
       const values = act === 'delete' ? {} : withLongText({ [name]: drawValue(draws, { name, ...declared }) });
       const changes = matches.map(({ tag }): Change => ({ act, type, tag, values, links: [] }));
       const outcome = write(run.graph, actor, changes);
-      // The manual names no order. An entity may be small enough for one commit only after another match is gone.
-      const isLarge = (change: Change): boolean => write(run.graph, actor, [change]).after.isGradual;
-      const isLargeAtLast = (change: Change): boolean => {
-        const { after } = write(
-          run.graph,
-          actor,
-          changes.filter((each) => each !== change),
-        );
-        return write(after, actor, [change]).after.isGradual;
-      };
-      if (act === 'delete' && changes.some(isLarge) && !changes.some(isLargeAtLast)) throw new NotApplicable();
       const input = { where: filterOf(where), ...(act === 'update' ? { set: values } : {}) };
       const request = mutationRequest({ name: `${act}${plural(type)}`, input }, '{ count }');
       await run.mutate(draws, client, outcome, { request, result: () => ({ count: matches.length }) });

@@ -1,4 +1,5 @@
 /** What happens to a cluster between the requests. The whole graph is compared after each. */
+import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -219,7 +220,7 @@ async function deleteCrowd(run: Run, draws: Draws): Promise<void> {
   const drawn = run.changes(draws, 'operator').one(run.graph, { act: 'create', type: 'Loan' });
   const links = drawn.links.filter(({ field }) => ['loanOwner', 'loanParent', 'topic'].includes(field));
   const parent = run.graph.entities.get(links.find(({ field }) => field === 'loanParent')?.to ?? '');
-  const crowd = Array.from({ length: run.app.bounds.deletedEdgesMax + 10 }, (): Change => {
+  const crowd = Array.from({ length: smallDeletionEdgesMax + 10 }, (): Change => {
     const tag = draws.newTag();
     return { ...drawn, tag, links, values: { tag, size: 1, ...('code' in drawn.values ? { code: tag } : {}) } };
   });

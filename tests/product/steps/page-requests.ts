@@ -11,6 +11,7 @@ import type { Client, Run } from '../run.ts';
 import { sendTyped } from './mutations.ts';
 import { checkSession, drawAsking, isRefusedRetry } from './people.ts';
 import { NotApplicable, type Steps } from './step.ts';
+import { isGradual } from '../site/gradual.ts';
 
 export const pageSteps = {
   'an operator views as a person': {
@@ -100,7 +101,7 @@ function deletingEach(graph: Graph, actor: Actor, entities: readonly Entity[]): 
   if (entities.length > 4) return [];
   const rests = entities.map((entity) => {
     const { after, faults } = write(graph, actor, [deletionOf(entity)]);
-    const goesOn = after.isGradual && after.entities.size < graph.entities.size - 1;
+    const goesOn = isGradual(after) && after.entities.size < graph.entities.size - 1;
     if (goesOn || faults.length > 0) return [];
     return deletingEach(
       after,

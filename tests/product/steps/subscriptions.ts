@@ -14,6 +14,7 @@ import { itOf, type Run, type Who } from '../run.ts';
 import { waitMsMax } from '../site/site.ts';
 import { changeSomething, sendTyped } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
+import { isGradual } from '../site/gradual.ts';
 
 export const subscriptionSteps = {
   'a subscription that resumes': { weight: 2, play: resume },
@@ -193,7 +194,7 @@ function checkResumed(
       const { tag, type } = entity;
 
       const wasVisible = removed.includes(entity) || after.may(actor, 'read', entity);
-      const isLast = !removed.includes(entity) && after === run.graph && !after.isGradual;
+      const isLast = !removed.includes(entity) && after === run.graph && !isGradual(after);
       const isCertain = isLast || (wasVisible && knowsPast(run, actor, [type]));
       if (isCertain) run.saw(kindOf(tag));
       return { event: site.translate(`${kindOf(tag)} ${idOf(tag)}`), isCertain };

@@ -1,0 +1,166 @@
+// Goal: the size of a deletion does not change its outcome. Method: each test runs with a deletion that fits into one
+// commit, and with ones that do not. At the largest size, the leader reads lists from the database in pages.
+import { describe, expect, test } from 'vitest';
+import type { Graph } from './start.ts';
+import { appWith, change, codeOf, countOnlyProcessorTime, newFolder } from './testing/app-with-functions.ts';
+
+const schema = `
+type Person @entity(key: "name", plural: "people") @subject { name: String! }
+type Group @entity {
+  owners: [Person!]! @association(type: "ownedby", inverse: "owns")
+  seats: [Seat!]! @association(type: "seats", inverse: "in")
+}
+type Seat @entity {
+  person: Person! @association(type: "heldby", inverse: "holds", onDelete: CASCADE)
+  group: Group! @association(type: "in", inverse: "seats")
+}
+type Channel @entity {
+  messages: [Message!]! @association(type: "has", inverse: "postedin")
+  length: Int! @computed(count: "messages")
+  size: Int! @computed(sum: "messages.size")
+}
+type Message @entity {
+  size: Int
+  author: Person! @association(type: "by", inverse: "wrote", onDelete: CASCADE)
+  channel: Channel @association(type: "postedin", inverse: "has")
+}
+type Report @entity { message: Message! @association(type: "about", inverse: "reports") }
+extend type Mutation {
+  ban(names: [String!]!, channel: ID!, message: ID!): JSON!
+}`;
+
+const functions = `
+const attempt = (act) => {
+  try { act(); return 'done'; } catch (error) { if (!error.code) throw error; return error.code; }
+};
+export const ban = ({ names, channel: id, message }, graph) => {
+  const deleted = names.map((name) => attempt(() => graph.deletePerson({ id: graph.person({ name }) })));
+  const { messages, length, size } = graph.channel(id);
+  return {
+    deleted,
+    counts: [messages.count, length, size],
+    authors: messages.first(2).map(({ author }) => author.name),
+    message: [messages.has(message), attempt(() => graph.message(message)), attempt(() => graph.updateMessage({ id: message }))],
+    namesake: attempt(() => graph.createPerson({ name: names[0] })),
+  };
+};
+export const Group = (group) => {
+  if (group !== null && group.owners.count + group.seats.count === 0) throw new Error('a group needs somebody');
+};
+export const Message = (message, before, graph) => {
+  if (message !== null) return;
+  if (before.size === 13) throw new Error('this message stays');
+  if (before.size === 7) graph.later(tell, graph.me.name, { at: new Date('9000-01-01') });
+};
+export async function tell() {}`;
+
+async function started(options: Parameters<typeof appWith>[2] = { memory: true }): Promise<Graph> {
+  countOnlyProcessorTime();
+  return (await appWith(schema, functions, { ...options, social: false })).graph;
+}
+
+async function batch(graph: Graph, operations: readonly object[], skipFunctions = false): Promise<string[]> {
+  const document = '($input: BatchInput!) { batch(input: $input) { ids } }';
+  return (await change<{ batch: { ids: string[] } }>(graph, document, { input: { operations, skipFunctions } })).batch
+    .ids;
+}
+
+/** Creates a person with messages of size 2. `message` is the oldest of them. */
+async function writer(graph: Graph, name: string, count: number, channel: string | null = null) {
+  const [id = ''] = await batch(graph, [{ createPerson: { name } }]);
+  const ids: string[] = [];
+  const create = () => ({ createMessage: { author: id, channel, size: 2 } });
+  while (ids.length < count)
+    ids.push(...(await batch(graph, Array.from({ length: Math.min(300, count - ids.length) }, create), true)));
+  return { id, message: ids[0] };
+}
+
+const leave = (graph: Pick<Graph, 'mutate'>, { id }: { readonly id: string }) =>
+  codeOf(change(graph, '($id: ID!) { deletePerson(input: { id: $id }) { deletedId } }', { id }));
+
+const ban =
+  '($names: [String!]!, $channel: ID!, $message: ID!) { ban(names: $names, channel: $channel, message: $message) }';
+
+async function countsIn(graph: Graph): Promise<number[]> {
+  const query = '{ people { totalCount } messages { totalCount } }';
+  return Object.values(await graph.query<Record<string, { totalCount: number }>>(query)).map((each) => each.totalCount);
+}
+
+describe.each([3, 250, 1_100])('with %i messages', (count) => {
+  test('a function deletes several people, and then reads the graph without them, also after a restart', async () => {
+    const data = newFolder();
+    const first = await started({ data });
+    const [channel = ''] = await batch(first, [{ createChannel: {} }]);
+    const cyd = await writer(first, 'cyd', 1, channel);
+    const [ada] = [await writer(first, 'ada', count, channel), await writer(first, 'bob', count, channel)];
+    await batch(first, [{ createReport: { message: cyd.message } }]);
+    await first.stop();
+    const graph = await started({ data, env: { INSTAFACE_PRELOAD_PERCENT: '0' } });
+    expect(await change(graph, ban, { names: ['ada', 'cyd', 'bob'], channel, message: ada.message })).toEqual({
+      ban: {
+        deleted: ['done', 'CONFLICT', 'done'],
+        counts: [1, 1, 2],
+        authors: ['cyd'],
+        message: [false, 'NOT_FOUND', 'NOT_FOUND'],
+        namesake: 'done',
+      },
+    });
+    expect(await countsIn(graph)).toEqual([2, 1]);
+    expect(await graph.query('{ person(name: "ada") { name } }')).toEqual({ person: { name: 'ada' } });
+  });
+
+  test('RESTRICT and each trigger can refuse, and a trigger that does not gets its job once', async () => {
+    const graph = await started();
+    const [ada, mod] = [await writer(graph, 'ada', count), await writer(graph, 'mod', 0)];
+    const [owned] = await batch(graph, [{ createGroup: { owners: [ada.id] } }]);
+    expect(await leave(graph, ada)).toBe('REFUSED');
+    const [seated] = await batch(graph, [
+      { createGroup: {} },
+      { createSeat: { group: '#0', person: ada.id } },
+      { deleteEntity: { id: owned } },
+    ]);
+    expect(await leave(graph, ada)).toBe('REFUSED');
+    const [report] = await batch(graph, [
+      { createReport: { message: ada.message } },
+      { createSeat: { group: seated, person: mod.id } },
+    ]);
+    expect(await leave(graph, ada)).toBe('CONFLICT');
+    await batch(graph, [{ deleteEntity: { id: report } }, { updateMessage: { id: ada.message, size: 13 } }]);
+    expect(await leave(graph, ada)).toBe('REFUSED');
+    expect(await countsIn(graph)).toEqual([2, count]);
+    await batch(graph, [{ updateMessage: { id: ada.message, size: 7 } }]);
+    expect(await leave(graph.as('mod'), ada)).toBe('done');
+    expect(await graph.query('{ jobs { nodes { input } } }')).toEqual({ jobs: { nodes: [{ input: 'mod' }] } });
+  });
+
+  test('of two owners who leave at once, one stays, and a batch can hand the group over', async () => {
+    const graph = await started();
+    const owners = [await writer(graph, 'ada', count), await writer(graph, 'bob', count)];
+    const [id] = await batch(graph, [{ createGroup: { owners: owners.map((owner) => owner.id) } }]);
+    expect(await codeOf(change(graph, '{ deletePeople(input: { where: {} }) { count } }'))).toBe('REFUSED');
+    const codes = await Promise.all(owners.map((owner) => leave(graph, owner)));
+    expect(new Set(codes)).toEqual(new Set(['done', 'REFUSED']));
+    await batch(graph, [
+      { createPerson: { name: 'cyd' } },
+      { deleteEntity: { id: owners[codes.indexOf('REFUSED')]?.id } },
+      { updateGroup: { id, owners: { connect: ['#0'] } } },
+    ]);
+    expect(await countsIn(graph)).toEqual([1, 0]);
+  });
+});
+
+test('small deletions that together are too much for one commit are carried out, also if nothing is in memory', async () => {
+  const data = newFolder();
+  const first = await started({ data });
+  for (let nth = 0; nth < 40; nth++) await writer(first, `person${nth}`, 70);
+  await first.stop();
+  const { graph } = await appWith(
+    schema.replace(/extend type Mutation.*/s, ''),
+    {},
+    { data, social: false, env: { INSTAFACE_PRELOAD_PERCENT: '0' } },
+  );
+  expect(await change(graph, '{ deletePeople(input: { where: {} }) { count } }')).toEqual({
+    deletePeople: { count: 40 },
+  });
+  expect(await countsIn(graph)).toEqual([0, 0]);
+});

@@ -1,0 +1,52 @@
+/**
+ * A large deletion cannot be undone, so the leader checks all of it before its first commit. That may take seconds, and
+ * the leader must not block. So a check pauses by throwing KeysMissing, and goes on when its command is evaluated again.
+ */
+import type { ListPrefix, StoreQuery } from '../cache-key.ts';
+import { KeysMissing } from '../evaluation/graph-view.ts';
+import type { LogIndex } from '../identifiers.ts';
+import type { EffectHead } from '../payload/log-payload.ts';
+
+/** What the leader knows at one evaluation. */
+export interface LeaderState {
+  readonly appliedIndex: LogIndex;
+  /** Whether the large deletion of an earlier command may be under way. */
+  readonly isDeleting: boolean;
+  /** How many commands have begun a large deletion at this leader. */
+  readonly deletionsBegun: number;
+  /** The effects after an index, up to the end of the log. Undefined: they are not known. */
+  readonly changesAfter: (index: LogIndex) => readonly EffectHead[] | undefined;
+  /** Whether the checks have used the time of this evaluation, which counts from the first call. */
+  readonly isTimeUp: () => boolean;
+}
+
+type WantedPage = Pick<Extract<StoreQuery, { kind: 'page' }>, 'from' | 'type' | 'after' | 'length'>;
+
+/** What a paused check waits for: its next turn, the progress of other deletions, or a page of a long list. */
+type Awaited =
+  | { readonly kind: 'turn' | 'deletions' }
+  | { readonly kind: 'page'; readonly query: StoreQuery; readonly onLoaded: (page: ListPrefix) => void };
+
+/** The state of one command's checks. It outlives the evaluations of that command. */
+export class CheckProgress {
+  /** Replaced before each evaluation. Null: there is no leader, so the checks never pause. */
+  leader: LeaderState | null = null;
+  /** Null: the last evaluation has not paused. */
+  awaited: Awaited | null = null;
+  /** How many lists and entities the checks have dealt with. */
+  done = 0;
+
+  pause(awaited: Awaited): never {
+    this.awaited = awaited;
+    throw new KeysMissing([]);
+  }
+
+  awaitPage({ from, type, after, length }: WantedPage, onLoaded: (page: ListPrefix) => void): never {
+    const query = { kind: 'page', from, type, after, since: null, until: null, length } as const;
+    return this.pause({ kind: 'page', query, onLoaded });
+  }
+
+  pauseIfTimeIsUp(): void {
+    if (this.leader?.isTimeUp()) this.pause({ kind: 'turn' });
+  }
+}

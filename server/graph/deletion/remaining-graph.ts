@@ -1,0 +1,154 @@
+/**
+ * The graph as it will be when the large deletions have ended. Functions and rules read this one, so that a deletion
+ * looks the same to them whether it takes one commit or many. Without such a deletion, it is just the draft.
+ */
+import { bound } from '../bound.ts';
+import type { ListPrefix } from '../cache-key.ts';
+import { accumulatorIn, combined, withAccumulator } from '../computed/accumulator.ts';
+import type { Accumulator } from '../computed/accumulator.ts';
+import { declaredAssociation, inverseTypes, type Computation } from '../declarations.ts';
+import type { Association, Entity } from '../entity.ts';
+import type { GraphDraft } from '../evaluation/graph-draft.ts';
+import { readEach, type GraphView } from '../evaluation/graph-view.ts';
+import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
+import { deletionUnderWay } from '../rules/during-deletion.ts';
+import type { CheckProgress } from './check-progress.ts';
+import { pageLength, walkOf, type DeletionWalk } from './deletion-walk.ts';
+import { isDoomed, isDoomedByCommand, mayDoom, type DeletionScope } from './doomed.ts';
+import { lossOfSum, remainingHead, withoutEntries } from './remaining-list.ts';
+
+/** In a list of up to this length, each entry is checked. A walk finds what the command takes from a longer one. */
+const shortListMax = bound(32, { small: 1 });
+/**
+ * How many entries of a list are checked for the deletions of earlier commands, which have no walk. The count of a longer
+ * list follows their steps, and a read that would have to skip more entries waits for them.
+ */
+export const checkedEntriesMax = 100;
+
+const none: ReadonlySet<EntityId> = new Set();
+
+/** Every read throws KeysMissing if it lacks a value, or has to pause. */
+export class RemainingGraph implements GraphView, DeletionScope {
+  readonly draft: GraphDraft;
+  readonly progress: CheckProgress;
+
+  constructor({ draft, progress }: DeletionScope) {
+    this.draft = draft;
+    this.progress = progress;
+  }
+
+  entity(id: EntityId): Entity | null {
+    const entity = this.draft.entity(id);
+    return entity?.deletingKey !== null || isDoomed(this, id) ? null : entity;
+  }
+
+  unique(type: EntityType, key: string): EntityId | null {
+    const id = this.draft.unique(type, key);
+    // This key stands for all deletions, whichever entity it names.
+    return id === null || (type !== deletionUnderWay.type && isDoomed(this, id)) ? null : id;
+  }
+
+  association(from: EntityId, type: AssociationType, to: EntityId): Association | null {
+    const edge = this.draft.association(from, type, to);
+    if (edge === null || isDoomedByCommand(this.draft, from)) return null;
+    return this.#mayShrink(from, type) && isDoomed(this, to) ? null : edge;
+  }
+
+  count(from: EntityId, type: AssociationType): number {
+    return isDoomedByCommand(this.draft, from) ? 0 : this.draft.count(from, type) - this.#lost(from, type).size;
+  }
+
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix {
+    if (isDoomedByCommand(this.draft, from)) return { edges: [], complete: true };
+    if (!this.#mayShrink(from, type)) return this.draft.list(from, type, length);
+    for (const skipped of [0, checkedEntriesMax]) {
+      const head = this.#headAfterCommand(from, type, length + skipped);
+      if (!this.#isDeleting) return head;
+      const read = head.edges.slice(0, length + skipped);
+      const edges = readEach(read, (edge) => (isDoomed(this, edge.to) ? [] : edge)).flat();
+      const complete = head.complete && read.length === head.edges.length;
+      if (complete || edges.length >= length) return { edges, complete };
+    }
+    return this.progress.pause({ kind: 'deletions' });
+  }
+
+  /** The entity with the accumulator that is left of a computed property. */
+  withComputed(id: EntityId, computation: Computation): Entity | null {
+    const owner = isDoomedByCommand(this.draft, id) ? null : this.draft.entity(id);
+    return owner && (withAccumulator(owner, computation, this.#accumulatorOf(owner, computation)) ?? owner);
+  }
+
+  #accumulatorOf({ id: from, properties }: Entity, computation: Computation): Accumulator {
+    const { association: type } = computation;
+    const [stored, lost] = [accumulatorIn(computation, properties), this.#lost(from, type)];
+    if (computation.kind === 'count') return combined(stored, [-lost.size, '0']);
+    if (lost.size <= checkedEntriesMax)
+      return withoutEntries(this.draft, stored, { summation: computation, from, ids: [...lost] });
+    return combined(stored, lossOfSum(this, { from, type, walk: this.#walkTo(type) }, computation));
+  }
+
+  /** At least `length` of the newest entries that the deletions of this command leave, or all. */
+  #headAfterCommand(from: EntityId, type: AssociationType, length: number): ListPrefix {
+    const lost = this.#lostByCommand(from, type);
+    const count = this.draft.count(from, type);
+    if (lost.size === count) return { edges: [], complete: true };
+    if (lost.size > pageLength && this.progress.leader !== null)
+      return remainingHead(this, { from, type, walk: this.#walkTo(type) }, length);
+    const read = Math.min(count, length + lost.size);
+    const edges = this.draft.list(from, type, read).edges.slice(0, read);
+    return { edges: edges.filter(({ to }) => !lost.has(to)), complete: read === count };
+  }
+
+  get #isDeleting(): boolean {
+    return this.progress.leader?.isDeleting === true;
+  }
+
+  /**
+   * Whether a list may have entries to leave out. An association without an inverse outlives its end. And an entity that an
+   * earlier command has doomed keeps its lists, since its trigger still sees its changes.
+   */
+  #mayShrink(from: EntityId, type: AssociationType): boolean {
+    if (!this.#isDeleting && this.draft.deletions.length === 0) return false;
+    const declaration = this.draft.declarations.associations.get(type);
+    if (declaration === undefined || inverseTypes(declaration).length === 0) return false;
+    return this.#isDeleting ? !isDoomed(this, from) : mayDoom(this.draft, declaration.toType);
+  }
+
+  /** The doomed entries of a list. */
+  #lost(from: EntityId, type: AssociationType): ReadonlySet<EntityId> {
+    if (!this.#mayShrink(from, type)) return none;
+    if (!this.#isDeleting) return this.#lostByCommand(from, type);
+    const count = this.draft.count(from, type);
+    if (count <= checkedEntriesMax) return this.#entriesWith(from, type, (id) => isDoomed(this, id));
+    const lost = this.#lostByCommand(from, type);
+    // A list that will be empty never counts as filled.
+    if (lost.size < count && this.list(from, type, 1).edges.length === 0) this.progress.pause({ kind: 'deletions' });
+    return lost;
+  }
+
+  #lostByCommand(from: EntityId, type: AssociationType): ReadonlySet<EntityId> {
+    const { draft } = this;
+    const declaration = draft.declarations.associations.get(type);
+    if (declaration === undefined || !mayDoom(draft, declaration.toType)) return none;
+    if (draft.count(from, type) <= shortListMax)
+      return this.#entriesWith(from, type, (id) => isDoomedByCommand(draft, id));
+    return this.#walkTo(type).startsOf(from);
+  }
+
+  /** The finished walk that finds what the lists of this type lose. */
+  #walkTo(type: AssociationType): DeletionWalk {
+    const { draft, progress } = this;
+    const inverses = inverseTypes(declaredAssociation(draft.declarations, type));
+    const walk = walkOf(draft, progress, {
+      name: `list ${type}`,
+      roots: draft.deletions,
+      isWanted: (each) => inverses.includes(each.type),
+    });
+    walk.finish(draft);
+    return walk;
+  }
+
+  #entriesWith(from: EntityId, type: AssociationType, test: (id: EntityId) => boolean): ReadonlySet<EntityId> {
+    return new Set(readEach(this.draft.ends(from, type), (id) => (test(id) ? id : [])).flat());
+  }
+}
