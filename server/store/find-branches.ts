@@ -17,7 +17,7 @@ import { nearWords } from '#server/graph/query/near-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import { meets, type Expression } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
-import { fewEntities, startCounts, type FewEntities } from './index-branches.ts';
+import { fewEntities, joinInOrder, startCounts, type FewEntities } from './index-branches.ts';
 import { planOf } from './index-starts.ts';
 import type { EntitySearch } from './schema-indexes.ts';
 import type { Flavour, Tables } from './tables.ts';
@@ -351,14 +351,14 @@ export function candidates(
   search: Search,
   { rows, count, few }: Pick<Source, 'rows' | 'count' | 'few'>,
 ): Expression {
-  const from = (byId: Flavour | null) =>
-    sql`from ${wordRows(search, 'v', byId)} where v.type = ${search.type} and ${rows}`;
-  if (few === null) return from(null);
+  const where = sql`where v.type = ${search.type} and ${rows}`;
+  if (few === null) return sql`from ${wordRows(search, 'v', null)} ${where}`;
   const rowsOfFew = few.count * rowsPerEntity[flavour === 'mysql' && search.isRanked ? 'ofLongText' : 'usual'];
-  // The addition keeps planners from using the index of ids.
-  return count <= Math.min(rowsOfFew, wordCandidatesMax)
-    ? sql`${from(null)} and v.id + 0 in (${few.ids})`
-    : sql`${from(flavour)} and v.id in (${few.ids})`;
+  // Both plans are forced. With outdated statistics, MariaDB would read the whole index of ids.
+  if (count > Math.min(rowsOfFew, wordCandidatesMax))
+    return sql`from (${few.ids}) as few ${joinInOrder(flavour)} ${wordRows(search, 'v', flavour)} on v.id = few.id ${where}`;
+  const byWord = flavour === 'sqlite' ? sql`` : sql`force index (primary)`;
+  return sql`from ${wordRows(search, 'v', null)} ${byWord} ${where} and v.id + 0 in (${few.ids})`;
 }
 
 function allOf(conditions: readonly Expression[]): Expression {

@@ -220,7 +220,7 @@ function groupedRows({ flavour, indexes }: ReadTarget, query: GroupsQuery, count
 }
 
 /** A join whose left side the database must read first. */
-function joinInOrder(flavour: Flavour): Expression {
+export function joinInOrder(flavour: Flavour): Expression {
   return flavour === 'sqlite' ? sql`cross join` : sql`straight_join`;
 }
 
