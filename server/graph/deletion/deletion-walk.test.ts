@@ -2,6 +2,7 @@
 // between its turns, and a naive search at the end.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
 import type { Operation } from '../evaluation/command.ts';
 import { GraphDraft } from '../evaluation/graph-draft.ts';
@@ -87,6 +88,6 @@ test('a walk finds the associations of the final graph, and has visited their en
       return;
     }
   });
-  fc.assert(property, { numRuns: 150 });
+  fc.assert(property, { numRuns: scaled(1_500) });
   expect(found).toBeGreaterThan(20);
 });
