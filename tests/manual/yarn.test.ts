@@ -34,7 +34,7 @@ describeWithService('the package', namespaces, () => {
     expect(await machine.run('yarn test')).toMatch(/ pass [1-9]/);
 
     // Async functions and the decoder of pictures run in processes of their own.
-    machine.write('instaface.graphql', 'extend type Query { greeting: String }');
+    machine.write('instaface.graphql', 'extend type Query { greeting: String @async }');
     machine.write('instaface.functions.mts', "export const greeting = async () => 'hello';");
     await machine.up('yarn instaface up --nodes 1 --no-demo --no-bot');
     await servesPages(machine);
