@@ -319,7 +319,8 @@ await describeEveryStore('the indexes of a store', (databases) => {
     const query = {
       kind: 'count-indexed',
       type: 'Photo',
-      within: owner,
+      // The photos are not stored, so the count must not look for them.
+      within: { ...owner, isIntact: true },
       where: [{ ...is, operator: '=', values }],
     } as const;
     const count = await waitFor('the index', async () => {

@@ -29,6 +29,7 @@ import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } 
 import type { Connection, Edge } from './connections.ts';
 import { filterableOf, indexedListOf, type SchemaOfList } from './filterable.ts';
 import { withFormerCursors } from './former-cursors.ts';
+import { queryAnyLeader } from './former-leader.ts';
 import type { Page } from './pages.ts';
 import type { PagingArguments, TwoWayList } from './paging.ts';
 
@@ -216,7 +217,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const sorted = this.#sorted;
     const byValue = (): Wanted => wantedOf(this.#args, this.#list, valueForm);
     const ask = (wanted: Wanted): MaybePromise<Answer> =>
-      andThen(resultOf(this.#context, queryOf(wanted)), (result) =>
+      andThen(queryAnyLeader(this.#context.reader, queryOf(wanted)), (result) =>
         result.kind === 'index-missing' && wanted === sorted && start?.order === undefined
           ? ask(byValue())
           : { result: available(result, this.#list.asked), wanted },
@@ -237,15 +238,6 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const edges = allOf(entities.map((entity) => entity && withCursor(entity)));
     return andThen(edges, (all) => all.filter((edge) => edge !== null));
   }
-}
-
-/** For mixed nodes of 0.4.0: such a leader cannot sort by the time of associations. It is asked for its own order, by id. */
-function resultOf({ reader }: OperationContext, query: StoreQuery): MaybePromise<StoreResult> {
-  return andThen(reader.query(query), (result) => {
-    if (query.kind !== 'indexed' || result.kind !== 'index-missing' || result.property !== edgeTime.name) return result;
-    const after = query.after && { value: null, id: query.after.id };
-    return reader.query({ ...query, order: null, after, isOldestFirst: hasAscendingIds(query) });
-  });
 }
 
 /** A sorted list lacks entities whose value the client may not read. These conditions hold for all others. */
