@@ -10,7 +10,7 @@ import type { Job } from './job-attempts.ts';
 import type { JobCall } from './job-process.ts';
 import { hasCode, type JobStore } from './job-store.ts';
 
-/** The job has this before the name, in `function` and in the unique `schedule`. For mixed nodes of 0.3.0: such a leader finds no such function. */
+/** The job has this before the name, in `function` and in the unique `schedule`. */
 export const migrationPrefix = 'migration ';
 /** The ids of a page fit into the job, and into the condition `in`. */
 const pageLengthMax = 100;

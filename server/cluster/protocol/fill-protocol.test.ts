@@ -1,8 +1,8 @@
-// Goal: nodes of this version and of 0.3.0 understand each other's fills. Method: they are compared with the forms that 0.3.0 has.
+// Goal: nodes of this version and of 0.4.0 understand each other's fills. Method: they are compared with the forms that 0.4.0 has.
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { readFillAnswer, readFillRequest, sentFillAnswer, sentFillRequest } from './fill-protocol.ts';
+import { readFillAnswer, readFillRequest, sentFillAnswer } from './fill-protocol.ts';
 import type { FillAnswer, FillRequest } from './fill-protocol.ts';
 
 const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, waitMs: 5 };
@@ -19,16 +19,11 @@ test.each<[string, StoreQuery]>([
     { kind: 'indexed', type: 'User', within: null, where, order: null, isOldestFirst: true, after: null, length: 3 },
   ],
   ['count-indexed', { kind: 'count-indexed', type: 'User', within: null, where }],
-])('a query is sent and read as %s', (kind, query) => {
+])('a query is read as it is, and as %s', (kind, query) => {
   const request = { ...nothing, queries: [query] };
   const sent = { ...nothing, queries: [{ ...query, kind }], takesJson: true };
-  expect(sentFillRequest(request)).toEqual(sent);
+  expect(readFillRequest(request)).toEqual(request);
   expect(readFillRequest(sent)).toEqual({ ...request, takesJson: true });
-});
-
-test('a search with conditions is read as 0.3.0 sends it', () => {
-  const query = { kind: 'count-found', ...words, where };
-  expect(readFillRequest({ ...nothing, queries: [{ ...query, kind: 'count-found-where' }] }).queries).toEqual([query]);
 });
 
 test('an answer is sent and read with labels and stretches', () => {

@@ -157,22 +157,12 @@ export const isMaterializedNotice = is.variants('kind', {
 });
 export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
-/** For mixed nodes of 0.3.0: without `takesJson`, their leader would parse large properties before it sends them. */
-export function sentFillRequest(request: FillRequest): unknown {
-  return { ...request, queries: request.queries.map(withDirection), takesJson: true };
-}
-
-/** For mixed nodes of 0.3.0: their leader would ignore the direction and answer with the wrong page. It refuses this kind. */
-function withDirection(query: StoreQuery): object {
-  return 'isOldestFirst' in query ? { ...query, kind: `${query.kind}-reversed` } : query;
-}
-
 const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
 
 export function readFillRequest(payload: unknown): FillRequest {
   if (hasQueries(payload)) {
-    // For mixed nodes of 0.3.0: they send a search with conditions as a kind of its own, such as `find-where`.
-    const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-(where|reversed)$/, '') }));
+    // For mixed nodes of 0.4.0: they send a backward page as a kind of its own, such as `page-reversed`.
+    const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-reversed$/, '') }));
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
     if (isRequest(request)) return { ...request, queries: request.queries.map(withWordsOfSender) };
   }

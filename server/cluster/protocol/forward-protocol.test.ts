@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.3.0 understand each other's commands and answers. Method: they are compared with the forms that 0.3.0 has.
+// Goal: nodes of this version and of 0.4.0 understand each other's commands and answers. Method: they are compared with the forms that 0.4.0 has.
 import { expect, test } from 'vitest';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { forOtherNode, readCommandAnswer, readForwardRequest, sentForm } from './forward-protocol.ts';
@@ -22,19 +22,13 @@ test.each([{ operations }, { operations, actor: 'ada' }, { operations, actor: nu
 
 test.each<[string, Command, object]>([
   ['a command with an actor', { operations, actor: 'ada' }, { actor: 'ada', judgedOperations: operations }],
-  ['a sign-up with a ticket', { operations, actor: 'ada' }, { actor: 'ada', upgradedOperations: operations }],
-  [
-    'an operation of a module',
-    { operations: [{ kind: 'module', name: 'add-picture', input: { data: 'AAAA' } }] },
-    { operations: [{ kind: 'add-picture', data: 'AAAA' }] },
-  ],
-])('%s is read in the form of 0.3.0', (_name, command, form) => {
+])('%s is read in the form of 0.4.0', (_name, command, form) => {
   expect(readForwardRequest(asked(form as Command))).toEqual(asked(command));
 });
 
-test('a command with an actor is sent as 0.3.0 expects it', () => {
+test('a command with an actor is sent in the plain form, which 0.4.0 reads too', () => {
   const sent = sentForm(asked({ operations, actor: 'ada' }));
-  expect(sent).toHaveProperty('request.command', { actor: 'ada', judgedOperations: operations });
+  expect(sent).toHaveProperty('request.command', { actor: 'ada', operations });
 });
 
 test('what the leader finds invalid, and the node that was asked does not, is a difference between their schemas', () => {

@@ -1,6 +1,6 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
-import { type Command, type CommandRequest, isOperationKind } from '#server/graph/evaluation/command.ts';
+import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode, type RecordedDetails } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
@@ -34,15 +34,12 @@ const isRequest = is.variants('kind', {
 });
 export type ForwardRequest = is.Checked<typeof isRequest>;
 
-/** A request as it is sent to another node. For mixed nodes of 0.3.0: they expect the operations of a command with an actor under another name. */
+/** A request as it is sent to another node. */
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
-  const { operations, intent: _, ...rest } = withDatedKinds(asked.request.command);
-  const command = rest.actor === undefined ? { ...rest, operations } : { ...rest, judgedOperations: operations };
+  const { intent: _, ...command } = withDatedKinds(asked.request.command);
   return { ...asked, request: { ...asked.request, command } };
 }
-
-const isOneOperation = is.listOf(is.fields({ kind: is.string }), 1);
 
 const isSender = is.fields({
   actor: is.optional(is.orNull(is.string)),
@@ -53,23 +50,16 @@ const hasMatches = is.fields({
   matches: is.optional(is.fields({ type: is.string, where: isWhere, asOfIndex: is.count, ids: is.listOf(is.count) })),
 });
 
-/** For mixed nodes of 0.3.0: they send operations under three names, and that of a module as a kind of its own. */
+/** For mixed nodes of 0.4.0: they send the operations of a command with an actor under another name. */
 function receivedCommand(request: CommandRequest): CommandRequest {
-  const sent: Command & { readonly [Name in 'judgedOperations' | 'upgradedOperations']?: Command['operations'] } =
-    request.command;
-  const { judgedOperations, upgradedOperations, ...command } = sent;
+  const sent: Command & { readonly judgedOperations?: Command['operations'] } = request.command;
+  const { judgedOperations: operations, ...command } = sent;
   if (!isSender(request.command))
     throw new GraphError('BAD_INPUT', 'the subject must be a string, and the session that of a person');
   if (!hasMatches(request.command))
     throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
   // `validateCommand` checks them.
-  const renamed = upgradedOperations ?? judgedOperations;
-  if (renamed !== undefined) return { ...request, command: { ...command, operations: renamed } };
-  const operations: unknown = command.operations;
-  const [first] = isOneOperation(operations) ? operations : [];
-  if (first === undefined || isOperationKind(first.kind)) return request;
-  const { kind: name, ...input } = first;
-  return { ...request, command: { ...command, operations: [{ kind: 'module', name, input }] } };
+  return operations === undefined ? request : { ...request, command: { ...command, operations } };
 }
 
 /** The leader's answer to one command. */

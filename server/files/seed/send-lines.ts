@@ -152,7 +152,7 @@ function refusedOperation({ errors, message, operation }: GraphError): {
 } {
   const problem = errors[0]?.extensions['problem'];
   if (typeof problem === 'string') return { operation, problem };
-  // For mixed nodes of 0.3.0: they have both only in the message.
+  // For commands that ask nodes of 0.3.0: they have both only in the message.
   const [, digits] = /^operations?[ [](\d+)/.exec(message) ?? [];
   return {
     operation: digits === undefined ? undefined : Number(digits),

@@ -117,7 +117,7 @@ function callOf(field: FieldDefinitionNode, known: KnownDefinitions, resolvers: 
       const value = results[0]?.value;
       if (result.kind === 'value' && value !== undefined)
         return readResult(value, field, { known, declarations: context.declarations })(context.reader);
-      // For mixed nodes of 0.3.0: such a leader records no value.
+      // For stored data of 0.3.0: its recorded outcomes have no value.
       if (result.kind !== 'entities') {
         if (!result.isRequired) return null;
         throw new GraphError(

@@ -27,7 +27,7 @@ interface Creation {
 interface Imported {
   /** When the entity was created elsewhere. A command with an actor must not have it. */
   readonly createdAt?: TimeMs;
-  /** The undeclared properties that are stored as long texts. For mixed nodes of 0.3.0: such a leader refuses them as too large. */
+  /** The undeclared properties that are stored as long texts. */
   readonly longTexts?: readonly string[];
 }
 
@@ -97,23 +97,6 @@ export type Operation =
   | { readonly kind: 'module'; readonly name: string; readonly input: PropertyChanges };
 
 export type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
-
-const operationKinds: Readonly<Record<Operation['kind'], true>> = {
-  'create-entity': true,
-  'put-entity': true,
-  'update-entity': true,
-  'delete-entity': true,
-  'add-association': true,
-  'set-association': true,
-  'remove-association': true,
-  'change-association-type': true,
-  call: true,
-  module: true,
-};
-
-export function isOperationKind(kind: string): boolean {
-  return Object.hasOwn(operationKinds, kind);
-}
 
 export function isCreation(
   operation: Operation | undefined,

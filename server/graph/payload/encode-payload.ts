@@ -54,7 +54,7 @@ export class PayloadEncoder {
       writeOutcome(writer, outcome, this.#context);
       writer.list(effects.length);
       for (const effect of effects) writeEffect(writer, effect, this.#context);
-      // For mixed nodes of 0.3.0: they need a text as the fifth field, and skip the sixth.
+      // The value is the sixth field, so it needs a fifth.
       if (outcome.client !== undefined || value !== undefined) writer.text(outcome.client ?? '');
       if (value !== undefined) writer.text(value);
     });
@@ -160,7 +160,6 @@ function writeOutcome(writer: PackedWriter, outcome: Outcome, context: WrittenEn
         field === '' && reason === '' && position === undefined ? [code, message] : [code, message, field, reason];
       writer.tagged(texts.length + (position === undefined ? 1 : 2), 1);
       for (const text of texts) writer.text(text);
-      // For mixed nodes of 0.3.0: they skip what follows the reason.
       if (position !== undefined) writer.number(position);
       return;
     }

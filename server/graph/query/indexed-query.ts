@@ -5,7 +5,7 @@ export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
-  /** For mixed nodes of 0.3.0: they send and expect such a condition without a kind. */
+  /** For mixed nodes of 0.4.0: they send and expect such a condition without a kind. */
   readonly kind?: undefined;
   /** The key of the index (`IndexForm`). */
   readonly property: string;
@@ -38,7 +38,7 @@ export interface TimeCondition {
 }
 
 /**
- * In a condition on the type, this stands for the entities that a deletion of several commits has marked. For mixed nodes of 0.3.0: it is no kind
+ * In a condition on the type, this stands for the entities that a deletion of several commits has marked. For mixed nodes of 0.4.0: it is no kind
  * of its own, which their leader would refuse.
  */
 export const deletingType: EntityType = '__Deleting';

@@ -17,7 +17,7 @@ export type StoredCode = {
 
 export type CodeChange = {
   readonly newCode?: Omit<StoredCode, 'untilMs'>;
-  /** Beyond the limit, the new code is left out instead of refused. For mixed nodes of 0.3.0: such a leader refuses it. */
+  /** Beyond the limit, the new code is left out instead of refused. */
   readonly ifRoom?: boolean;
   /** The hash of a code that must still be valid. All codes of the account end. */
   readonly usedCode?: string;

@@ -127,13 +127,7 @@ export class OpenId {
   }
 
   async readTicket(ticket: string): Promise<Ticket> {
-    // For mixed nodes of 0.3.0: their tickets have no `issuedAtMs`.
-    const {
-      sub,
-      email,
-      exp = 0,
-      issuedAtMs = (exp - validSeconds) * 1_000,
-    } = (await this.#options.tokens.read(ticket, 'open-id ticket')) ?? {};
+    const { sub, email, issuedAtMs = 0 } = (await this.#options.tokens.read(ticket, 'open-id ticket')) ?? {};
     return {
       identity: sub ?? refuse('the ticket has expired'),
       email: typeof email === 'string' ? email : null,

@@ -24,7 +24,6 @@ import {
   signingKey,
 } from './stored-pictures.ts';
 
-/** For mixed nodes of 0.3.0: they know only the first two, and would ignore a field that makes a picture private. */
 export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
   'add-picture': { check: checkSmall, evaluate: addSmall((hash) => hash) },
   'expire-pictures': { check: checkExpiry, evaluate: expirePictures },

@@ -7,7 +7,7 @@ export async function askForNeededPaths(client: Client): Promise<NeededPaths | n
   return answer?.undeleteNeeds ?? null;
 }
 
-/** For mixed nodes of 0.3.0: null if they refuse a request that is always valid in this version. */
+/** For commands that ask nodes of 0.3.0: null if they refuse a request that is always valid in this version. */
 export async function unlessTooOld<Answer>(request: Promise<Answer>): Promise<Answer | null> {
   try {
     return await request;

@@ -7,7 +7,7 @@ import { neededPaths } from './needed-paths.ts';
 const undeleteEntities = withTraits({ role: 'operate' }, (_, { rows }: MutationUndeleteEntitiesArgs, context, info) =>
   context.once(info, async () => {
     const input = { rows: rows.join('') };
-    // For mixed nodes of 0.3.0: such a leader would ignore what the rows need, so it gets a name that it refuses.
+    // For clients of 0.3.0: they do not say what their rows need.
     const name = readRows(input.rows).needed === undefined ? 'undelete' : 'undelete-with-needs';
     const operations = [{ kind: 'module', name, input }] as const;
     return (await context.mutate(info, { operations, skipsFunctions: true }, null)).commit;
