@@ -46,7 +46,7 @@ export class PublicPort {
     this.server.on('clientError', (error: Error & { readonly code?: string }, socket) => {
       const answer = answers.get(socket);
       const hasMoreTime = answer !== undefined && slowBodies.has(answer.req) && !answer.req.complete;
-      if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || !hasMoreTime) endUnreadable(error, socket, answer);
+      if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || !hasMoreTime) endUnreadable(error.code, socket, answer);
     });
     this.server.on('upgrade', (request, socket, head) => {
       if (request.headers.upgrade?.toLowerCase() === 'websocket') this.#handlers.onUpgrade(request, socket, head);
@@ -155,11 +155,11 @@ function replyWaitingPage(exchange: Exchange, message: string): void {
 }
 
 /** Answers a request that is malformed or arrives too slowly. The answer has an error code like all others. */
-function endUnreadable(error: { readonly code?: string }, socket: Duplex, answer: ServerResponse | undefined): void {
+function endUnreadable(cause: string | undefined, socket: Duplex, answer: ServerResponse | undefined): void {
   // A second answer cannot be sent in the middle of another one.
   const isAnswering = answer !== undefined && answer.headersSent && !answer.writableFinished;
-  if (!socket.writable || isAnswering || error.code === 'ECONNRESET') return void socket.destroy();
-  const { status, code, message } = unreadable.get(error.code) ?? malformed;
+  if (!socket.writable || isAnswering || cause === 'ECONNRESET') return void socket.destroy();
+  const { status, code, message } = unreadable.get(cause) ?? malformed;
   const body = JSON.stringify({ errors: [{ message, extensions: { code } }] });
   const type = 'content-type: application/json; charset=utf-8';
   socket.end(
@@ -209,6 +209,6 @@ export function allowSlowBody({ request, response }: Exchange): void {
     stalledMs += paceCheckMs;
     if (socket.bytesRead - bytes >= bodyPaceMin.bytes) [bytes, stalledMs] = [socket.bytesRead, 0];
     // The first call sends the reason. The next one destroys the socket if the client has not closed it.
-    if (stalledMs >= bodyPaceMin.withinMs) endUnreadable({ code: 'ERR_HTTP_REQUEST_TIMEOUT' }, socket, response);
+    if (stalledMs >= bodyPaceMin.withinMs) endUnreadable('ERR_HTTP_REQUEST_TIMEOUT', socket, response);
   }, paceCheckMs).unref();
 }

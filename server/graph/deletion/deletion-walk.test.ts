@@ -89,5 +89,5 @@ test('a walk finds the associations of the final graph, and has visited their en
     }
   });
   fc.assert(property, { numRuns: scaled(1_500) });
-  expect(found).toBeGreaterThan(20);
+  if (isFullLength) expect(found).toBeGreaterThan(20);
 });
