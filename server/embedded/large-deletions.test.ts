@@ -109,6 +109,24 @@ describe.each([3, 250, 1_100])('with %i messages', (count) => {
     expect(await graph.query('{ person(name: "ada") { name } }')).toEqual({ person: { name: 'ada' } });
   });
 
+  test('a batch changes and adds what it then deletes, and leaves nothing of it', async () => {
+    const graph = await started();
+    const [channel = ''] = await batch(graph, [{ createChannel: {} }]);
+    const [ada, bob] = [await writer(graph, 'ada', count, channel), await writer(graph, 'bob', 2, channel)];
+    await batch(graph, [
+      { createMessage: { author: ada.id, channel, size: 5 } },
+      { updateMessage: { id: ada.message, size: 9 } },
+      { updateMessage: { id: bob.message, author: ada.id, size: 4 } },
+      { updatePerson: { id: ada.id, name: 'eve' } },
+      { deletePerson: { id: ada.id } },
+    ]);
+    await expect.poll(() => countsIn(graph)).toEqual([1, 1]);
+    expect(await graph.query(`{ channel(id: "${channel}") { length size } }`)).toEqual({
+      channel: { length: 1, size: 2 },
+    });
+    expect(await batch(graph, [{ createPerson: { name: 'ada' } }, { createPerson: { name: 'eve' } }])).toHaveLength(2);
+  });
+
   test('RESTRICT and each trigger can refuse, and a trigger that does not gets its job once', async () => {
     const graph = await started();
     const [ada, mod] = [await writer(graph, 'ada', count), await writer(graph, 'mod', 0)];

@@ -212,3 +212,25 @@ test('a deletion removes exactly what depends on the entity, or nothing, in few 
   fc.assert(property, { numRuns: scaled(300) });
   if (isFullLength) expect(refused).toBeGreaterThan(10);
 });
+
+test('what a command writes to the entities that its large deletion dooms is never stored', () => {
+  const graph = new SocialGraph(declarations);
+  const [photo, other] = [made(graph, create('Photo')), made(graph, create('Photo'))];
+  const [first, moved] = [comment(graph, photo), comment(graph, other)];
+  for (let nth = 0; nth < 200; nth++) comment(graph, photo);
+  const added = made(
+    graph,
+    create('Comment'),
+    join({ created: 0 }, 'on', photo),
+    join(other, 'cover', photo),
+    { kind: 'update-entity', id: first, properties: { text: 'changed' }, expectedType: null, ifVersion: null },
+    { kind: 'set-association', from: moved, type: 'on', to: photo, properties: {} },
+    remove(photo),
+  );
+  const { replayed } = graph;
+  expect([replayed.entity(added), replayed.entity(first)?.properties]).toEqual([null, {}]);
+  expect([replayed.count(photo, 'has'), replayed.count(other, 'has'), replayed.count(other, 'cover')]).toEqual([
+    201, 0, 0,
+  ]);
+  for (const id of [photo, moved]) expect(replayed.entity(id)?.deletingKey).toEqual(expect.any(String));
+});

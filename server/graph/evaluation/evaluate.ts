@@ -9,6 +9,7 @@ import { isCall, type Command, type Operation, type OperationOf } from './comman
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
 import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from '../deletion/delete-entity.ts';
+import { undoDoomedWrites } from '../deletion/undo-doomed-writes.ts';
 import { CheckProgress } from '../deletion/check-progress.ts';
 import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
@@ -97,6 +98,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     }
     position = null;
     refuseIncomplete(context, command, results);
+    if (!alone || isCall(command)) undoDoomedWrites(draft, view);
     authorization?.authorizeAfter(results, progress);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
