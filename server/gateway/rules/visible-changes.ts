@@ -71,11 +71,8 @@ export class VisibleChanges {
       await past.untilFilled();
       return wasVisible;
     };
-    if (isRemoval) {
-      // A large deletion may have removed what gave the right to read in an earlier commit.
-      const begunAt = session.deletionBegunAt(commit);
-      return (begunAt !== null && (await wasVisibleAt(begunAt - 1))) || wasVisibleAt(commit - 1);
-    }
+    // The earlier commits of a large deletion may have removed what gave the right to read, or what denied it.
+    if (isRemoval) return wasVisibleAt((session.deletionBegunAt(commit) ?? commit) - 1);
     if (!(await sees(now, about))) return false;
     // The last change tells no more than a query does.
     return session.effectsAfter(cacheKeyOfChange(about), commit)?.length === 0 || wasVisibleAt(commit);
