@@ -190,7 +190,8 @@ export const answerSteps = {
       deepStrictEqual(JSON.parse(await progress()), { it: { isComplete: true, done: ids.length } });
       deepStrictEqual(new Set(readFileSync(file, 'utf8').split('\n').slice(0, -1)), new Set(ids));
       // Other steps wait until no job is left.
-      await ask('mutation { deleteJobs(input: { where: { function: { eq: "migration visit" } } }) { count } }');
+      const deletion = `delete${builtInType(app, 'Job')}s(input: { where: { function: { eq: "migration visit" } } })`;
+      deepStrictEqual(await ask(`mutation { it: ${deletion} { count } }`), '{"it":{"count":1}}');
     },
   },
 } satisfies Steps;
