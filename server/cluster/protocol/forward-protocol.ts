@@ -1,12 +1,11 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
-import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
+import type { Command, CommandRequest, Operation } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode, type RecordedDetails } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import type { Commit, MutationAnswer, MutationStatusAnswer } from '../node-service.ts';
-import { withDatedKinds, withoutDatedKinds } from './dated-operations.ts';
 import { isWhere } from './fill-protocol.ts';
 
 const shortCharactersMax = 64;
@@ -39,6 +38,30 @@ export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
   const { intent: _, ...command } = withDatedKinds(asked.request.command);
   return { ...asked, request: { ...asked.request, command } };
+}
+
+// `validateCommand` checks the inner operation.
+const isDated = is.variants('kind', { dated: { operation: is.recordOf<Operation>() } });
+
+/**
+ * For mixed nodes of 0.4.0: such a leader would ignore `createdAt` in an operation. So the operation is sent inside
+ * one of the kind `dated`, which that leader refuses.
+ */
+function withDatedKinds(command: Command): Omit<Command, 'operations'> & { readonly operations: readonly object[] } {
+  const operations = command.operations.map((operation) =>
+    'createdAt' in operation ? { kind: 'dated', operation } : operation,
+  );
+  return { ...command, operations };
+}
+
+function withoutDatedKinds(request: CommandRequest): CommandRequest {
+  const { command } = request;
+  if (!Array.isArray(command.operations) || !command.operations.some(isDated)) return request;
+  const inner = (sent: unknown): Operation | null => (isDated(sent) ? sent.operation : null);
+  return {
+    ...request,
+    command: { ...command, operations: command.operations.map((each: Operation) => inner(each) ?? each) },
+  };
 }
 
 const isSender = is.fields({

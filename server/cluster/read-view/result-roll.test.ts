@@ -6,7 +6,8 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
-import { rollEntities, rollPage, type EntitiesQuery, type PageQuery, type PageResult } from './result-roll.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
+import { rollEntities, rollPage, type EntitiesQuery, type PageResult } from './result-roll.ts';
 
 const from = 1 as EntityId;
 const edge = (to: number, time: number): Association => ({

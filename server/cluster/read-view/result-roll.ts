@@ -1,10 +1,9 @@
-import { orderOfPage } from '#server/graph/query/page-of-list.ts';
+import { orderOfPage, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 
-export type PageQuery = Extract<StoreQuery, { kind: 'page' }>;
 export type PageResult = Extract<StoreResult, { kind: 'page' }>;
 export type EntitiesQuery = Extract<StoreQuery, { kind: 'entities-of-type' }>;
 export type RolledQuery = PageQuery | EntitiesQuery | Extract<StoreQuery, { kind: 'count-of-type' }>;

@@ -313,7 +313,7 @@ export class OperationContext {
 
   /** See `StoredSchema`. While that can still change, the answer depends on the record of the schema. */
   get hasFormerTexts(): boolean {
-    const stored = this.#options.service.storedSchema();
+    const stored = this.storedSchema();
     if (stored === null) this.#options.reader.readsMore();
     if (stored?.hasFormerTexts !== true) return false;
     this.#options.reader.noteRead([dependencyOnKey({ kind: 'entity', id: schemaEntityId })]);
