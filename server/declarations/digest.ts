@@ -63,7 +63,7 @@ function withoutNewest(key: string, value: unknown): unknown {
 }
 
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
-function canonicalRules({ subject, types, properties, associations, actions }: AccessRules): unknown {
+function canonicalRules({ subject, types, properties, associations, actions, isStrict }: AccessRules): unknown {
   const clauseText = ({ isFromTarget, steps, where, caller }: Clause): string =>
     [
       isFromTarget,
@@ -100,5 +100,6 @@ function canonicalRules({ subject, types, properties, associations, actions }: A
     ),
     ...(ofProperties.length === 0 ? [] : [sorted(ofProperties)]),
     ...(actions === undefined ? [] : [sorted([...actions].map(([name, rule]) => [name, textsOf(rule)]))]),
+    ...(isStrict ? ['strict'] : []),
   ];
 }

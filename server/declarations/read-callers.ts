@@ -12,7 +12,7 @@ import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { builtInName } from './later-files.ts';
 import type { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
-import { accessOf, directiveValue } from './type-nodes.ts';
+import { accessOf, directiveValue, locationOf } from './type-nodes.ts';
 import { asFormerCondition } from '#server/graph/query/former-texts.ts';
 
 /** It asks about the account, unless the type of people has a field of this name. */
@@ -94,7 +94,14 @@ export class CallerReader {
       const problem = problemOf({ directive, action });
       if (problem !== null) this.#options.errors.add(directive, `@${directive.name.value} of ${action} ${problem}`);
       const { text, ...caller } = this.of(directive);
-      const clause = { ...caller, text: `everybody${text}`, isFromTarget: false, steps: null, where: [] };
+      const clause = {
+        ...caller,
+        text: `everybody${text}`,
+        location: locationOf(directive),
+        isFromTarget: false,
+        steps: null,
+        where: [],
+      };
       const { grants, denials } = rules.get(action) ?? noRule;
       if (directive.name.value === 'deny') rules.set(action, { grants, denials: [...denials, clause] });
       else rules.set(action, { grants: [...(grants ?? []), clause], denials });

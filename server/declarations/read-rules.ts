@@ -1,7 +1,7 @@
 /** Reads the access rules from the directives `@subject`, `@access` and `@deny`. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { accessOf, directiveOf, directiveText, directiveValue, rightsIn } from './type-nodes.ts';
+import { accessOf, directiveOf, directiveText, directiveValue, locationOf, rightsIn } from './type-nodes.ts';
 import { isOneOf, joinTypes, typesIn, keySpaces } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -62,8 +62,13 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
   const subject = subjectIn(objects, options.declared, options.errors);
   const statements = [...objects].flatMap(([name, object]) => (typesOfActions.has(name) ? [] : statementsOf(object)));
   const ofActions = statementsOfActions(typeDefs);
-  if (subject === null && statements.length + ofActions.length === 0) return undefined;
-  const known = { ...options, objects, subject, where: new RuleWhere(typeDefs, options.declared) };
+  const isStrict = typeDefs.definitions.some(
+    (each) =>
+      (each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION) &&
+      directiveOf(each, 'strict') !== undefined,
+  );
+  if (!isStrict && subject === null && statements.length + ofActions.length === 0) return undefined;
+  const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared) };
   const callers = new CallerReader(known);
   const reader = new RuleReader({ ...known, callers });
   for (const statement of statements) reader.add(statement);
@@ -112,6 +117,17 @@ class Stated {
   /** The arguments of `@access` that were stated without conditions, each with the type for which it was. */
   readonly unconditional = new Set<string>();
 
+  /** A module states some of it, so it means the same in a strict schema. */
+  isBuiltIn = false;
+
+  /** The rule of a type in a strict schema. */
+  strictRule(right: string, general = ''): Rule {
+    const grants = [general, right].flatMap((each) => this.grants.get(each) ?? []);
+    const { denials } = this.rule(right, general);
+    const isOpenToAll = grants.some(isForAll) || (this.isBuiltIn && !this.grants.has(right));
+    return { grants: right === 'read' && isOpenToAll ? null : grants, denials };
+  }
+
   /** `general`: the argument whose grants apply if the right has none of its own. Its denials always apply. */
   rule(right: string, general = ''): Rule {
     const grants = this.grants.get(right) ?? this.grants.get(general) ?? null;
@@ -133,6 +149,7 @@ interface Ends {
 interface ReaderOptions extends RulesOptions {
   readonly objects: Objects;
   readonly subject: SubjectProperty | null;
+  readonly isStrict: boolean;
   readonly where: RuleWhere;
   readonly callers: CallerReader;
 }
@@ -149,13 +166,17 @@ class RuleReader {
   }
 
   rules(): AccessRules {
+    const { subject, isStrict, declared } = this.#options;
+    if (isStrict) for (const type of declared.entities.keys()) present(this.#types, type, new Stated());
+    const rule = isStrict ? 'strictRule' : 'rule';
     return {
-      subject: this.#options.subject,
+      subject,
+      ...(isStrict && { isStrict }),
       types: mapValues(this.#types, (stated) => ({
-        read: stated.rule('read'),
-        create: stated.rule('create', 'write'),
-        update: stated.rule('update', 'write'),
-        delete: stated.rule('delete', 'write'),
+        read: stated[rule]('read'),
+        create: stated[rule]('create', 'write'),
+        update: stated[rule]('update', 'write'),
+        delete: stated[rule]('delete', 'write'),
       })),
       properties: mapValues(this.#properties, (byName) =>
         mapValues(byName, (stated) => ({ read: stated.rule('read'), write: stated.rule('write') })),
@@ -252,6 +273,7 @@ class RuleReader {
     const condition = this.#conditionOf(statement, ends);
     const ofCaller = callers.of(directive);
     const isBuiltIn = builtIn.has(directive.loc?.source.name ?? '');
+    stated.isBuiltIn ||= isBuiltIn;
     for (const right of rightsIn(directive)) {
       const value = directiveValue(directive, right);
       if (value === undefined || value.kind === Kind.NULL) continue;
@@ -270,7 +292,16 @@ class RuleReader {
         const text = item.kind === Kind.STRING ? item.value : '';
         const path = this.#pathOf(text, only ? { ...ends, type: joinTypes(only) } : ends, isDenial);
         if (typeof path === 'object')
-          return [{ ...path, ...ofCaller, text: text + scope.text + ofCaller.text, where: scope.where, isBuiltIn }];
+          return [
+            {
+              ...path,
+              ...ofCaller,
+              text: text + scope.text + ofCaller.text,
+              location: locationOf(item),
+              where: scope.where,
+              isBuiltIn,
+            },
+          ];
         errors.add(item, `${right}: ${JSON.stringify(text)} ${path}`);
         return [];
       });

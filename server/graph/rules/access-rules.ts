@@ -4,6 +4,8 @@ import type { Conditions } from '../query/indexed-query.ts';
 
 /** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access` and `@deny`. */
 export interface AccessRules {
+  /** The schema has `@strict`. */
+  readonly isStrict?: boolean;
   /** Null: clients are nobody, and no rule has a path. */
   readonly subject: SubjectProperty | null;
   /** Types that are not here have no rules. */
@@ -73,6 +75,12 @@ export function explained({ grants, denials }: Rule): string {
 export interface Clause {
   /** As the SDL states it, such as `group.members`. */
   readonly text: string;
+  /** The file and line of that text. Absent: no schema states the clause. */
+  readonly location?: string;
+  /** For an inherited clause: the statement of another rule that it comes from, and so on. */
+  readonly origins?: readonly Pick<Clause, 'text' | 'location'>[];
+  /** For an inherited grant: it holds only if these rules allow the client too. */
+  readonly provisos?: readonly Proviso[];
   /** For associations: the path begins at the other end (`target`). Without a path, the conditions are about that end. */
   readonly isFromTarget: boolean;
   /** Without any, the entity itself is the subject. Null: there is no path, so the clause is about everybody. */
@@ -86,6 +94,12 @@ export interface Clause {
   readonly isOfDeletion?: boolean;
   /** A module states it, and not the app. */
   readonly isBuiltIn?: boolean;
+}
+
+/** A rule that limits one grant, such as the denials that an inherited grant brings along. */
+export interface Proviso extends Rule {
+  /** For associations: all its clauses are about the other end. */
+  readonly isAtTarget: boolean;
 }
 
 /** Conditions on the entity of the client. `callers.ts` decides them. */
