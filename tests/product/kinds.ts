@@ -8,6 +8,7 @@ export const kinds = {
     'accounts',
     'no accounts',
     'no rules',
+    'a strict schema',
     'a key',
     'a unique property',
     'a default',

@@ -194,6 +194,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     accounts: app.hasAccounts,
     'no accounts': !app.hasAccounts,
     'no rules': !app.hasRules,
+    'a strict schema': app.isStrict,
     'a key': app.types.some(({ key }) => key === 'code'),
     'a unique property': properties.some(({ isUnique }) => isUnique),
     'a default': properties.some((property) => property.default !== undefined),

@@ -26,11 +26,13 @@ export function drawApp(draws: Draws, bounds: Bounds): App {
     ...(isSocial ? socialFields(hasAccounts) : []),
     ...own.flatMap((type, nth) => drawFields(draws, { type, person, earlier: own.slice(0, nth) })),
   ];
+  const hasRules = hasAccounts || draws.chance(0.9);
   let app: App = {
     bounds,
     isSocial,
     hasAccounts,
-    hasRules: hasAccounts || draws.chance(0.9),
+    hasRules,
+    isStrict: hasRules && draws.isOfLateSeed && draws.aside.chance(0.6),
     person,
     types,
     abstractTypes: [],

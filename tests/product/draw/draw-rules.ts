@@ -4,6 +4,7 @@ import {
   fieldsOf,
   type App,
   type Condition,
+  type EntityType,
   type Field,
   type Property,
   type Rule,
@@ -20,13 +21,14 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
     drawRule(draws, app, { type: name, paths: pathsFrom(app, name, draws.pick([2, 2, 3])), probability, richness });
   // If people cannot sign up, little else happens.
   const rarely = name === app.person ? 0.3 : 1;
-  const rules = {
+  const stated = {
     read: rule(0.7 * rarely, rarely),
     write: rule(0.7, 0.6 * rarely),
     create: rule(0.1, 0.3 * rarely),
     update: rule(0.1, 0.5),
     delete: rule(0.3, 0.6),
   };
+  const rules = app.isStrict ? forStrictApp(draws.aside, stated, 0.25 * rarely) : stated;
   const withRules = (property: Property): Property => ({
     ...property,
     read: property.name === 'secret' ? rule(0.9) : undefined,
@@ -53,6 +55,20 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
     throughs: app.throughs.map((list) =>
       list.type === name && !list.isBuiltIn ? { ...list, read: rule(0.3, 0.4) } : list,
     ),
+  };
+}
+
+/** Opens what has no grant, unless the author forgets it. A grant to nobody beside `write` would be an error. */
+function forStrictApp(draws: Draws, rules: EntityType['rules'], forgetting: number): EntityType['rules'] {
+  const opened = (rule: Rule = []): Rule =>
+    rule.some(({ isDenial }) => !isDenial) || draws.chance(forgetting) ? rule : [...rule, { paths: ['everybody'] }];
+  const adding = (rule: Rule): Rule => rule?.filter(({ paths }) => paths.length > 0);
+  return {
+    read: opened(rules.read),
+    write: opened(rules.write),
+    create: adding(rules.create),
+    update: adding(rules.update),
+    delete: adding(rules.delete),
   };
 }
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { Random } from '#tests/simulation/random.ts';
 
 const earlySeedMax = 999;
+const lateSeedMin = 2_000;
 
 /** The random choices of one step. They change little when other steps are left out, so that a failure can shrink. */
 export class Draws extends Random {
@@ -25,6 +26,11 @@ export class Draws extends Random {
   /** Early seeds draw nothing that would change the course of their runs, so that they keep their kinds when a feature is added. */
   get isOfEarlySeed(): boolean {
     return this.#seed <= earlySeedMax;
+  }
+
+  /** Only late seeds draw strict schemas and inherited rules, for the same reason. */
+  get isOfLateSeed(): boolean {
+    return this.#seed >= lateSeedMin;
   }
 
   newTag(): string {

@@ -112,6 +112,8 @@ export interface App {
   readonly hasAccounts: boolean;
   /** False: there is no `@subject`, and everybody is an operator. */
   readonly hasRules: boolean;
+  /** The schema has `@strict`. */
+  readonly isStrict: boolean;
   /** The type of the people. Its key is `handle`. */
   readonly person: string;
   readonly types: readonly EntityType[];
@@ -156,9 +158,13 @@ export function drawnPropertiesOf(app: App, type: string): readonly Property[] {
 export const throughOf = (app: App, name: string): Through | undefined =>
   app.throughs.find((each) => each.name === name);
 
-/** Grants of a right to change replace those of `write`. Denials add up. */
+/** Grants of a right to change replace those of `write`, unless the app is strict. Denials add up. */
 export function ruleOf(app: App, type: string, right: Right): readonly Statement[] {
-  const { [right]: own = [], write = [] } = typeOf(app, type).rules;
+  const { rules, isBuiltIn } = typeOf(app, type);
+  const { [right]: own = [], write = [] } = rules;
+  // A grant to nobody takes the place of the default. The rules that come with accounts keep their meaning.
+  if (app.isStrict && !(isBuiltIn && app.hasAccounts))
+    return [...own, ...(right === 'read' ? [] : write), { paths: [] }];
   if (right === 'read') return own;
   return [...own, ...write.filter(({ isDenial }) => isDenial || own.every((statement) => statement.isDenial))];
 }

@@ -27,6 +27,7 @@ export function schemaOf(app: App): string {
     withNewNames(app, `extend type ${app.person} { portrait: ${builtInType(app, 'PrivatePicture')} }`),
     ...app.namesakes.map((each) => namesakeText(app, each)),
     fixedPart,
+    ...(app.isStrict ? strictPart(app) : []),
   ].join('\n');
 }
 
@@ -45,6 +46,15 @@ extend type Mutation {
   describe(query: String!, id: ID!, fields: [String!]!): Boolean
   orderJobs(jobs: JSON!): Boolean
 }`;
+
+/** The types that the model does not know stay open. */
+function strictPart({ namesakes }: App): string[] {
+  const open = ['Mark', ...namesakes.filter(({ kind }) => kind === 'entity').map(({ name }) => name)];
+  return [
+    'extend schema @strict',
+    ...open.map((name) => `extend type ${name} @access(read: ["everybody"], write: ["everybody"])`),
+  ];
+}
 
 function namesakeText(app: App, { name, kind }: App['namesakes'][number]): string {
   if (kind === 'entity') return `type ${name} @entity { logo: ${builtInType(app, 'Picture')} }`;
