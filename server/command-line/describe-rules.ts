@@ -7,6 +7,7 @@ import {
   goesOnAfterList,
   noRule,
   propertyRights,
+  textsOf,
 } from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
@@ -87,10 +88,10 @@ function table(head: readonly string[], rows: readonly Row[], writers: string): 
 
 function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[] {
   const grouped = (clauses: readonly Clause[]): readonly string[] => {
-    const { plain = [], others = [] } = Object.groupBy(clauses, ({ where, caller }) =>
-      where.length === 0 && caller === undefined ? 'plain' : 'others',
+    const { plain = [], others = [] } = Object.groupBy(textsOf(clauses), (text) =>
+      text.includes(' ') ? 'others' : 'plain',
     );
-    return [plain.map(({ text }) => text).join(', '), ...others.map(({ text }) => text)].filter(Boolean);
+    return [plain.join(', '), ...others].filter(Boolean);
   };
   const granted = grants === null ? [byDefault] : grants.length === 0 ? ['nobody'] : grouped(grants);
   return [...granted, ...grouped(denials).map((text) => `but not ${text}`)];

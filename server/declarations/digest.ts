@@ -62,19 +62,24 @@ function withoutNewest(key: string, value: unknown): unknown {
   return key === 'newest' ? undefined : asFormerCondition(key, value);
 }
 
+/** Equal for clauses that mean the same, however they are written. */
+export function clauseKey({ isFromTarget, steps, where, caller, provisos = [] }: Clause): string {
+  return [
+    isFromTarget,
+    ...(steps?.map(({ type }) => type) ?? ['*']),
+    ...where.map((each) => JSON.stringify(each, withoutNewest)).toSorted(),
+    ...(caller === undefined ? [] : [caller.key]),
+    ...provisos.map((each) => JSON.stringify([each.isAtTarget, textsOf(each)])),
+  ].join(' ');
+}
+
+function textsOf({ grants, denials }: Rule): unknown {
+  const granted = grants && grants.map(clauseKey).toSorted();
+  return denials.length === 0 ? granted : { granted, denied: denials.map(clauseKey).toSorted() };
+}
+
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
 function canonicalRules({ subject, types, properties, associations, actions, isStrict }: AccessRules): unknown {
-  const clauseText = ({ isFromTarget, steps, where, caller }: Clause): string =>
-    [
-      isFromTarget,
-      ...(steps?.map(({ type }) => type) ?? ['*']),
-      ...where.map((each) => JSON.stringify(each, withoutNewest)).toSorted(),
-      ...(caller === undefined ? [] : [caller.key]),
-    ].join(' ');
-  const textsOf = ({ grants, denials }: Rule): unknown => {
-    const granted = grants && grants.map(clauseText).toSorted();
-    return denials.length === 0 ? granted : { granted, denied: denials.map(clauseText).toSorted() };
-  };
   const ifStated = (rule: Rule): readonly unknown[] => (isOpen(rule) ? [] : [textsOf(rule)]);
   const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
     entries.toSorted(([left], [right]) => (left < right ? -1 : 1));

@@ -21,6 +21,7 @@ const samples: Readonly<Record<string, readonly [given: string, type: string]>> 
   index: ['', 'String'],
   propertiesOf: ['(association: "has")', 'String'],
   search: ['', 'String'],
+  strict: ['', 'String'],
   subject: ['', 'String @unique'],
   through: ['(paths: ["boxes"])', '[Box!]!'],
   unique: ['', 'String'],
@@ -59,6 +60,7 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
     ['extend input DeleteInput { x: TYPE HERE }', ''],
     ['input Unused { x: TYPE HERE }', ''],
   ],
+  SCHEMA: [['extend schema HERE', 'strict']],
   SCALAR: [['extend scalar DateTime HERE', '']],
   ENUM_VALUE: [
     ['enum Size { BIG HERE } extend type Box { size: Size }', 'was'],
@@ -72,7 +74,8 @@ function read(sdl: string) {
     const model = JSON.stringify({ ...declarations, modules: null }, (_, value: unknown) =>
       value instanceof Map ? [...value] : value,
     );
-    return { model, reports: warnings };
+    // These are about directives that are missing. `rule-warnings.ci.test.ts` tests them.
+    return { model, reports: warnings.filter((text) => !/no rule says|visitors can list/.test(text)) };
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error;
     return { model: null, reports: error.message.split('\n') };

@@ -1,19 +1,18 @@
 /** Reads the argument `caller` of `@access` and `@deny`, and the rules of actions, which have no other. */
 import { Kind, print } from 'graphql';
-import type { ConstDirectiveNode, ConstValueNode, DocumentNode, ObjectTypeDefinitionNode } from 'graphql';
-import type { Declarations } from '#server/graph/declarations.ts';
+import type { ConstDirectiveNode, ConstValueNode, DocumentNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
-import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
-import { isOpen, noRule } from '#server/graph/rules/access-rules.ts';
-import type { AccessRules, CallerCondition, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { noRule } from '#server/graph/rules/access-rules.ts';
+import type { AccessRules, CallerCondition, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, sendingPictures } from '#server/graph/rules/actions.ts';
-import { leafConditions } from '#server/graph/rules/logic.ts';
-import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { entityTypeName } from '#server/graph/schema-names.ts';
 import { builtInName } from './later-files.ts';
 import type { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { accessOf, directiveValue, locationOf } from './type-nodes.ts';
 import { asFormerCondition } from '#server/graph/query/former-texts.ts';
+import type { RuleContext } from './rule-paths.ts';
+import { UnprotectedRoles } from './unprotected-roles.ts';
 
 /** It asks about the account, unless the type of people has a field of this name. */
 const ofAccount = 'hasConfirmedEmail';
@@ -39,10 +38,7 @@ export function statementsOfActions({ definitions }: DocumentNode): readonly Act
   });
 }
 
-interface CallerOptions {
-  readonly declared: Pick<Declarations, 'entities' | 'associations'>;
-  readonly objects: ReadonlyMap<string, ObjectTypeDefinitionNode>;
-  readonly subject: SubjectProperty | null;
+interface CallerOptions extends RuleContext {
   readonly where: RuleWhere;
   readonly errors: SchemaErrors;
 }
@@ -109,19 +105,15 @@ export class CallerReader {
     return rules;
   }
 
-  /** People who can set their own role make themselves moderators, at the latest when they sign up. */
-  warnOfUnprotected({ properties }: AccessRules): void {
+  warnOfUnprotected(rules: AccessRules): void {
     const { declared, errors, subject } = this.#options;
-    if (subject === null) return;
-    for (const property of declared.entities.get(subject.type)?.properties.values() ?? []) {
-      if (!isOpen(properties.get(subject.type)?.get(property.name)?.write ?? noRule)) continue;
-      const indexes = new Set([valueForm(property).key, sortForm(property).key]);
-      const asks = ({ where }: CallerCondition) =>
-        leafConditions(where).some((each) => 'property' in each && indexes.has(each.property));
-      const [first] = this.#read.entries().find(([, caller]) => asks(caller)) ?? [];
-      if (first !== undefined && property.name !== subject.property)
-        errors.warn(first, `people can set their own ${propertyName(property)}: protect it with @access(write: [])`);
-    }
+    const roles = new UnprotectedRoles(declared, rules);
+    const reported = new Set<string>();
+    for (const [node, { where, isOfDenial }] of this.#read)
+      for (const warning of roles.in(where, subject?.type ?? '', isOfDenial)) {
+        if (!reported.has(warning)) errors.warn(node, warning);
+        reported.add(warning);
+      }
   }
 }
 

@@ -188,7 +188,7 @@ test('an app that has defined @deny for itself keeps a valid schema, and gets no
 test('warns of a condition on the caller that people can make true themselves', () => {
   const warningsWith = (rule: string): string => {
     const text = `${person}
-      extend type Person { isBanned: Boolean @index ${rule} }
+      extend type Person @access(read: ["everybody"], write: ["self"]) { isBanned: Boolean @index ${rule} }
       extend type Mutation @deny(caller: { isBanned: { eq: true } })`;
     return JSON.stringify(readDeclarations({ text }).warnings);
   };

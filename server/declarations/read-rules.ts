@@ -1,29 +1,31 @@
-/** Reads the access rules from the directives `@subject`, `@access` and `@deny`. */
+/** Reads the access rules from the directives `@strict`, `@subject`, `@access` and `@deny`. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { accessOf, directiveOf, directiveText, directiveValue, locationOf, rightsIn } from './type-nodes.ts';
-import { isOneOf, joinTypes, typesIn, keySpaces } from '#server/graph/declarations.ts';
+import { joinTypes, typesIn, keySpaces } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import {
   associationRights,
   entityRights,
-  goesOnAfterList,
-  isForAll,
   isOpen,
   mapValues,
   noRule,
   propertyRights,
 } from '#server/graph/rules/access-rules.ts';
-import type { AccessRules, AccessStep, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import type { AccessRules, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
 import { CallerReader, statementsOfActions, typesOfActions } from './read-callers.ts';
 import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
+import { RuleExpander } from './inherited-rules.ts';
+import { isBuiltIn as isInBuiltInFile } from './later-files.ts';
+import { RulePaths, type Ends, type RuleContext } from './rule-paths.ts';
+import { warnOfRules } from './rule-warnings.ts';
+import { Stated, type StatedClause } from './stated-rules.ts';
 
-type Objects = ReadonlyMap<string, ObjectTypeDefinitionNode>;
-/** With the stored names. */
-type Declared = Pick<Declarations, 'entities' | 'associations'>;
+type Objects = RuleContext['objects'];
+type Declared = RuleContext['declared'];
 
 /** One directive `@access` or `@deny`, and where it is stated. */
 interface Statement {
@@ -40,10 +42,6 @@ const rightsTo = {
   property: propertyRights,
   list: ['read'],
 } as const;
-/** In a path, the name for the other end of an association. */
-const target = 'target';
-/** The longest path. Each step is a look-up, for which the next one has to wait. */
-const stepsMax = 5;
 
 interface RulesOptions {
   readonly declared: Declared;
@@ -62,17 +60,28 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
   const subject = subjectIn(objects, options.declared, options.errors);
   const statements = [...objects].flatMap(([name, object]) => (typesOfActions.has(name) ? [] : statementsOf(object)));
   const ofActions = statementsOfActions(typeDefs);
-  const isStrict = typeDefs.definitions.some(
-    (each) =>
-      (each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION) &&
-      directiveOf(each, 'strict') !== undefined,
-  );
+  const strict = typeDefs.definitions
+    .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
+    .flatMap((each) => directiveOf(each, 'strict') ?? []);
+  const isStrict = strict.length > 0;
   if (!isStrict && subject === null && statements.length + ofActions.length === 0) return undefined;
   const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared) };
   const callers = new CallerReader(known);
   const reader = new RuleReader({ ...known, callers });
   for (const statement of statements) reader.add(statement);
   const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: callers.rulesOfActions(ofActions) }) };
+  const directives = [
+    ...strict,
+    ...objects
+      .values()
+      .flatMap((object) => [object, ...(object.fields ?? [])].flatMap((each) => directiveOf(each, 'subject') ?? [])),
+    ...[...statements, ...ofActions].map(({ directive }) => directive),
+  ];
+  warnOfRules(
+    rules,
+    { ...known, types: reader.types, properties: reader.properties },
+    directives.find((each) => !isInBuiltInFile(each)),
+  );
   callers.warnOfUnprotected(rules);
   return rules;
 }
@@ -110,80 +119,54 @@ function statementsOf(object: ObjectTypeDefinitionNode): readonly Statement[] {
   return [...own, ...ofFields];
 }
 
-/** The grants and denials of one type, property or association, by the arguments that state them. */
-class Stated {
-  readonly grants = new Map<string, readonly Clause[]>();
-  readonly denials = new Map<string, readonly Clause[]>();
-  /** The arguments of `@access` that were stated without conditions, each with the type for which it was. */
-  readonly unconditional = new Set<string>();
-
-  /** A module states some of it, so it means the same in a strict schema. */
-  isBuiltIn = false;
-
-  /** The rule of a type in a strict schema. */
-  strictRule(right: string, general = ''): Rule {
-    const grants = [general, right].flatMap((each) => this.grants.get(each) ?? []);
-    const { denials } = this.rule(right, general);
-    const isOpenToAll = grants.some(isForAll) || (this.isBuiltIn && !this.grants.has(right));
-    return { grants: right === 'read' && isOpenToAll ? null : grants, denials };
-  }
-
-  /** `general`: the argument whose grants apply if the right has none of its own. Its denials always apply. */
-  rule(right: string, general = ''): Rule {
-    const grants = this.grants.get(right) ?? this.grants.get(general) ?? null;
-    return {
-      grants: right === 'read' && grants?.some(isForAll) ? null : grants,
-      denials: [right, general].flatMap((each) => this.denials.get(each) ?? []),
-    };
-  }
-}
-
-/** Where paths begin, by stored names. `other`: for an association, the types at its other end. */
-interface Ends {
-  readonly type: string;
-  readonly other: string | null;
+interface StatedEnds extends Ends {
   /** For an association that starts at several types: those that state the directive, unless all do. */
   readonly only?: readonly string[];
 }
 
-interface ReaderOptions extends RulesOptions {
-  readonly objects: Objects;
-  readonly subject: SubjectProperty | null;
+interface ReaderOptions extends RulesOptions, RuleContext {
   readonly isStrict: boolean;
   readonly where: RuleWhere;
   readonly callers: CallerReader;
 }
 
 class RuleReader {
+  readonly types = new Map<string, Stated>();
+  readonly properties = new Map<string, Map<string, Stated>>();
   readonly #options: ReaderOptions;
-  readonly #types = new Map<string, Stated>();
-  readonly #properties = new Map<string, Map<string, Stated>>();
-  readonly #associations = new Map<string, { readonly field: string; readonly stated: Stated }>();
+  readonly #paths: RulePaths;
+  readonly #associations = new Map<
+    string,
+    { readonly field: string; readonly stated: Stated; readonly isSymmetric: boolean }
+  >();
   readonly #lists = new Map<string, Map<string, Stated>>();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
+    this.#paths = new RulePaths(options);
   }
 
   rules(): AccessRules {
     const { subject, isStrict, declared } = this.#options;
-    if (isStrict) for (const type of declared.entities.keys()) present(this.#types, type, new Stated());
-    const rule = isStrict ? 'strictRule' : 'rule';
+    const expander = new RuleExpander({ ...this.#options, types: this.types });
+    const ofType = (type: string) => ({
+      read: expander.ofType(type, 'read'),
+      create: expander.ofType(type, 'create'),
+      update: expander.ofType(type, 'update'),
+      delete: expander.ofType(type, 'delete'),
+    });
+    const ofField = (stated: Stated, right: string): Rule => expander.expand(stated.rule(right), right);
     return {
       subject,
       ...(isStrict && { isStrict }),
-      types: mapValues(this.#types, (stated) => ({
-        read: stated[rule]('read'),
-        create: stated[rule]('create', 'write'),
-        update: stated[rule]('update', 'write'),
-        delete: stated[rule]('delete', 'write'),
-      })),
-      properties: mapValues(this.#properties, (byName) =>
-        mapValues(byName, (stated) => ({ read: stated.rule('read'), write: stated.rule('write') })),
+      types: new Map((isStrict ? declared.entities : this.types).keys().map((type) => [type, ofType(type)])),
+      properties: mapValues(this.properties, (byName) =>
+        mapValues(byName, (stated) => ({ read: ofField(stated, 'read'), write: ofField(stated, 'write') })),
       ),
-      lists: mapValues(this.#lists, (byName) => mapValues(byName, (stated) => stated.rule('read'))),
-      associations: mapValues(this.#associations, ({ field, stated }) => {
-        return { field, read: stated.rule('read'), add: stated.rule('add'), remove: stated.rule('remove') };
+      lists: mapValues(this.#lists, (byName) => mapValues(byName, (stated) => ofField(stated, 'read'))),
+      associations: mapValues(this.#associations, ({ field, stated, isSymmetric }) => {
+        const rule = (right: string): Rule => expander.expand(stated.rule(right), right, isSymmetric);
+        return { field, read: rule('read'), add: rule('add'), remove: rule('remove') };
       }),
     };
   }
@@ -195,7 +178,7 @@ class RuleReader {
     const declaration = typeNamed(declared.entities, type);
     if (declaration === undefined) return errors.add(directive, `${type} has ${name}, and is not an @entity type`);
     const property = shownProperties(declaration.properties).get(field ?? '');
-    const association = field === null ? null : this.#associationAt(declaration.type, field);
+    const association = field === null ? null : this.#paths.associationAt(declaration.type, field);
     const isList = object.fields?.some((each) => each.name.value === field && directiveOf(each, 'through')) === true;
     if (field !== null && property === undefined && association === null && !isList)
       return errors.add(directive, `${name}: ${type} has no property or association ${field}`);
@@ -213,8 +196,8 @@ class RuleReader {
         `${type}.${field} has @search, by which everybody who sees the ${type} could find out its words: use a property without it`,
       );
     if (property === undefined && association !== null) return this.#addAssociation(statement, association);
-    const byName = property ? this.#properties : this.#lists;
-    const all = field === null ? this.#types : present(byName, declaration.type, new Map());
+    const byName = property ? this.properties : this.#lists;
+    const all = field === null ? this.types : present(byName, declaration.type, new Map());
     const key = property?.name ?? field ?? declaration.type;
     this.#addClauses(present(all, key, new Stated()), statement, { type: declaration.type, other: null });
   }
@@ -231,7 +214,11 @@ class RuleReader {
         directive,
         `${field} already has an @access at its other end: state all its rules there`,
       );
-    const { stated } = present(this.#associations, type, { field, stated: new Stated() });
+    const { stated } = present(this.#associations, type, {
+      field,
+      stated: new Stated(),
+      isSymmetric: inverse === type,
+    });
     const only = same.map((each) => each.type);
     const others = byType.filter((each) => !only.includes(each.type));
     this.#addClauses(stated, statement, { type: fromType, other: toType, ...(others.length > 0 && { only }) });
@@ -243,7 +230,7 @@ class RuleReader {
     const { declared, objects } = this.#options;
     const object = objects.get(entityTypeName(declared, type));
     return (object === undefined ? [] : statementsOf(object))
-      .filter(({ field }) => field !== null && this.#associationAt(type, field)?.type === association)
+      .filter(({ field }) => field !== null && this.#paths.associationAt(type, field)?.type === association)
       .map(({ directive }) => directive);
   }
 
@@ -266,9 +253,9 @@ class RuleReader {
         errors.warn(directive, `${shared}, and no @access(${right}:) of its own: only operators may ${right} it there`);
   }
 
-  #addClauses(stated: Stated, statement: Statement, ends: Ends): void {
+  #addClauses(stated: Stated, statement: Statement, ends: StatedEnds): void {
     const { directive, object, field } = statement;
-    const { errors, builtIn, callers } = this.#options;
+    const { errors, builtIn, callers, isStrict } = this.#options;
     const isDenial = directive.name.value === 'deny';
     const condition = this.#conditionOf(statement, ends);
     const ofCaller = callers.of(directive);
@@ -280,7 +267,7 @@ class RuleReader {
       const only = isDenial || right === 'read' ? undefined : ends.only;
       const keys = (only ?? typesIn(ends.type)).map((type) => `${right} ${type}`);
       const isUnconditional = !isDenial && condition.text + ofCaller.text === '';
-      if (isUnconditional && keys.some((key) => stated.unconditional.has(key)))
+      if (isUnconditional && !isStrict && keys.some((key) => stated.unconditional.has(key)))
         errors.add(
           directive,
           `${[object.name.value, field ?? []].flat().join('.')} already has such an @access: state all paths in one list`,
@@ -288,23 +275,24 @@ class RuleReader {
       if (isUnconditional) for (const key of keys) stated.unconditional.add(key);
       const scope = only === undefined ? condition : this.#onlyAt(only);
       // GraphQL accepts a single value for a list.
-      const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((item): readonly Clause[] => {
-        const text = item.kind === Kind.STRING ? item.value : '';
-        const path = this.#pathOf(text, only ? { ...ends, type: joinTypes(only) } : ends, isDenial);
-        if (typeof path === 'object')
-          return [
-            {
-              ...path,
-              ...ofCaller,
-              text: text + scope.text + ofCaller.text,
-              location: locationOf(item),
-              where: scope.where,
-              isBuiltIn,
-            },
-          ];
-        errors.add(item, `${right}: ${JSON.stringify(text)} ${path}`);
-        return [];
+      const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((node): readonly StatedClause[] => {
+        const written = node.kind === Kind.STRING ? node.value : '';
+        const path = this.#paths.read(written, only ? { ...ends, type: joinTypes(only) } : ends, isDenial);
+        if (typeof path === 'string') {
+          errors.add(node, `${right}: ${JSON.stringify(written)} ${path}`);
+          return [];
+        }
+        const { inherits, ...route } = path;
+        const text = written + scope.text + ofCaller.text;
+        return [
+          {
+            node,
+            inherits,
+            clause: { ...route, ...ofCaller, text, location: locationOf(node), where: scope.where, isBuiltIn },
+          },
+        ];
       });
+      if (!isDenial) stated.lists.set(right, value);
       const all = isDenial ? stated.denials : stated.grants;
       all.set(right, [...(all.get(right) ?? []), ...clauses]);
     }
@@ -331,49 +319,6 @@ class RuleReader {
       this.#options.errors.add(value, `where of @${directive.name.value} is invalid: ${error.message}`);
       return { text, where: [] };
     }
-  }
-
-  /** Returns an error message if the path is invalid. */
-  #pathOf(text: string, { type, other }: Ends, isDenial: boolean): Pick<Clause, 'isFromTarget' | 'steps'> | string {
-    const { declared, subject } = this.#options;
-    if (text === 'everybody' && this.#associationAt(type, text) === null) return { isFromTarget: false, steps: null };
-    if (subject === null)
-      return 'needs to know whom a token stands for: mark one property with @subject, such as handle: String! @subject';
-    const isFromTarget = other !== null && (text === target || text.startsWith(`${target}.`));
-    const names = (isFromTarget ? text.slice(target.length + 1) : text === 'self' ? '' : text).split('.');
-    const steps: AccessStep[] = [];
-    let at = isFromTarget ? other : type;
-    for (const name of names[0] === '' ? [] : names) {
-      const association = this.#associationAt(at, name) ?? this.#inverseAt(at, name);
-      if (association === null) return `leads nowhere: ${entityTypeName(declared, at)} has no association ${name}`;
-      steps.push({ type: association.type, single: association.single });
-      at = association.toType;
-    }
-    if (steps.length > stepsMax) return `has ${steps.length} steps; at most ${stepsMax} are followed`;
-    if (!isOneOf(at, subject.type))
-      return `leads to a ${entityTypeName(declared, at)}, and tokens stand for a ${entityTypeName(declared, subject.type)}`;
-    if (isDenial && goesOnAfterList({ steps }))
-      return 'goes on after a list, of which only a part is followed: a denial must miss nobody';
-    return { isFromTarget, steps };
-  }
-
-  /** `types`: if there are several, the fields of all of them must be the same association. */
-  #associationAt(types: string, name: string): AssociationDeclaration | null {
-    const { declared, objects } = this.#options;
-    const found = typesIn(types).map((type) => {
-      const field = objects.get(entityTypeName(declared, type))?.fields?.find((each) => each.name.value === name);
-      return field && directiveText(directiveOf(field, 'association'), 'type');
-    });
-    const [association, ...others] = new Set(found);
-    return (others.length === 0 && association && typeNamed(declared.associations, association)) || null;
-  }
-
-  /** The other direction of an association may have no field. A step can name its type instead. */
-  #inverseAt(types: string, name: string): AssociationDeclaration | null {
-    const association = typeNamed(this.#options.declared.associations, name);
-    return association !== undefined && typesIn(types).every((type) => isOneOf(association.fromType, type))
-      ? association
-      : null;
   }
 }
 

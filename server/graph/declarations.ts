@@ -201,7 +201,10 @@ export function associationsFrom(declarations: Declarations, type: EntityType): 
 }
 
 /** The declaration of a type that must be declared: the command that names it was validated, or the graph holds an edge of it. */
-export function declaredAssociation(declarations: Declarations, type: AssociationType): AssociationDeclaration {
+export function declaredAssociation(
+  declarations: Pick<Declarations, 'associations'>,
+  type: AssociationType,
+): AssociationDeclaration {
   const declaration = declarations.associations.get(type);
   assert(declaration !== undefined, `the association type ${type} is not declared`);
   return declaration;
@@ -209,7 +212,7 @@ export function declaredAssociation(declarations: Declarations, type: Associatio
 
 /** The declaration of the type that is written at the other end; null if nothing is. Asserts that both declarations agree. */
 export function declaredInverse(
-  declarations: Declarations,
+  declarations: Pick<Declarations, 'associations'>,
   association: AssociationDeclaration,
 ): AssociationDeclaration | null {
   if (association.inverse === null) return null;

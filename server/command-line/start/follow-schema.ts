@@ -64,7 +64,14 @@ export class SchemaFollower {
     const { signal } = this.#change;
     this.#work = this.#writeFunctionTypes(signal)
       .then(() => this.#updateSchema(signal))
+      .then(() => this.#warn(signal))
       .catch(() => {});
+  }
+
+  /** The nodes log these warnings too, but into their files. */
+  async #warn(signal: AbortSignal): Promise<void> {
+    if (this.#files.size === 0) return;
+    for (const warning of (await this.#check([], signal)).warnings) this.#options.say(`Warning: ${warning}`);
   }
 
   /** A node that is being restarted still starts. */
@@ -101,7 +108,8 @@ export class SchemaFollower {
       return say(`${names} has no types any more. The nodes go on with those that they have.`);
     // Also if the functions have errors: their author needs the types to correct them.
     await this.#writeFunctionTypes(signal);
-    const { errors, warnings, findings } = await this.#check(signal);
+    const urls = supervisor.nodes.map(({ url }) => url).join(',');
+    const { errors, warnings, findings } = await this.#check(['--url', urls], signal);
     if (errors.length > 0) {
       const kept = `${names} changed, but nodes cannot use it. They go on with what they have.`;
       return say([kept, ...errors].join('\n'));
@@ -144,9 +152,8 @@ export class SchemaFollower {
     return changed.map((file) => relative(this.#options.ownSchema.workingFolder, file)).join(', ');
   }
 
-  async #check(signal: AbortSignal) {
-    const urls = this.#options.supervisor.nodes.map(({ url }) => url).join(',');
-    const { text, failed } = await this.#run(['check', '--json', '--url', urls], signal);
+  async #check(flags: readonly string[], signal: AbortSignal) {
+    const { text, failed } = await this.#run(['check', '--json', ...flags], signal);
     if (failed && !text.startsWith('{')) throw new Error(text);
     return JSON.parse(text) as {
       readonly errors: readonly string[];

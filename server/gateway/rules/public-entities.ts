@@ -26,7 +26,10 @@ export class PublicEntities {
       isPaired: (type) => history.isPaired(type),
     });
     this.#scanned = new ScannedReader(reader, declarations);
-    this.#conditionsOf = oncePer(({ grants }: Rule) => ofVisitor.ofRule({ grants, denials: [] }));
+    // A proviso may deny to a person what visitors get.
+    this.#conditionsOf = oncePer(({ grants }: Rule) =>
+      grants === null ? [] : ofVisitor.ofAny(grants.filter(({ provisos }) => !provisos?.length)),
+    );
   }
 
   mayHaveSome(rule: Rule): boolean {

@@ -18,9 +18,10 @@ import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import { GraphOverlay } from './graph-overlay.ts';
 import { RuleCheck } from './rule-check.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
-import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
+import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
+import { refuseUndeclared } from './strict-writes.ts';
 
 /** An association, from the end whose field has the rules. */
 interface ChangedEdge {
@@ -121,7 +122,15 @@ export class CommandAuthorization {
     if (this.#refusal !== null) throw this.#refusal;
   }
 
+  /** Undefined: the entity does not exist for the subject. */
+  #typeOf(reference: EntityReference): string | undefined {
+    if (typeof reference === 'number') return this.#see(reference)?.type;
+    const operation = this.#operations[reference.created];
+    return isCreation(operation) ? operation.type : undefined;
+  }
+
   #authorize(operation: Operation): void {
+    if (this.#rules.isStrict) refuseUndeclared(this.#draft.declarations, operation, (id) => this.#typeOf(id));
     switch (operation.kind) {
       case 'create-entity':
       case 'put-entity':
@@ -185,11 +194,14 @@ export class CommandAuthorization {
     return typeof reference === 'number' && this.hidden.has(reference);
   }
 
-  /** Associations may have a time in the future, such as the date of an event, unless a module refuses that. */
+  /** Associations may have a time in the future, such as the date of an event, unless the schema is strict or a module refuses that. */
   #authorizeTime({ time, type }: OperationOf<'add-association'>): void {
     if (time === null || time <= this.#draft.now + clockErrorMsMax) return;
     const declaration = declaredAssociation(this.#draft.declarations, type);
-    if (this.#draft.declarations.modules?.some((module) => module.refusesFutureTime?.(declaration)))
+    if (
+      this.#rules.isStrict ||
+      this.#draft.declarations.modules?.some((module) => module.refusesFutureTime?.(declaration))
+    )
       this.#refuse(`give this ${associationName(declaration)} a time in the future`);
   }
 
@@ -293,7 +305,8 @@ export class CommandAuthorization {
     const { from, to } = edge;
     // The evaluation refuses with NOT_FOUND.
     if ((this.#isHidden(from) || this.#isHidden(to)) && edge.mayBeHidden !== true) return;
-    const isLater = ({ steps, isFromTarget, where, caller }: Clause): boolean =>
+    const isLater = ({ steps, isFromTarget, where, caller, provisos = [] }: Clause): boolean =>
+      provisos.some(({ isAtTarget }) => !this.#hadSubject || typeof (isAtTarget ? to : from) !== 'number') ||
       (caller !== undefined && !this.#hadSubject) ||
       (steps !== null && typeof (isFromTarget ? to : from) !== 'number') ||
       (where.length > 0 && typeof from !== 'number');
@@ -364,7 +377,7 @@ export class CommandAuthorization {
   #refuse(what: string, rule = noRule): void {
     const { subject } = this.#rules;
     if (subject === null) {
-      const why = clausesOf(rule).length === 0 ? ': only operators may' : explained(rule);
+      const why = clausesOf(rule).length === 0 && rule.missing === undefined ? ': only operators may' : explained(rule);
       this.#refusal ??= new Refusal('FORBIDDEN', `you may not ${what}${why}`);
       return;
     }

@@ -6,6 +6,7 @@ import { assert } from '../errors.ts';
 import type { EntityReference } from './command.ts';
 import { isDoomedByCommand, type DeletionScope } from '../deletion/doomed.ts';
 import { nameOf, Refusal } from './refusal.ts';
+import { explained } from '../rules/access-rules.ts';
 
 /** The inputs of an operation: the draft, the results of earlier operations, and values that only the leader can give. */
 export interface EvaluationContext extends DeletionScope {
@@ -29,7 +30,10 @@ export function existingEntity(
   if (entity === null || (expectedType !== null && !isOneOf(expectedType, entity.type))) {
     const missing =
       expectedType === null ? 'such entity any more' : nameOf(context.draft.declarations, { type: expectedType, id });
-    throw new Refusal('NOT_FOUND', `there is no ${missing}`);
+    // The reason depends only on the type that the client has named, so it does not show whether the entity exists.
+    const read = context.draft.declarations.rules?.types.get(expectedType ?? '')?.read;
+    const reason = read?.missing === undefined ? '' : explained(read);
+    throw new Refusal('NOT_FOUND', `there is no ${missing}`, `there is no ${missing}${reason}`);
   }
   if (entity.deletingKey !== null)
     throw new Refusal('NOT_FOUND', `${nameOf(context.draft.declarations, entity)} is being deleted`);

@@ -48,6 +48,8 @@ export interface Rule {
   /** Empty: nobody. Null: everybody, but for changes, the subject must have an entity. */
   readonly grants: readonly Clause[] | null;
   readonly denials: readonly Clause[];
+  /** A strict schema states no grant. This says which directive is missing. */
+  readonly missing?: string;
   /** It is already adapted to the deletions that are under way (`during-deletion.ts`). */
   readonly isAdapted?: boolean;
 }
@@ -60,13 +62,24 @@ export function isOpen({ grants, denials }: Rule): boolean {
   return grants === null && denials.length === 0;
 }
 
-export function clausesOf({ grants, denials }: Rule): readonly Clause[] {
-  return [...(grants ?? []), ...denials];
+/** With those of its provisos. */
+export function clausesOf(rule: Rule): readonly Clause[] {
+  return [...(rule.grants ?? []), ...rule.denials, ...provisosOf(rule).flatMap(clausesOf)];
+}
+
+export function provisosOf({ grants }: Rule): readonly Proviso[] {
+  return grants?.flatMap(({ provisos = [] }) => provisos) ?? [];
+}
+
+/** Each text once: all clauses that one grant inherits have the same. */
+export function textsOf(clauses: readonly Clause[]): readonly string[] {
+  return [...new Set(clauses.map(({ text }) => text))];
 }
 
 /** The end of a refusal, so that the author of an app need not guess which rule has refused. */
-export function explained({ grants, denials }: Rule): string {
-  const textOf = (clauses: readonly Clause[]): string => clauses.map(({ text }) => text).join(', ') || 'nobody';
+export function explained({ grants, denials, missing }: Rule): string {
+  if (missing !== undefined) return ` (the schema is strict, and ${missing})`;
+  const textOf = (clauses: readonly Clause[]): string => textsOf(clauses).join(', ') || 'nobody';
   const parts = [grants && `allows it to: ${textOf(grants)}`, denials.length > 0 && `denies it to: ${textOf(denials)}`];
   return parts.some(Boolean) ? ` (the schema ${parts.filter(Boolean).join('; it ')})` : '';
 }
@@ -113,8 +126,8 @@ export interface CallerCondition {
 }
 
 /** Whether the clause holds for every client and entity. */
-export function isForAll({ steps, where, caller }: Clause): boolean {
-  return steps === null && where.length === 0 && caller === undefined;
+export function isForAll({ steps, where, caller, provisos = [] }: Clause): boolean {
+  return steps === null && where.length === 0 && caller === undefined && provisos.length === 0;
 }
 
 export interface AccessStep {

@@ -22,6 +22,7 @@ import {
   clausesOf,
   followedMax,
   noRule,
+  provisosOf,
   readRulesOf,
   type AccessRules,
   type Clause,
@@ -100,6 +101,7 @@ function rulesOfEnds(declarations: Declarations, type: AssociationType): readonl
 
 /** Whether an entity can outlive what hides it. It cannot if it depends on all of that, as a post may on its group. */
 function opensByDeletion(declarations: Declarations, { grants, denials }: Rule): boolean {
+  if (provisosOf({ grants, denials }).some((proviso) => opensByDeletion(declarations, proviso))) return true;
   const pathsOf = ({ where, caller }: Clause, excludes: boolean) =>
     excludingPaths([...where, ...(caller?.where ?? [])], { excludes });
   const types = [
@@ -115,6 +117,7 @@ function opensByDeletion(declarations: Declarations, { grants, denials }: Rule):
 
 const adaptedRules = oncePer((declarations: Declarations) => oncePer((rule: Rule) => adapted(declarations, rule)));
 
+/** Provisos are rules too, and are adapted when they are evaluated. */
 function adapted(declarations: Declarations, rule: Rule): Rule {
   const grants = rule.grants?.map((grant) => ({
     ...grant,
@@ -143,7 +146,7 @@ export function amongStaying(declarations: Declarations, where: Conditions): Con
 
 /** Denies the right if the entity from which the rule follows associations will be deleted. The rule of an association has two such ends. */
 function denialAtEnd(declarations: Declarations, rule: Rule, end: Pick<Clause, 'isFromTarget'>): readonly Clause[] {
-  const followed = clausesOf(rule).flatMap(({ isFromTarget, steps, where }) => [
+  const followed = [...(rule.grants ?? []), ...rule.denials].flatMap(({ isFromTarget, steps, where }) => [
     ...(isFromTarget === end.isFromTarget ? (steps ?? []).slice(0, 1).map(({ type }) => type) : []),
     ...(end.isFromTarget
       ? []

@@ -2,7 +2,7 @@
 import type { AssociationType } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
-import { allRules, type AccessRules, type Clause, type Rule } from './access-rules.ts';
+import { allRules, clausesOf, type AccessRules, type Clause, type Rule } from './access-rules.ts';
 
 /** The association types of which a missing edge could give somebody a right. */
 export const excludingTypes = oncePer(
@@ -11,7 +11,7 @@ export const excludingTypes = oncePer(
 
 /** Whether somebody may gain the right when an association is removed, or their own entity, without which no ban applies. */
 export const dependsOnAbsence = oncePer(
-  (rule: Rule): boolean => typesOfRule(rule).length > 0 || rule.denials.some(({ caller }) => caller !== undefined),
+  (rule: Rule): boolean => typesOfRule(rule).length > 0 || clausesOf(rule).some(({ caller }) => caller?.isOfDenial),
 );
 
 function typesOfRule({ grants, denials }: Rule): readonly AssociationType[] {
@@ -23,8 +23,9 @@ export function typesOfDenial({ steps, where, caller }: Clause): readonly Associ
   return [...(steps ?? []).map(({ type }) => type), ...typesOfConditions(conditions, { excludes: true })];
 }
 
-export function typesOfGrant({ where, caller }: Clause): readonly AssociationType[] {
-  return typesOfConditions([...where, ...(caller?.where ?? [])], { excludes: false });
+export function typesOfGrant({ where, caller, provisos = [] }: Clause): readonly AssociationType[] {
+  const conditions = [...where, ...(caller?.where ?? [])];
+  return [...typesOfConditions(conditions, { excludes: false }), ...provisos.flatMap(typesOfRule)];
 }
 
 /**

@@ -9,7 +9,7 @@ import { oncePer } from '../once-per.ts';
 import { touchedBy } from '../query/touched-by.ts';
 import { formsOf } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
-import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Rule } from './access-rules.ts';
+import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Proviso, type Rule } from './access-rules.ts';
 import { edgesDuringDeletion, isExposedByDeletion } from './during-deletion.ts';
 
 /** The rules about the lists of one association type. */
@@ -180,7 +180,15 @@ function grantAtOwner(grant: Clause, back: AssociationDeclaration): Clause | nul
     back.single && each.kind === 'associated' && each.association === back.type ? each.where : null,
   );
   if (!aboutOwner.every((each) => each !== null)) return null;
-  return { ...grant, steps: steps?.slice(1) ?? null, where: aboutOwner.flat() };
+  const provisos = (grant.provisos ?? []).map((proviso) => provisoAtOwner(proviso, back));
+  if (!provisos.every((each) => each !== null)) return null;
+  return { ...grant, steps: steps?.slice(1) ?? null, where: aboutOwner.flat(), provisos };
+}
+
+function provisoAtOwner(proviso: Proviso, back: AssociationDeclaration): Proviso | null {
+  const atOwner = (clauses: readonly Clause[]) => clauses.flatMap((clause) => grantAtOwner(clause, back) ?? []);
+  const moved = { ...proviso, grants: proviso.grants && atOwner(proviso.grants), denials: atOwner(proviso.denials) };
+  return back.single && clausesOf(moved).length === clausesOf(proviso).length ? moved : null;
 }
 
 /** The part of the rule that holds for all listed entities or for none. `back` is single. */
@@ -224,10 +232,15 @@ function symmetricRule({ grants, denials }: Rule): EdgeRule {
 
 /** A clause of an association, seen from the end that states it. */
 export const inParts = oncePer((clause: Clause): EdgeClause => {
-  const always = { ...clause, steps: null, where: [] };
-  if (!clause.isFromTarget) return { from: clause, to: always };
-  if (clause.steps === null) return { from: always, to: clause };
-  return { from: { ...clause, steps: null }, to: { ...clause, where: [] } };
+  const { isFromTarget, steps, where, provisos = [] } = clause;
+  const isWhereAtTarget = isFromTarget && steps === null;
+  const part = (isTarget: boolean): Clause => ({
+    ...clause,
+    steps: isFromTarget === isTarget ? steps : null,
+    where: isWhereAtTarget === isTarget ? where : [],
+    provisos: provisos.filter(({ isAtTarget }) => isAtTarget === isTarget),
+  });
+  return { from: part(false), to: part(true) };
 });
 
 function inReversedParts(clause: Clause): EdgeClause {

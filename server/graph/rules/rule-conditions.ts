@@ -85,8 +85,10 @@ export class RuleConditions {
   ofClause(clause: Clause): Conditions {
     if (!this.concernsClient(clause)) return never;
     let where = this.#ofClauses.get(clause);
-    if (where === undefined)
-      this.#ofClauses.set(clause, (where = conditionsOfClause(this.#declarations, clause, this.#situation)));
+    if (where !== undefined) return where;
+    where = conditionsOfClause(this.#declarations, clause, this.#situation);
+    if (clause.provisos?.length) where = [...where, ...clause.provisos.flatMap((proviso) => this.ofRule(proviso))];
+    this.#ofClauses.set(clause, where);
     return where;
   }
 

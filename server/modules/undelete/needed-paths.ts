@@ -2,7 +2,7 @@
 import { associationsFrom, constrains, isOneOf, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { noRule, readRulesOf, type Rule } from '#server/graph/rules/access-rules.ts';
+import { noRule, provisosOf, readRulesOf, type Rule } from '#server/graph/rules/access-rules.ts';
 import { callersOf } from '#server/graph/rules/callers.ts';
 import { excludingPaths } from '#server/graph/rules/excluding-types.ts';
 
@@ -77,6 +77,7 @@ function ofRule({ grants, denials }: Rule = noRule): PathsOfEnds {
     from.push(...ofConditions(where, { excludes: true }));
     if (steps?.length) (isFromTarget ? to : from).push({ kind: 'denial', types: steps.map(({ type }) => type) });
   }
+  for (const proviso of provisosOf({ grants, denials })) (proviso.isAtTarget ? to : from).push(...ofRule(proviso).from);
   return { from, to };
 }
 

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { readDeclarations } from './read-declarations.ts';
+
+/** The directives of `Comment` are in line 2. */
+function read(ofComment: string, ofPost = '') {
+  const text = `extend schema @strict
+    type Comment @entity ${ofComment} {
+      post: Post! @association(type: "on", inverse: "comments")
+      quoted: [Post!]! @association(type: "quotes")
+      parent: Comment @association(type: "answers")
+    }
+    type Person @entity(key: "name") @subject @access(read: ["everybody"], write: ["self"]) {
+      name: String!
+      blocked: [Person!]! @association(type: "blocks", inverse: "blockedby")
+    }
+    type Post @entity ${ofPost}
+      @access(read: ["author"], write: ["author"])
+      @access(read: ["everybody"], where: { isDraft: { eq: false } })
+      @deny(read: ["author.blocked"]) {
+      isDraft: Boolean @index
+      author: Person! @association(type: "by", inverse: "wrote")
+      best: Comment @association(type: "pins")
+    }`;
+  return readDeclarations({ text }).declarations;
+}
+
+test('an inherited rule becomes the rule that an author would copy', () => {
+  const copied = `@access(read: ["post.author"], delete: ["post.author"])
+    @access(read: ["everybody"], where: { post: { isDraft: { eq: false } } })
+    @deny(read: ["post.author.blocked"], delete: ["post.author.blocked"])`;
+  expect(read('@access(read: ["mayRead(post)"], delete: ["mayUpdate(post)"])').digest).toBe(read(copied).digest);
+});
+
+test.each([
+  ['@access(read: ["mayRead(parent)"])', 'closes a cycle: read of Comment → read of Comment'],
+  ['@access(write: ["mayDelete(self)"])', 'closes a cycle: delete of Comment → delete of Comment'],
+  ['@access(read: ["mayWrite(post)"])', 'is none of mayRead(PATH)'],
+  ['@access(read: ["mayRead(posts)"])', 'Comment has no association posts'],
+  ['@access(read: ["post"])', 'write "mayRead(post)"'],
+  ['@deny(read: ["mayRead(post)"])', 'can only grant'],
+  ['@access(read: ["mayRead(quoted)"])', 'leads through a list'],
+  ['@access(read: ["mayRead(parent.parent.parent.post)"])', 'has 6 steps with those that it inherits'],
+])('%s is refused with its line', (directive, message) => {
+  expect(() => read(directive)).toThrow(/^schema:2: /);
+  expect(() => read(directive)).toThrow(message);
+});
+
+test('a cycle through two types is refused where it closes', () => {
+  expect(() => read('@access(read: ["mayRead(post)"])', '@access(read: ["mayRead(best)"])')).toThrow(
+    'schema:11: mayRead(best) closes a cycle: read of Comment → read of Post → read of Comment',
+  );
+});

@@ -1,0 +1,47 @@
+import type { ASTNode } from 'graphql';
+import type { Clause, EntityRight } from '#server/graph/rules/access-rules.ts';
+import type { Inheritance } from './rule-paths.ts';
+
+/** One text in a list of `@access` or `@deny`. */
+export interface StatedClause {
+  readonly node: ASTNode;
+  /** If it inherits, this has only its `where` and `caller`. */
+  readonly clause: Clause;
+  readonly inherits: Inheritance | undefined;
+}
+
+/** A rule before its inherited grants are expanded. */
+export interface StatedRule {
+  /** Null: none is stated, not even an empty list. */
+  readonly grants: readonly StatedClause[] | null;
+  readonly denials: readonly Clause[];
+}
+
+/** The grants and denials of one type, property or association, by the arguments that state them. */
+export class Stated {
+  readonly grants = new Map<string, readonly StatedClause[]>();
+  readonly denials = new Map<string, readonly StatedClause[]>();
+  /** The last list of each argument of `@access`. */
+  readonly lists = new Map<string, ASTNode>();
+  /** The arguments of `@access` that were stated without conditions, each with the type for which it was. */
+  readonly unconditional = new Set<string>();
+  /** A module states rules here. What it leaves open is meant to be open. */
+  isBuiltIn = false;
+
+  rule(right: string): StatedRule {
+    return {
+      grants: this.grants.get(right) ?? null,
+      denials: this.denials.get(right)?.map(({ clause }) => clause) ?? [],
+    };
+  }
+
+  /** At a type, `write` stands for the three rights to change it. Unless the schema is strict, their own grants replace it. */
+  ruleOfType(right: EntityRight, isStrict: boolean): StatedRule {
+    if (right === 'read') return this.rule(right);
+    const [own, write] = [this.rule(right), this.rule('write')];
+    return {
+      grants: isStrict && own.grants && write.grants ? [...write.grants, ...own.grants] : (own.grants ?? write.grants),
+      denials: [...own.denials, ...write.denials],
+    };
+  }
+}

@@ -1,0 +1,49 @@
+/** What people may not write in a strict app, whatever its rules grant. */
+import { declaredAssociation, type Declarations, type DeclaredProperties } from '../declarations.ts';
+import { credentialsProperty } from '../entity.ts';
+import type { EntityType } from '../identifiers.ts';
+import { associationName, entityTypeName } from '../schema-names.ts';
+import type { EntityReference, Operation, PropertyChanges } from './command.ts';
+import { Refusal } from './refusal.ts';
+
+/**
+ * Refuses a value for an undeclared property, which may later be declared as a role. Removing one is allowed. `typeOf`: the type of an entity, if the
+ * client may know it.
+ */
+export function refuseUndeclared(
+  declarations: Declarations,
+  operation: Operation,
+  typeOf: (entity: EntityReference) => EntityType | undefined,
+): void {
+  const { kind } = operation;
+  if (kind === 'create-entity' || kind === 'put-entity' || kind === 'update-entity') {
+    const type = kind === 'update-entity' ? typeOf(operation.id) : operation.type;
+    if (type !== undefined)
+      refuseOthers(namesIn(operation.properties), declarations.entities.get(type), entityTypeName(declarations, type));
+  } else if (kind === 'add-association' || kind === 'set-association') {
+    const association = declaredAssociation(declarations, operation.type);
+    refuseOthers(namesIn(operation.properties), association.properties, associationName(association));
+  } else if (kind === 'change-association-type') {
+    const carried = declaredAssociation(declarations, operation.type).properties?.properties.keys() ?? [];
+    const association = declaredAssociation(declarations, operation.newType);
+    refuseOthers([...carried], association.properties, associationName(association));
+  }
+}
+
+/** Only a sign-up has credentials: the gateway refuses them in every input. */
+function namesIn(changes: PropertyChanges): readonly string[] {
+  return Object.keys(changes).filter((name) => changes[name] !== null && name !== credentialsProperty);
+}
+
+function refuseOthers(
+  names: readonly string[],
+  declared: Pick<DeclaredProperties, 'properties'> | undefined,
+  owner: string,
+): void {
+  const name = names.find((each) => !declared?.properties.has(each));
+  if (name !== undefined)
+    throw new Refusal(
+      'FORBIDDEN',
+      `you may not set ${JSON.stringify(name)} (the schema is strict, and ${owner} declares no such property)`,
+    );
+}
