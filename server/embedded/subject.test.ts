@@ -7,7 +7,7 @@ import type { Graph } from './start.ts';
 import { startPatiently } from './testing/start-patiently.ts';
 
 const manual = readFileSync(join(programFolder, 'docs', 'rules.md'), 'utf8');
-const [schema = ''] = /(?<=```graphql\n)extend type User.*?(?=```)/s.exec(manual) ?? [];
+const [schema = ''] = /(?<=```graphql\n)extend schema.*?(?=```)/s.exec(manual) ?? [];
 let graph: Graph;
 let ids: Record<string, string>;
 

@@ -185,9 +185,9 @@ test('entities of several types that share an association or a list each follow 
   const { graph, write, ada, bob, articles } = await startWithPeople(`
     interface Kept { keeper: Person @association(type: "keptby", inverse: "keeps") }
     type Note implements Kept @entity @access(read: ["keeper"]) { text: String }
-    type Link implements Kept @entity @deny(read: ["keeper"]) { url: String }
+    type Link implements Kept @entity @access(read: ["everybody"]) @deny(read: ["keeper"]) { url: String }
     union Pinned = Note | Link | Article
-    type Board @entity { pinned: [Pinned!]! @association(type: "pins", inverse: "pinnedon") }`);
+    type Board @entity @access(read: ["everybody"]) { pinned: [Pinned!]! @association(type: "pins", inverse: "pinnedon") }`);
   const kept = await write([ada, bob].flatMap((keeper) => [{ createNote: { keeper } }, { createLink: { keeper } }]));
   const [board = ''] = await write([{ createBoard: { pinned: [...kept, ...articles] } }]);
   for (let nth = 0; nth < 5; nth += 1)

@@ -79,8 +79,9 @@ test('changed types are served without an outage, however an editor saves them',
 test('the files of a folder may come and go, and the written schema follows', { timeout: 4 * boundMs }, async () => {
   const written = '# Written by `instaface schema`';
   const { app, said, urls } = await up({ 'schema/tool.graphql': tool('@subject') }, '--nodes', '1', '--accounts');
+  await said('Warning: schema/tool.graphql:1: no rule says who may read, create, update and delete Tool');
   writeFileSync(join(app, 'schema', 'loan.graphql'), 'type Loan @entity { until: DateTime }');
-  expect(await said(done)).toContain('schema/loan.graphql changed');
+  expect(await said(done)).toMatch(/schema\/loan\.graphql changed[^]*loan\.graphql:1: no rule says/);
   expect((await ask(urls[0] ?? '', '{ loans(first: 1) { totalCount } }')).errors).toBeUndefined();
   const text = await runCommand(['schema', '--no-social', '--accounts'], { cwd: app });
   expect(text).toMatch(new RegExp(`^${written}[^]*^type Loan `, 'm'));
