@@ -18,6 +18,8 @@ const types = [
   'Me',
   'New',
   'Later',
+  'Operator',
+  'Name',
 ];
 const schema = `
   enum Role { MEMBER ADMIN } enum Consistency { SOFT } enum ChangeKind { SMALL }
@@ -36,7 +38,8 @@ const functions = `
   export const tidy = async () => {};
   export const copy: Functions['copy'] = (_, graph): ListEntity => {
     const list = graph.createList({ type: 'ADMIN', due: new Date(0) });
-    const names = [graph.meEntity(graph.createMe({})).type, graph.new(graph.createNew({})).type, graph.later(graph.createLater({})).type];
+    const names = [graph.meEntity(graph.createMe({})).type, graph.new(graph.createNew({})).type, graph.later(graph.createLater({})).type,
+      graph.operator(graph.operator.createOperator({})).type, graph.operator.name(graph.createName({})).type];
     graph.later(tidy, undefined);
     const { id, createdAt, updatedAt, ...values } = graph.updateList({ ...list, title: [list.__typename, ...names].join() });
     // @ts-expect-error A spread has no associations.
@@ -52,13 +55,13 @@ test('an app keeps its names, its entities can be spread, and the constraints of
   expect(await change(graph, copy)).toEqual({
     copy: {
       type: 'ADMIN',
-      title: 'List,Me,New,Later',
+      title: 'List,Me,New,Later,Operator,Name',
       due: new Date(0).toISOString(),
       records: { edges: [{ properties: { role: 'ADMIN' }, node: { maker: null } }] },
     },
   });
   expect(lines.filter((line) => line.includes('SCHEMA_WARNING'))).toEqual([
-    expect.stringMatching(/graphql:13: .* has constructor/),
+    expect.stringMatching(/graphql:15: .* has constructor/),
   ]);
   for (const type of types) await change(graph, `{ create${type}(input: { name: "a" }) { commit { index } } }`);
   const { declared } = (await graph.query('{ declared { entityTypes { type plural } } }')) as {

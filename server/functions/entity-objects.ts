@@ -1,6 +1,6 @@
 /** Shows entities to functions as objects, in their thread. Reading an association, a long text or a computed property asks the leader. */
 import { isTextReference } from '#server/graph/long-texts.ts';
-import { idIn, lengthOf } from './given-values.ts';
+import { GraphRefusal, idIn, lengthOf, rightsHint } from './given-values.ts';
 import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { FieldOutline, Outline } from './outline.ts';
 import { withTimes } from './times.ts';
@@ -82,13 +82,18 @@ export class EntityObjects {
     return { prototype, own };
   }
 
-  #valueOf({ id, type, properties, isBefore = false }: SentEntity, field: FieldOutline): unknown {
+  #valueOf({ id, type, properties, isBefore = false, hidden }: SentEntity, field: FieldOutline): unknown {
     const { association, name } = field;
+    if (hidden === 'all') throw notReadable(`${type} ${id}`);
     if (association !== null) {
       const list = { id, association, isBefore };
-      return field.isList ? this.#listOf(list, field) : (this.#first(list, 1)[0] ?? null);
+      if (field.isList) return this.#listOf(list, field);
+      const [end = null] = this.#first(list, 1);
+      if (end === null && field.isRequired && hidden !== undefined) throw notReadable(`the ${name} of ${type} ${id}`);
+      return end;
     }
     if (field.isComputed) return this.#ask({ kind: 'computed', id, name, isBefore });
+    if (hidden?.includes(name)) return null;
     const stored = Object.hasOwn(properties, name) ? properties[name] : null;
     if (isTextReference(stored)) return this.#ask({ kind: 'text', reference: stored });
     const value = stored ?? fallbackOf(field);
@@ -121,6 +126,10 @@ export class EntityObjects {
     }
     return ends;
   }
+}
+
+function notReadable(what: string): GraphRefusal {
+  return new GraphRefusal('NOT_FOUND', `${what} is deleted, or you may not read it. ${rightsHint}`);
 }
 
 /** A copy, since a function may change a list that it has read. */

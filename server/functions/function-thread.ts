@@ -5,10 +5,11 @@
 import { format, inspect, types } from 'node:util';
 import { parentPort, workerData } from 'node:worker_threads';
 import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
-import { keyBytesMax, operationsMax, propertiesBytesMax } from '#server/graph/limits.ts';
-import { EntityObjects, forAll, ValueUnknown, type Ask } from './entity-objects.ts';
+import { operationsMax, propertiesBytesMax } from '#server/graph/limits.ts';
+import { forAll, ValueUnknown, type Ask } from './entity-objects.ts';
 import { loadFile } from './functions-file.ts';
-import { describe, GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values.ts';
+import { GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values.ts';
+import { GraphObjects } from './graph-objects.ts';
 import { Mailbox, type MailboxEnd } from './mailbox.ts';
 import type { AskedJob, FromFunction, FunctionCall, Moment, SentChange, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
@@ -30,38 +31,32 @@ const { mailbox, file: appFile, outline } = workerData as FunctionThreadStart;
 const leader = new Mailbox<FromFunction, ToFunction>(mailbox);
 let requests = 0;
 
-const ask: Ask = (request) => {
-  const number = ++requests;
-  leader.send({ kind: 'request', request, number });
-  for (;;) {
-    const answer = leader.receive(Infinity);
-    // An earlier answer is left over if the stack of the function overflowed before it was read.
-    if (answer === null || !('to' in answer) || answer.to !== number) continue;
-    if (answer.kind === 'unknown') throw new ValueUnknown();
-    if (answer.kind === 'refused') throw Object.assign(new GraphRefusal(answer.code, answer.message), answer.details);
-    // The leader answers each kind of request as `Answers` says.
-    return answer.value as never;
-  }
-};
+const askAs =
+  (isOperator: boolean): Ask =>
+  (request) => {
+    const number = ++requests;
+    leader.send({ kind: 'request', request, number, isOperator });
+    for (;;) {
+      const answer = leader.receive(Infinity);
+      // An earlier answer is left over if the stack of the function overflowed before it was read.
+      if (answer === null || !('to' in answer) || answer.to !== number) continue;
+      if (answer.kind === 'unknown') throw new ValueUnknown();
+      if (answer.kind === 'refused') throw Object.assign(new GraphRefusal(answer.code, answer.message), answer.details);
+      // The leader answers each kind of request as `Answers` says.
+      return answer.value as never;
+    }
+  };
 
-const objects = new EntityObjects(outline, ask);
 const { app, loaded } = await loadFile(appFile);
 
 /** The state of the present run. */
 let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0 };
 
-/** What triggers may do: read, and ask for jobs. */
-const look: Record<string, unknown> = { later };
-for (const [name, type] of Object.entries(outline.reads))
-  // The function that reads a type Later also queues jobs.
-  look[name] = (...given: Parameters<typeof later>) =>
-    name === 'later' && typeof given[0] === 'function' ? later(...given) : entityBy(name, type, given[0]);
-
-/** What the functions of mutations may do. */
-const graph: typeof look = {};
-Reflect.setPrototypeOf(graph, look);
-for (const name of outline.writes)
-  graph[name] = (input: unknown) => objects.shownOrNull(ask({ kind: 'mutate', name, input: jsonOf(name, input) }));
+const [caller, operator] = [
+  new GraphObjects(outline, askAs(false), later),
+  new GraphObjects(outline, askAs(true), later),
+];
+for (const each of [caller, operator]) each.addOperator(operator);
 
 function later(job: unknown, input: unknown, options?: { readonly at?: unknown } | null): void {
   const name = typeof job === 'function' ? Object.keys(app).find((each) => app[each] === job) : undefined;
@@ -76,20 +71,6 @@ function later(job: unknown, input: unknown, options?: { readonly at?: unknown }
   run.jobs.push(asked);
 }
 
-/** `by`: an entity, an id, or an object with a unique value. */
-function entityBy(call: string, type: string, by: unknown): unknown {
-  const isKey = typeof by === 'object' && by !== null && !('id' in by);
-  const [key] = isKey ? Object.entries(by as Readonly<Record<string, unknown>>) : [];
-  if (key === undefined) return objects.shown(ask({ kind: 'entity', type, id: idIn(by) }));
-  const [property, given = null] = key;
-  if (given !== null && typeof given !== 'string' && typeof given !== 'number')
-    throw new GraphRefusal('BAD_INPUT', `${call}: ${property} must be a string, not ${describe(given)}`);
-  const text = String(given ?? '');
-  // No key is empty, and none is that long.
-  const value = text.length > keyBytesMax || !text.isWellFormed() ? '' : text;
-  return objects.shownOrNull(ask({ kind: 'unique', type, property: property.slice(0, 200), value }));
-}
-
 function answerTo(call: FunctionCall): FromFunction {
   run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0 };
   try {
@@ -97,8 +78,8 @@ function answerTo(call: FunctionCall): FromFunction {
       forAll(call.changes, (change) => runTrigger(change, call));
       return { kind: 'done', result: [], jobs: run.jobs };
     }
-    const input = objects.withTimes(call.input, `Mutation.${call.name}`);
-    const result = callFunction(call.name, [input, graph], call);
+    const input = caller.entities.withTimes(call.input, `Mutation.${call.name}`);
+    const result = callFunction(call.name, [input, caller.graph], call);
     return { kind: 'done', result: sentResult(call.name, result), jobs: run.jobs };
   } catch (error) {
     return thrown(error);
@@ -109,7 +90,7 @@ function runTrigger({ type, now, before, isIncomplete }: SentChange, moment: Mom
   const { jobs, jobCharacters } = run;
   const askedBefore = jobs.length;
   try {
-    callFunction(type, [objects.shownOrNull(now), objects.shownOrNull(before), look], moment);
+    callFunction(type, [caller.entities.shownOrNull(now), caller.entities.shownOrNull(before), caller.look], moment);
   } catch (error) {
     if (!isIncomplete || error instanceof ValueUnknown || codeOf(error) !== null) throw error;
   }
@@ -118,9 +99,9 @@ function runTrigger({ type, now, before, isIncomplete }: SentChange, moment: Mom
   run.jobCharacters = jobCharacters;
 }
 
-function callFunction(name: string, given: readonly unknown[], { me, nowMs }: Moment): unknown {
-  look['now'] = new Date(nowMs);
-  look['me'] = objects.shownOrNull(me);
+function callFunction(name: string, given: readonly unknown[], { me, visibleMe = me, nowMs }: Moment): unknown {
+  caller.begin(nowMs, visibleMe);
+  operator.begin(nowMs, me);
   const called = app[name];
   if (typeof called !== 'function') throw new TypeError(`the file no longer exports ${name}`);
   const result: unknown = Reflect.apply(called, undefined, given);

@@ -19,6 +19,9 @@ import type { GatewayModule } from '#server/gateway/gateway-module.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { isAsync, resultOf } from '#server/gateway/resolvers/function-calls.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
+import { propertyName, typeNamed } from '#server/graph/schema-names.ts';
 import { isCopied, readName } from './outline.ts';
 
 const scalars: Readonly<Record<string, string>> = {
@@ -40,8 +43,12 @@ const takenNames: ReadonlySet<string> = new Set(
   case class const default delete enum export function import interface new package return switch`.split(/\s+/),
 );
 
-export function functionTypes(typeDefs: DocumentNode, modules: readonly GatewayModule[]): string {
-  return new FunctionTypes(typeDefs, modules).text();
+export function functionTypes(
+  typeDefs: DocumentNode,
+  modules: readonly GatewayModule[],
+  declarations: Declarations,
+): string {
+  return new FunctionTypes(typeDefs, modules, declarations).text();
 }
 
 class FunctionTypes {
@@ -60,8 +67,10 @@ class FunctionTypes {
   readonly #references: ReadonlyMap<string, unknown>;
   /** The inputs and results that the text needs, by their names. */
   readonly #inputs = new Map<string, string>();
+  readonly #declarations: Declarations;
 
-  constructor(typeDefs: DocumentNode, modules: readonly GatewayModule[]) {
+  constructor(typeDefs: DocumentNode, modules: readonly GatewayModule[], declarations: Declarations) {
+    this.#declarations = declarations;
     const resolvers = resolversOf(typeDefs, modules);
     this.#references = scalarsOf(modules);
     this.#known = new KnownDefinitions(typeDefs.definitions);
@@ -84,7 +93,13 @@ class FunctionTypes {
 
   text(): string {
     const entities = this.#operations.map(({ type }) => this.#entity(type)).join('\n');
-    const reads = this.#operations.map((each) => this.#reads(each)).join('');
+    const namesake = this.#operations.find(({ one }) => one === 'operator');
+    const reads = this.#operations.map((each) => (each === namesake ? '' : this.#reads(each))).join('');
+    const operator = (
+      type: string,
+    ): string => `  /** The same with all rights. The entities that it returns keep them. */
+  readonly operator: ${type}${namesake ? ` & {\n${this.#reads(namesake)}  }` : ''};\n`;
+    const rights = this.#declarations.rules?.isStrict ? 'the rights of their caller' : 'all rights';
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
     const calls = this.#calls.map((field) => this.#call(field)).join('');
     const triggers = this.#operations
@@ -104,11 +119,11 @@ export interface Look {
   readonly me: ${this.#subject()};
   /** Calls an async function of the file after the commit, or at a later time. */
   later<Input>(job: (input: Input, client: ${this.#typedClient}) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
-${reads}}
+${operator('Look')}${reads}}
 
-/** The graph for functions of mutations. All changes are made in one commit, or none. */
+/** The graph for functions of mutations, with ${rights}. All changes are made in one commit, or none. */
 export interface Graph extends Look {
-${writes}}
+${operator('Graph')}${writes}}
 
 ${clientTypes(this.#typedClient, this.#callerClient)}
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
@@ -136,12 +151,12 @@ ${[...this.#inputs.values()].join('\n')}`;
     const fields = entity === undefined ? [] : declaredFields(entity, this.#known);
     const own = fields
       .filter(isCopied)
-      .map((field) => `${described(field.node)}  readonly ${field.node.name.value}: ${this.#shown(field)};\n`);
+      .map((field) => `${described(field.node)}  readonly ${field.node.name.value}: ${this.#shown(type, field)};\n`);
     const getters = fields
       .filter((field) => !isCopied(field))
       .map((field) => {
         const { value: name } = field.node.name;
-        return `${described(field.node)}  get ${name === 'constructor' ? `['${name}']` : name}(): ${this.#shown(field)};\n`;
+        return `${described(field.node)}  get ${name === 'constructor' ? `['${name}']` : name}(): ${this.#shown(type, field)};\n`;
       });
     const typeName = this.#known.field(type, 'type') === undefined ? `  readonly type: '${type}';\n` : '';
     // TypeScript knows that a spread leaves out the getters of a class.
@@ -165,10 +180,17 @@ ${own.join('')}}
     return takenNames.has(type) ? nameFor(type, '', isAbsentOr(this.#known)) : type;
   }
 
-  #shown(field: InputField): string {
+  /** Whether rules may hide a property from a function. It is then null, even if it has a default. */
+  #mayBeHidden(owner: string, { node }: InputField): boolean {
+    const { entities, rules } = this.#declarations;
+    const guarded = rightsOf(this.#declarations).guardedOf(typeNamed(entities, owner)?.type ?? owner) ?? [];
+    return rules?.isStrict === true && guarded.some(({ property }) => propertyName(property) === node.name.value);
+  }
+
+  #shown(owner: string, field: InputField): string {
     const { type } = field.node;
     const isRequired = type.kind === Kind.NON_NULL_TYPE || directiveOf(field.node, 'default') !== undefined;
-    const orNull = isRequired ? '' : ' | null';
+    const orNull = isRequired && !this.#mayBeHidden(owner, field) ? '' : ' | null';
     if (field.kind === 'property') return `${this.#value(type, false)}${orNull}`;
     const name = namedType(type).name.value;
     if (!field.isList) return `${this.#ends(name)}${orNull}`;
@@ -196,8 +218,8 @@ ${own.join('')}}
       field.name.value === key || directiveOf(field, 'unique') !== undefined;
     const unique = (entity?.fields ?? []).filter(isUnique);
     const keys = unique.map(({ name }) => `{ readonly ${name.value}: string }`).join(' | ');
-    // Without quotes, `new` would declare a constructor.
-    const read = one === 'new' ? "'new'" : readName(one);
+    // Without quotes, `new` would declare a constructor. `graph.operator` is declared as a value that can be called.
+    const read = one === 'new' ? "'new'" : one === 'operator' ? '' : readName(one);
     return `  /** Refuses the mutation with NOT_FOUND if there is none. */
   ${read}(id: Reference): ${this.#name(type)};
 ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;

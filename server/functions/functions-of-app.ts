@@ -11,7 +11,13 @@ import { GraphError, refusalDetails } from '#server/graph/errors.ts';
 import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { FunctionFailed } from '#server/graph/evaluation/app-functions.ts';
-import type { AppFunctions, EntityChange, FunctionContext, Returned } from '#server/graph/evaluation/app-functions.ts';
+import type {
+  AppFunctions,
+  CallerRights,
+  EntityChange,
+  FunctionContext,
+  Returned,
+} from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
@@ -106,13 +112,13 @@ export class FunctionsOfApp implements AppFunctions {
   ): Returned {
     if (!this.has(name))
       throw new FunctionFailed(`the leader has no function ${name}: finish the restart of all nodes`);
-    const result = this.#run(name, { kind: 'call', name, input, ...momentOf(context) }, context);
+    const result = this.#run(name, { kind: 'call', name, input, ...momentOf(context, context.caller) }, context);
     return typeof result === 'string' ? this.#valueOf(name, result) : this.#resultOf(name, result, context);
   }
 
   runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
     const { declarations } = context.draft;
-    const moment = momentOf(context);
+    const moment = momentOf(context, null);
     const missing: CacheKey[] = [];
     for (const part of messageChunks(changes)) {
       const sent = part.map(({ now, before, isIncomplete }) => ({
@@ -176,9 +182,13 @@ export class FunctionsOfApp implements AppFunctions {
       const message = mailbox.receive(untilMs);
       if (message === null) continue;
       if (message.kind === 'log') this.#options.log.info({ function: name }, message.text);
-      else if (message.kind === 'request')
-        mailbox.send({ ...voided.answer(() => answerOf(message.request, context, writes)), to: message.number });
-      else {
+      else if (message.kind === 'request') {
+        const caller = call.kind === 'trigger' || message.isOperator ? null : context.caller;
+        mailbox.send({
+          ...voided.answer(() => answerOf(message.request, { context, writes, caller })),
+          to: message.number,
+        });
+      } else {
         voided.throwReason();
         return message;
       }
@@ -331,11 +341,15 @@ async function endThread({ mailbox, worker }: Thread): Promise<void> {
   await worker.terminate();
 }
 
-function momentOf({ actor, draft, now }: FunctionContext): Moment {
+function momentOf({ actor, draft, now }: FunctionContext, caller: CallerRights | null): Moment {
   const subject = draft.declarations.rules?.subject ?? null;
   const me = subject && typeof actor === 'string' ? (subjectEntity(draft, subject, actor) ?? null) : null;
   const entity = me === null ? null : now.entity(me);
-  return { nowMs: draft.now, me: entity && sentEntity(entity, draft.declarations) };
+  return {
+    nowMs: draft.now,
+    me: entity && sentEntity(entity, draft.declarations),
+    ...(caller && { visibleMe: entity && sentEntity(entity, draft.declarations, caller) }),
+  };
 }
 
 /** The leader checks the time between the parts. */

@@ -16,6 +16,9 @@ export class GraphRefusal extends Error {
   }
 }
 
+/** Ends the message of a refusal that rules may have caused. */
+export const rightsHint = 'A function has the rights of its caller, unless it uses graph.operator';
+
 /** For one input: enough for the properties of an entity, and for the 1,000 associations that one mutation can add. */
 const valuesMax = 20_000;
 const charactersMax = 1_000_000;

@@ -6,16 +6,18 @@ import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
 import { isDoomedByCommand } from '#server/graph/deletion/doomed.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import type { FunctionContext } from '#server/graph/evaluation/app-functions.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { CallerRights, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { entityTypeName, shownProperties, toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
+import { entityTypeName, propertyName, shownProperties, toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { FunctionInputs } from './function-inputs.ts';
+import { rightsHint } from './given-values.ts';
 import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 
 /** How many entities one message holds. The leader checks the time between messages, and an entity may have 16 kB. */
@@ -34,25 +36,43 @@ export interface Writes {
 
 type Asked<Kind extends GraphRequest['kind']> = Extract<GraphRequest, { readonly kind: Kind }>;
 
-/** `writes`: null if the function may only read. Throws Refusal, GraphError and KeysMissing. */
-export function answerOf(
-  request: GraphRequest,
-  context: FunctionContext,
-  writes: Writes | null,
-): Answers[GraphRequest['kind']] {
+/** What a request may see and do. */
+interface Access {
+  readonly context: FunctionContext;
+  /** Null: it may only read. */
+  readonly writes: Writes | null;
+  /** Null: no rules apply. */
+  readonly caller: CallerRights | null;
+}
+
+/** Throws Refusal, GraphError and KeysMissing. */
+export function answerOf(request: GraphRequest, access: Access): Answers[GraphRequest['kind']] {
+  try {
+    return findAnswer(request, access);
+  } catch (error) {
+    if (access.caller === null || !(error instanceof Refusal)) throw error;
+    const { code, details, messageForSubjects } = error;
+    // A missing entity gets the hint too, so that it looks like a hidden one.
+    const mayBeOfRules = code === 'FORBIDDEN' || code === 'NOT_FOUND' || code === 'LIMIT_EXCEEDED';
+    throw new Refusal(code, mayBeOfRules ? `${messageForSubjects}. ${rightsHint}` : messageForSubjects).about(details);
+  }
+}
+
+function findAnswer(request: GraphRequest, access: Access): Answers[GraphRequest['kind']] {
+  const { context, writes } = access;
   switch (request.kind) {
     case 'entity':
-      return entityById(request, context);
+      return entityById(request, access);
     case 'unique':
-      return entityByKey(request, context);
+      return entityByKey(request, access);
     case 'ends':
-      return endsOf(request, context);
+      return endsOf(request, access);
     case 'count': {
-      const { from, type, graph } = namedList(request, context);
+      const { from, type, graph } = namedList(request, access);
       return graph.count(from, type);
     }
     case 'edge': {
-      const { from, type, graph } = namedList(request, context);
+      const { from, type, graph } = namedList(request, access);
       const edge = graph.association(from, type, decodeGlobalId(request.to).id);
       return (
         edge &&
@@ -62,39 +82,51 @@ export function answerOf(
     case 'computed':
       // A trigger runs when the command has changed everything, computed properties included.
       if (writes !== null) context.followComputed();
-      return computedValueOf(request, context);
+      return computedValueOf(request, access);
     case 'text':
       return longTextOf(request, context);
     case 'mutate':
-      return mutate(request, context, writes);
+      return mutate(request, access);
   }
 }
 
-/** An entity with the names of the schema. */
-export function sentEntity(entity: Entity, declarations: Declarations): SentEntity {
+/** An entity with the names of the schema, and without what the caller may not read. */
+export function sentEntity(entity: Entity, declarations: Declarations, caller: CallerRights | null = null): SentEntity {
   const { id, type, properties, createdAt, updatedAt } = entity;
-  return {
+  const whole = {
     id: encodeGlobalId(type, id),
     type: entityTypeName(declarations, type),
     properties: toSchemaNames(properties, declarations.entities.get(type)?.properties),
     createdAt,
     updatedAt,
   };
+  if (caller === null) return whole;
+  if (!caller.graph().sees(entity)) return { ...whole, properties: {}, hidden: 'all' };
+  const hidden = caller.graph().hiddenOf(entity).map(propertyName);
+  if (hidden.length === 0) return { ...whole, hidden };
+  const shown = Object.entries(whole.properties).filter(([name]) => !hidden.includes(name));
+  return { ...whole, properties: Object.fromEntries(shown), hidden };
 }
 
-function entityById({ type: name, id }: Asked<'entity'>, { draft, now }: FunctionContext): SentEntity {
+/** Null: there is none, or the caller may not read it. */
+function sentIfVisible(entity: Entity | null, { context, caller }: Access): SentEntity | null {
+  const sent = entity && sentEntity(entity, context.draft.declarations, caller);
+  return sent?.hidden === 'all' ? null : sent;
+}
+
+function entityById({ type: name, id }: Asked<'entity'>, access: Access): SentEntity {
+  const { draft, now } = access.context;
   const { declarations } = draft;
   const { type } = declaredEntity(declarations, name);
   const entity = now.entity(idOfType(id, type, 'id', declarations));
   // A client can make up an id with this type and the number of another entity.
-  if (entity?.type === type) return sentEntity(entity, declarations);
+  const sent = entity?.type === type ? sentIfVisible(entity, access) : null;
+  if (sent !== null) return sent;
   throw new Refusal('NOT_FOUND', `there is no ${name} ${id}`);
 }
 
-function entityByKey(
-  { type: name, property, value }: Asked<'unique'>,
-  { draft, now }: FunctionContext,
-): SentEntity | null {
+function entityByKey({ type: name, property, value }: Asked<'unique'>, access: Access): SentEntity | null {
+  const { draft, now } = access.context;
   const declaration = declaredEntity(draft.declarations, name);
   const spaces = keySpaces(declaration).map(({ space, property: own }) => ({
     space,
@@ -109,44 +141,57 @@ function entityByKey(
   const spellings = spellingsOf(value);
   draft.need(spellings.map((key) => ({ kind: 'unique', type: found.space, key })));
   const id = spellings.map((key) => draft.unique(found.space, key)).find((each) => each !== null) ?? null;
-  const entity = id === null ? null : now.entity(id);
-  return entity && sentEntity(entity, draft.declarations);
+  const sent = id === null ? null : sentIfVisible(now.entity(id), access);
+  return sent?.hidden?.includes(property) ? null : sent;
 }
 
-function endsOf(request: Asked<'ends'>, context: FunctionContext): Answers['ends'] {
+function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   const { isBefore, offset } = request;
-  const { from, type, graph } = namedList(request, context);
+  const { from, type, graph, whole } = namedList(request, access);
   // Short lists are read without their count, which may have to be loaded first.
   const isLong = request.length > entitiesPerMessageMax;
-  const length = isLong ? Math.min(request.length, graph.count(from, type)) : request.length;
+  // Counting the visible entries may check them all, so only a length that could be refused does that.
+  const counted = request.length > endsMax ? graph : whole;
+  const length = isLong ? Math.min(request.length, counted.count(from, type)) : request.length;
   if (length > endsMax)
     throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list, not ${length}`);
   const edges = length === 0 ? [] : graph.list(from, type, length).edges.slice(0, length);
-  const { draft } = graph;
+  const { draft } = whole;
   if (offset === 0) draft.need(edges.map(({ to: id }) => ({ kind: 'entity', id })));
   const end = offset + entitiesPerMessageMax;
   // An association without an inverse outlives its end.
   const found = readEach(edges.slice(offset, end), ({ to }) =>
-    isDoomedByCommand(draft, to) ? [] : (draft.entity(to) ?? []),
+    isDoomedByCommand(draft, to) ? [] : (sentIfVisible(draft.entity(to), access) ?? []),
   ).flat();
-  const entities = found.map((entity) => ({ ...sentEntity(entity, draft.declarations), isBefore }));
+  const entities = found.map((entity) => ({ ...entity, isBefore }));
   return { entities, next: end < edges.length ? end : null };
 }
 
-function namedList({ association, id, isBefore }: ListName, { before, draft, now }: FunctionContext) {
+function namedList({ association, id, isBefore }: ListName, { context, caller }: Access) {
+  const { before, draft, now } = context;
   const { type } = declaredAssociation(draft.declarations, association);
-  return { from: decodeGlobalId(id).id, type, graph: isBefore ? before : now };
+  const whole = isBefore ? before : now;
+  return { from: decodeGlobalId(id).id, type, whole, graph: caller?.graph() ?? whole };
 }
 
 function computedValueOf(
   { id: text, name, isBefore }: Asked<'computed'>,
-  context: FunctionContext,
+  { context, caller }: Access,
 ): Answers['computed'] {
   const graph = isBefore ? context.before : context.now;
   const { declarations } = context.draft;
   const { id, type } = decodeGlobalId(text);
   const property = shownProperties(declarations.entities.get(type)?.properties ?? new Map()).get(name);
   if (property?.computed === undefined || !isComputed(declarations, property.computed)) throw notComputedYet(name);
+  if (caller?.graph().sees({ id, type }) === false)
+    throw new Refusal('NOT_FOUND', `there is no ${entityTypeName(declarations, type)} ${text}`);
+  if (
+    caller
+      ?.graph()
+      .hiddenOf({ id, type })
+      .some((each) => each.name === property.name)
+  )
+    return null;
   return (
     valueIn(property, graph.withComputed(id, property.computed)?.properties ?? {}) ?? property.defaultValue ?? null
   );
@@ -169,16 +214,22 @@ function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): str
   return textIn(context.before.draft.entity(reference.id));
 }
 
-function mutate({ name, input }: Asked<'mutate'>, context: FunctionContext, writes: Writes | null): SentEntity | null {
+function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: Access): SentEntity | null {
   if (writes === null) throw new Refusal('FORBIDDEN', 'the function of a type may only refuse, or call later()');
   const read = writes.readers.get(name);
   if (read === undefined) throw new Refusal('BAD_INPUT', `there is no mutation ${name}`);
   const { draft } = context;
   const { declarations } = draft;
   const { operations, payload } = read(writes.inputs.read(name, input), declarations);
-  const results = context.carryOut(storedCommand({ operations }, declarations).operations);
+  const results = (caller ?? context).carryOut(storedCommand({ operations }, declarations).operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;
   const entity = id === undefined || isDoomedByCommand(draft, id) ? null : draft.entity(id);
-  return entity && sentEntity(entity, declarations);
+  try {
+    return entity && sentEntity(entity, declarations, caller);
+  } catch (error) {
+    // The change is made. So the function must get no refusal, even if the rules for reading exceed a limit.
+    if (!(error instanceof Refusal || error instanceof GraphError)) throw error;
+    return entity && { ...sentEntity(entity, declarations), properties: {}, hidden: 'all' };
+  }
 }

@@ -16,6 +16,8 @@ export interface SentEntity {
   readonly updatedAt: number;
   /** It is as it was before the command, and so are its associations. */
   readonly isBefore?: boolean;
+  /** The properties that the caller may not read; `all`: it may not read the entity. Absent: no rules apply. */
+  readonly hidden?: readonly string[] | 'all';
 }
 
 export interface SentChange {
@@ -30,6 +32,8 @@ export interface Moment {
   readonly nowMs: number;
   /** The entity of the client. */
   readonly me: SentEntity | null;
+  /** The same under the rules. Absent: the function has all rights. */
+  readonly visibleMe?: SentEntity | null;
 }
 
 export type FunctionCall = Moment &
@@ -87,7 +91,8 @@ export interface AskedJob {
 }
 
 export type FromFunction =
-  | { readonly kind: 'request'; readonly request: GraphRequest; readonly number: number }
+  /** `isOperator`: it comes from `graph.operator`, or from an object that this has returned. */
+  | { readonly kind: 'request'; readonly request: GraphRequest; readonly number: number; readonly isOperator: boolean }
   | { readonly kind: 'log'; readonly text: string }
   /** `result`: the ids of entities, or any other value as JSON. */
   | { readonly kind: 'done'; readonly result: readonly string[] | string; readonly jobs: readonly AskedJob[] }

@@ -16,6 +16,7 @@ export interface FieldOutline {
   /** The association type. Null: a property. */
   readonly association: string | null;
   readonly isList: boolean;
+  readonly isRequired: boolean;
   readonly isComputed: boolean;
   readonly isCopied: boolean;
   /** The object type that declares the properties of the association, and their values if it has none. Null: they are not declared. */
@@ -57,6 +58,7 @@ export function outlineOf(
         formerName: field.kind === 'property' ? directiveText(directiveOf(field.node, 'was'), 'name') : null,
         association: field.kind === 'association' ? field.association : null,
         isList: field.kind === 'association' && field.isList,
+        isRequired: field.node.type.kind === Kind.NON_NULL_TYPE,
         isComputed: directiveOf(field.node, 'computed') !== undefined,
         isCopied: isCopied(field),
         edge: field.kind === 'association' && field.properties !== null ? edgeOf(field.properties, known) : null,

@@ -119,6 +119,8 @@ export interface AssociationDeclaration {
   readonly toType: string;
   /** Holds at most one edge per entity; a second is CONFLICT. */
   readonly single: boolean;
+  /** It is single, but was a list in an earlier schema. So an entity may still have several edges. */
+  readonly wasList?: boolean;
   /** Entities of `fromType` cannot be without it. Only for single types that have an inverse; absent otherwise. */
   readonly required?: boolean;
   /**

@@ -317,7 +317,7 @@ function associationsInForce(own: Declarations, stored: StoredSchema): ReadonlyM
     const declaration: AssociationDeclaration =
       declared === undefined
         ? { type, fromType, toType, single, inverse: inverses.at(-1) ?? null }
-        : withStoredTypes(declared, { fromType, toType });
+        : withStoredTypes(declared.single && !single ? { ...declared, wasList: true } : declared, { fromType, toType });
     const formerInverses = inverses.filter(
       (inverse): inverse is AssociationType => inverse !== null && inverse !== declaration.inverse,
     );

@@ -15,12 +15,15 @@ export async function openAppFunctions(own: OwnSchema, schema: NodeSchema, log: 
 }
 
 /** Writes the types for the authors of functions beside the schema, if they have changed. Returns the path of the file; null without a schema file. */
-export async function writeFunctionTypes(own: OwnSchema, { modules, typeDefs }: NodeSchema): Promise<string | null> {
+export async function writeFunctionTypes(
+  own: OwnSchema,
+  { declarations, modules, typeDefs }: NodeSchema,
+): Promise<string | null> {
   const beside = own.functions ?? own.path;
   if (beside === null) return null;
   const { functionTypes } = await import('#server/functions/function-types.ts');
   const file = join(dirname(beside), functionTypesFile);
-  const text = functionTypes(typeDefs, modules);
+  const text = functionTypes(typeDefs, modules, declarations);
   if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   return file;
 }

@@ -7,7 +7,7 @@ import type { KnownDefinitions } from '#server/declarations/typed/known-definiti
 import type { JsonValue } from '#server/graph/entity.ts';
 import { checkConstraint } from '#server/graph/evaluation/validate-properties.ts';
 import { GraphError, withDetails } from '#server/graph/errors.ts';
-import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { Command, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { callKey, type FieldCall } from '../context/async-functions.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
 import { computedTypeIn, readResult } from './function-results.ts';
@@ -111,7 +111,11 @@ function callOf(field: FieldDefinitionNode, known: KnownDefinitions, resolvers: 
   const resolver: Resolver = (_, { idempotencyKey, ...input }: PropertyChanges, context, info) => {
     checkConstraints(input, field.arguments ?? [], { known, path: '' });
     const key = typeof idempotencyKey === 'string' ? idempotencyKey : null;
-    const called = context.once(info, () => context.mutate(info, { operations: [{ kind: 'call', name, input }] }, key));
+    const command: Command = {
+      operations: [{ kind: 'call', name, input }],
+      ...(context.request.role === 'read' && { isOfReader: true }),
+    };
+    const called = context.once(info, () => context.mutate(info, command, key));
     return andThen(called, ({ results }): unknown => {
       if (result.kind === 'true') return true;
       const value = results[0]?.value;

@@ -3,7 +3,7 @@
  * change the draft of the command that calls them, so they see the end of the log, and no other commit comes in between.
  */
 import { followComputed } from '../computed/follow-changes.ts';
-import { inverseTypes, typesIn } from '../declarations.ts';
+import { inverseTypes, typesIn, type Declarations } from '../declarations.ts';
 import { walkOf } from '../deletion/deletion-walk.ts';
 import { isDoomed, isDoomedByCommand, noteDoomed } from '../deletion/doomed.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
@@ -11,6 +11,9 @@ import type { Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
+import { subjectEntity } from '../rules/subject-entity.ts';
+import { CommandAuthorization } from './authorization.ts';
+import { CallerGraph } from './caller-graph.ts';
 import type { Command, Operation, PropertyChanges, OperationOf } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
@@ -47,10 +50,25 @@ export interface FunctionContext {
   readonly actor: Command['actor'];
   /** The idempotency key of the command, which is the same each time it is evaluated. */
   readonly key: string;
-  /** Evaluates further operations as a part of the command: all of them, or none. */
+  /** Evaluates further operations as a part of the command: all of them, or none. No rules apply. */
   readonly carryOut: (operations: readonly Operation[]) => readonly OperationResult[];
   /** From now on, computed properties in the draft include what `carryOut` has changed. Otherwise they follow at the end of the command. */
   readonly followComputed: () => void;
+  /** Null: the function of a mutation has all rights, as triggers always do. */
+  readonly caller: CallerRights | null;
+}
+
+/** Reads and changes the graph under the rules. */
+export interface CallerRights {
+  /** What the caller may read, until the next change. */
+  readonly graph: () => CallerGraph;
+  /** Authorizes the operations like a mutation of the caller, on the graph with the changes so far. */
+  readonly carryOut: FunctionContext['carryOut'];
+}
+
+/** Whether the function that a command calls has only the rights of its caller. */
+export function bindsFunctions({ rules }: Declarations, { actor }: Command): boolean {
+  return rules?.isStrict === true && actor !== undefined;
 }
 
 export interface EntityChange {
@@ -83,6 +101,7 @@ export class CalledFunctions {
   readonly #options: CalledFunctionsOptions;
   readonly #functionContext: FunctionContext;
   #followsComputed = false;
+  #callerGraph: CallerGraph | null = null;
 
   constructor(options: CalledFunctionsOptions) {
     const { command, context, view } = options;
@@ -95,11 +114,17 @@ export class CalledFunctions {
       before: new RemainingGraph({ draft: new GraphDraft({ view, declarations, index, now }), progress }),
       actor: command.actor,
       key: context.key,
-      carryOut: (operations) => this.#carryOut(operations),
+      carryOut: (operations) => this.#carryOut({ operations }),
       followComputed: () => {
         if (!this.#followsComputed) followComputed(draft, view);
         this.#followsComputed = true;
       },
+      caller: bindsFunctions(declarations, command)
+        ? {
+            graph: () => (this.#callerGraph ??= new CallerGraph(this.#functionContext.now, this.#presentActor())),
+            carryOut: (operations) => this.#carryOutAsCaller(operations),
+          }
+        : null,
     };
   }
 
@@ -187,22 +212,45 @@ export class CalledFunctions {
     return { now, before: old, isIncomplete: false };
   }
 
+  /** The caller stays the same person if the function renames them. */
+  #presentActor(): string | null {
+    const { actor = null, before, draft } = this.#functionContext;
+    const subject = draft.declarations.rules?.subject;
+    if (!subject || draft.effectsCount === 0) return actor;
+    const person = subjectEntity(before.draft, subject, actor);
+    const name = person && draft.entity(person)?.properties[subject.property];
+    return typeof name === 'string' ? name : actor;
+  }
+
+  #carryOutAsCaller(operations: readonly Operation[]): readonly OperationResult[] {
+    const { command, context } = this.#options;
+    if (command.isOfReader === true) throw new Refusal('FORBIDDEN', 'you may only read');
+    for (const module of context.draft.declarations.modules ?? []) module.checkMutation?.(operations);
+    return this.#carryOut({ operations, actor: this.#presentActor() });
+  }
+
   /** Lets a function change the graph with operations like those of clients. It may catch a refusal, so that leaves no effects. */
-  #carryOut(operations: readonly Operation[]): readonly OperationResult[] {
+  #carryOut(change: Command): readonly OperationResult[] {
     const { context, evaluateOperation } = this.#options;
     const { declarations, view } = context.draft;
-    validateCommand({ operations }, declarations);
+    const rules = change.actor === undefined ? undefined : declarations.rules;
+    validateCommand(change, declarations);
     const results: OperationResult[] = [];
     context.draft.allOrNothing((draft) => {
       // Loaded together: one by one, each unknown value would be a read of the database.
-      draft.need(keysOfCommand({ operations }, declarations, view));
-      for (const operation of operations) {
-        results.push(evaluateOperation(operation, { ...context, draft, results, alone: false, hidden: new Set() }));
+      draft.need(keysOfCommand(change, declarations, view));
+      const authorization = rules && new CommandAuthorization({ draft, progress: context.progress }, rules, change);
+      authorization?.authorizeBefore();
+      for (const operation of change.operations) {
+        const hidden = authorization?.hiddenFrom(operation) ?? new Set();
+        results.push(evaluateOperation(operation, { ...context, draft, results, alone: false, hidden }));
         draft.refuseTooMany();
       }
+      authorization?.authorizeAfter(results);
       // Only the effects of this step: following all effects for each read would take quadratic time.
       if (this.#followsComputed) followComputed(draft, view);
     });
+    this.#callerGraph = null;
     context.draft.refuseTooMany();
     return results;
   }

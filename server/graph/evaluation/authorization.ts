@@ -13,11 +13,9 @@ import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName, valueIn } from '../schema-names.ts';
 import { jsonEqual } from '../json.ts';
-import type { CheckProgress } from '../deletion/check-progress.ts';
-import { RemainingGraph } from '../deletion/remaining-graph.ts';
-import { GraphOverlay } from './graph-overlay.ts';
-import { RuleCheck } from './rule-check.ts';
-import { CheckedGraph, type Budget } from './checked-graph.ts';
+import { isDoomed, isDoomedByCommand, type DeletionScope } from '../deletion/doomed.ts';
+import { graphForRules, RuleCheck } from './rule-check.ts';
+import type { CheckedGraph } from './checked-graph.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
@@ -36,22 +34,13 @@ interface ChangedEdge {
 /** By how much the clock of a client may be ahead. */
 const clockErrorMsMax = 60_000;
 
-/** As many look-ups as a query may make. */
-const budget: Budget = {
-  readsMax: 100_000,
-  exceeded: () =>
-    new Refusal(
-      'LIMIT_EXCEEDED',
-      `checking the rules of this mutation needs more than ${budget.readsMax} look-ups: change less at once`,
-    ),
-};
-
 export class CommandAuthorization {
   /** Entities that the command names and the subject may not read. For the subject they do not exist. */
   readonly hidden = new Set<EntityId>();
   /** Operations that may name a hidden entity, because the subject takes back what is its own. */
-  readonly takingBack = new Set<Operation>();
+  readonly #takingBack = new Set<Operation>();
   readonly #draft: GraphDraft;
+  readonly #scope: DeletionScope;
   #view: CheckedGraph;
   readonly #rules: AccessRules;
   /** The subject of the token; null: it has none. */
@@ -69,9 +58,10 @@ export class CommandAuthorization {
   #refusal: Refusal | null = null;
 
   /** Call it before the draft changes. Throws KeysMissing. */
-  constructor(draft: GraphDraft, rules: AccessRules, { operations, actor = null }: Command) {
-    this.#draft = draft;
-    this.#view = new CheckedGraph(draft.view, draft.declarations, budget);
+  constructor(scope: DeletionScope, rules: AccessRules, { operations, actor = null }: Command) {
+    this.#draft = scope.draft;
+    this.#scope = scope;
+    this.#view = graphForRules(scope);
     this.#rules = rules;
     this.#actor = actor;
     this.#operations = operations;
@@ -86,15 +76,16 @@ export class CommandAuthorization {
     this.#end();
   }
 
+  /** The entities that do not exist for an operation. Call it after `authorizeBefore`. */
+  hiddenFrom(operation: Operation): ReadonlySet<EntityId> {
+    return this.#takingBack.has(operation) ? new Set() : this.hidden;
+  }
+
   /** Call it when all operations are evaluated. Throws as before. */
-  authorizeAfter(results: readonly OperationResult[], progress: CheckProgress): void {
+  authorizeAfter(results: readonly OperationResult[]): void {
     const hasChecksLeft = this.#changed.size + this.#ofCreated.length + this.#kept.length > 0;
     if (!hasChecksLeft && results.every(({ id }) => id === null)) return this.#end();
-    const draft = this.#draft;
-    if (draft.deletions.length > 0) {
-      const remaining = new GraphOverlay(new RemainingGraph({ draft, progress }));
-      this.#view = new CheckedGraph(remaining, draft.declarations, budget);
-    }
+    if (this.#draft.deletions.length > 0) this.#view = graphForRules(this.#scope);
     this.#check = new RuleCheck(this.#view, this.#actor, this.#check);
     // A person who will be refused all changes may still sign up, but not use that command for more.
     if (!this.#hadSubject && this.#operations.length > 1) this.#authorizeAction(anyChange);
@@ -174,7 +165,7 @@ export class CommandAuthorization {
     const own = grants?.filter(
       ({ steps }) => steps !== null && steps.length <= 1 && steps.every(({ single }) => single),
     );
-    if (this.#allows({ grants: own ?? [], denials }, entity.id) === true) this.takingBack.add(operation);
+    if (this.#allows({ grants: own ?? [], denials }, entity.id) === true) this.#takingBack.add(operation);
   }
 
   /** An association with one hidden end is the subject's own if the other end is the subject, or something that it may change. */
@@ -185,7 +176,7 @@ export class CommandAuthorization {
     if (!own || !this.#view.association(from, type, to) || this.#refusal !== null) return;
     if (own.id !== this.#subject && this.#may('update', own) !== true) return;
     this.#authorizeEdge({ from, type, to, act: 'remove', mayBeHidden: true });
-    if (this.#refusal === null) this.takingBack.add(operation);
+    if (this.#refusal === null) this.#takingBack.add(operation);
     // The evaluation refuses with NOT_FOUND, which does not tell that the association exists.
     this.#refusal = null;
   }
@@ -226,10 +217,19 @@ export class CommandAuthorization {
   /** The entity, if the subject can read it. New entities are authorized at the end of the command. */
   #see(reference: EntityReference): Entity | null {
     const entity = typeof reference === 'number' ? this.#view.entity(reference) : null;
+    if (entity === null && typeof reference === 'number' && this.#isLeftOut(reference)) this.hidden.add(reference);
     if (!entity) return null;
     const isVisible = this.#may('read', entity);
     if (isVisible === false) this.hidden.add(entity.id);
     return isVisible === true ? entity : null;
+  }
+
+  /**
+   * After a function has begun a large deletion, the rules no longer see what earlier deletions will remove. The evaluation
+   * still does, and would change it unchecked.
+   */
+  #isLeftOut(id: EntityId): boolean {
+    return isDoomed(this.#scope, id) && !isDoomedByCommand(this.#draft, id);
   }
 
   /** `association`: the type of the association that changes the entity; absent: the client has named the entity itself. */

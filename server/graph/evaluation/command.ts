@@ -125,6 +125,8 @@ export interface Command {
   readonly actor?: string | null;
   /** That of a person who has signed in. The leader refuses the command if it has ended, and finds the actor by it. */
   readonly session?: Session;
+  /** The caller of a function has only the role `read`. */
+  readonly isOfReader?: boolean;
   /** A type that the schema no longer declares. The operations delete its entities or associations, and nothing else. */
   readonly purges?: string;
   /** For the import of an export: triggers do not run, unless it has an actor. */

@@ -17,7 +17,7 @@ import type { EvaluationContext } from './evaluation-context.ts';
 import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing } from './graph-view.ts';
-import { CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
+import { bindsFunctions, CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';
 import { keysOfCommand } from './keys-of-command.ts';
@@ -72,9 +72,9 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const results: OperationResult[] = [];
   const alone = command.operations.length === 1;
   const { rules } = declarations;
-  // Without an actor, no rules bind the command. They say who may call a function, which decides the rest itself.
+  // Without an actor, no rules bind the command. `CalledFunctions` authorizes the changes of a function.
   const isRestricted = rules !== undefined && command.actor !== undefined && !isCall(command);
-  const authorization = isRestricted ? new CommandAuthorization(draft, rules, command) : null;
+  const authorization = isRestricted ? new CommandAuthorization({ draft, progress }, rules, command) : null;
   const hidden = authorization?.hidden ?? nothing;
   const context: EvaluationContext = { draft, results, progress, key, nextId, alone, hidden };
   const app = functions === null ? null : new CalledFunctions({ functions, evaluateOperation, context, view, command });
@@ -84,22 +84,22 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     refuseUnknownPurge(command, declarations);
     authorization?.authorizeBefore();
     if (rules?.actions !== undefined && command.actor !== undefined && isCall(command))
-      new CommandAuthorization(draft, rules, command).authorizeBefore();
+      new CommandAuthorization(context, rules, command).authorizeBefore();
     for (const { reference, refusal } of present.values())
       if (typeof reference === 'number' && hidden.has(reference)) throw refusal;
     for (const operation of command.operations) {
       position = results.length;
       if (operation.kind === 'call') results.push(...(app ?? noFunctions(operation)).call(operation));
       else {
-        const isTakenBack = authorization?.takingBack.has(operation) === true;
-        results.push(evaluateOperation(operation, isTakenBack ? { ...context, hidden: nothing } : context));
+        const own = authorization?.hiddenFrom(operation) ?? hidden;
+        results.push(evaluateOperation(operation, own === hidden ? context : { ...context, hidden: own }));
       }
       draft.refuseTooMany();
     }
     position = null;
     refuseIncomplete(context, command, results);
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
-    authorization?.authorizeAfter(results, progress);
+    authorization?.authorizeAfter(results);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);
@@ -109,7 +109,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   } catch (error) {
     // Some checks depend on the type of an entity. If only the graph knows that type, they refuse here, with a GraphError.
     if (error instanceof FunctionFailed || (!(error instanceof Refusal) && !(error instanceof GraphError))) throw error;
-    const isForSubject = authorization !== null && error instanceof Refusal;
+    const isForSubject = (isRestricted || bindsFunctions(declarations, command)) && error instanceof Refusal;
     const { code } = error;
     const shown = new GraphError(code, isForSubject ? error.messageForSubjects : error.message, error.details);
     const { message, details } = located(shown, position, command);

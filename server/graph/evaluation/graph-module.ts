@@ -8,7 +8,7 @@ import type { GraphView } from './graph-view.ts';
 export interface GraphModule {
   /** Operations that only the module sends, by their names. */
   readonly operations?: Readonly<Record<string, ModuleOperation>>;
-  /** Checks the operations of a client's mutation, at the node that was asked. Functions do not pass it. Throws GraphError. */
+  /** Checks the operations of a client's mutation, at the node that was asked, and those that a function makes with its caller's rights. Throws GraphError. */
   checkMutation?(operations: readonly Operation[]): void;
   /** Whether clients that rules bind must not give such an association a time in the future. */
   refusesFutureTime?(association: AssociationDeclaration): boolean;

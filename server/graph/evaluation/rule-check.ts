@@ -1,11 +1,37 @@
-import type { EntityId } from '../identifiers.ts';
+import type { DeletionScope } from '../deletion/doomed.ts';
+import { RemainingGraph } from '../deletion/remaining-graph.ts';
+import type { AssociationType, EntityId } from '../identifiers.ts';
+import type { Conditions } from '../query/indexed-query.ts';
 import { some, type Truth } from '../query/scan.ts';
 import { isOpen, type Clause, type Rule } from '../rules/access-rules.ts';
 import { callersOf, type MetCallers } from '../rules/callers.ts';
-import { inParts } from '../rules/read-rights.ts';
+import { never, not } from '../rules/logic.ts';
+import { inParts, rightsOf, type EdgeClause } from '../rules/read-rights.ts';
 import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
-import type { CheckedGraph } from './checked-graph.ts';
+import { CheckedGraph, type Budget } from './checked-graph.ts';
+import { GraphOverlay } from './graph-overlay.ts';
+import { Refusal } from './refusal.ts';
+
+/** As many look-ups as a query may make. */
+const budget: Budget = {
+  readsMax: 100_000,
+  exceeded: () =>
+    new Refusal(
+      'LIMIT_EXCEEDED',
+      `checking the rules of this mutation needs more than ${budget.readsMax} look-ups: change less at once`,
+    ),
+};
+
+/** The draft as rules see it: a large deletion that it has begun counts as ended. */
+export function graphForRules(scope: DeletionScope): CheckedGraph {
+  const { declarations, deletions, view } = scope.draft;
+  return new CheckedGraph(
+    deletions.length === 0 ? view : new GraphOverlay(new RemainingGraph(scope)),
+    declarations,
+    budget,
+  );
+}
 
 /** Decides rules at the leader, for one client and one state of the graph. */
 export class RuleCheck {
@@ -14,7 +40,7 @@ export class RuleCheck {
   readonly #graph: CheckedGraph;
   readonly #conditions: RuleConditions;
   /** The operations of a command often name the same entity. */
-  readonly #decided = new Map<Rule, Map<EntityId, Truth>>();
+  readonly #decided = new Map<Rule, { readonly where: Conditions; readonly truths: Map<EntityId, Truth> }>();
 
   /** `actor`: the subject of the client's token. `before`: the check of the graph before the command. Throws KeysMissing. */
   constructor(graph: CheckedGraph, actor: string | null, before?: RuleCheck) {
@@ -38,10 +64,40 @@ export class RuleCheck {
 
   allows(rule: Rule, id: EntityId): Truth {
     if (isOpen(rule)) return true;
-    const decided = this.#decided.get(rule) ?? new Map<EntityId, Truth>();
+    const decided = this.#decided.get(rule) ?? {
+      where: this.#conditions.ofRule(rule),
+      truths: new Map<EntityId, Truth>(),
+    };
     this.#decided.set(rule, decided);
-    if (!decided.has(id)) decided.set(id, this.#graph.scan.holdsFor(id, this.#conditions.ofRule(rule)));
-    return decided.get(id);
+    const { where, truths } = decided;
+    if (!truths.has(id)) truths.set(id, this.#graph.scan.holdsFor(id, where));
+    return truths.get(id);
+  }
+
+  /** Met by the entries of a list that the client may read. What depends only on its owner is decided, unless values are missing. */
+  ofEntries(owner: EntityId, type: AssociationType): Conditions {
+    const conditions = this.#conditions;
+    const atEntry = (clauses: readonly EdgeClause[]): Conditions =>
+      conditions.ofAny(
+        clauses.flatMap(({ from, to }) => (this.#graph.scan.holdsFor(owner, conditions.ofClause(from)) ? to : [])),
+      );
+    const { grants, denials } = conditions.edgeRuleOf(type);
+    return [...(grants === null ? [] : atEntry(grants)), ...not(atEntry(denials)), ...this.#ofListed(owner, type)];
+  }
+
+  /** The rule of the listed entities often leads through the owner, as that of messages does through their channel. */
+  #ofListed(owner: EntityId, type: AssociationType): Conditions {
+    const { declarations } = this.#graph;
+    const rights = rightsOf(declarations);
+    const { inverse, toType, ofOwner, pastOwner, ofAny } = rights.listOf(type);
+    const [forth, back] = [declarations.associations.get(type), declarations.associations.get(inverse ?? '')];
+    const leadsBack = forth?.formerInverses === undefined && back !== undefined && back.wasList !== true;
+    // During a deletion, the owner does not show which of its entities will go.
+    if (leadsBack && this.#conditions.inForce(rights.ruleOf(toType)).isAdapted !== true) {
+      if (ofOwner !== null && this.allows(ofOwner, owner)) return this.#conditions.ofRule(pastOwner);
+      if (!this.allows(ofAny, owner)) return never;
+    }
+    return this.#conditions.ofTypes(toType);
   }
 
   /** `from`: the end of the association that states the rule. The association need not exist. */

@@ -92,7 +92,7 @@ function befriend({ actor, carryOut, draft }: FunctionContext, { user, friend, p
 
 /**
  * Refuses a status that becomes a reply to somebody who has blocked its author, and new words or a new time of such a reply. A rule would not do:
- * rules do not bind the functions of the app.
+ * the functions of the app can bypass rules.
  */
 function refuseBlocked({ before, now }: EntityChange, { draft }: FunctionContext): void {
   if (now?.type !== 'Status' || !draft.declarations.associations.has('blocks')) return;
