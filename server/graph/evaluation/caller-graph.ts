@@ -61,7 +61,11 @@ export class CallerGraph {
   /** At least the newest `length` visible edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix {
     const where = this.#ofEntries(from, type);
-    return where.length === 0 ? this.#whole.list(from, type, length) : this.#first({ from, type, where }, length);
+    if (where.length === 0) return this.#whole.list(from, type, length);
+    if (!this.#whole.draft.declarations.associations.get(type)?.single)
+      return this.#first({ from, type, where }, length);
+    // If it was a list before, only its newest entry counts.
+    return { edges: this.#meeting(this.#whole.list(from, type, 1).edges.slice(0, 1), where), complete: true };
   }
 
   /** Met by the entries of a list that the caller may read. */
