@@ -63,6 +63,12 @@ export const kinds = {
   paths: ['a span of time', 'paths to several types', 'an order by the paths', 'a page backwards'],
   query: ['by id', 'by key', 'list', 'search', 'aggregate', 'feed', 'a filter', 'an order', 'an order by relevance'],
   result: ['callForNothing', 'callForOne', 'callForRequired', 'callForList'],
+  rightsOfFunction: [
+    'a change as the caller',
+    'a change by graph.operator',
+    'a caught refusal',
+    'a read that rules restrict',
+  ],
   outcome: ['done', 'BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'UNAUTHENTICATED', 'REFUSED', 'FUNCTION_FAILED'],
   field: ['BAD_INPUT with a field', 'CONFLICT with a field', 'REFUSED with a field'],
   event: ['ADDED', 'CHANGED', 'REMOVED', 'an association that is reported', 'an association that is not reported'],

@@ -27,7 +27,6 @@ export function* faultsOfRights(given: Commit, changes: readonly Change[]): Iter
     if (!Object.keys(values).every((name) => mayWrite(commit, tag, name))) yield 'FORBIDDEN';
     if (!links.every((link) => mayLink(commit, tag, link))) yield 'FORBIDDEN';
   }
-  if (repliesToBlocker(commit)) yield 'FORBIDDEN';
 }
 
 function isHidden({ actor, before }: Commit, tag: string | null): boolean {

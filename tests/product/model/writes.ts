@@ -27,6 +27,7 @@ export function write(before: Graph, actor: Actor, changes: readonly Change[]): 
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
   if (before.all().some((entity) => isKeptFrom(entity, { before, after }))) faults.push('REFUSED');
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
+  if (actor !== 'operator' && repliesToBlocker({ before, after, actor })) faults.push('FORBIDDEN');
   return {
     after,
     faults: faults.map((fault) => (typeof fault === 'string' ? fault : fault.code)),
@@ -34,12 +35,38 @@ export function write(before: Graph, actor: Actor, changes: readonly Change[]): 
   };
 }
 
-/** A function has all rights, but cannot take its caller around a block. */
-export function writeInFunction(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
-  const outcome = write(before, 'operator', changes);
+/** A change that a function makes. */
+export interface Call extends Change {
+  /** It uses `graph.operator`. */
+  readonly asOperator?: boolean;
+  /** A change that the function tries first, and whose refusal it catches. */
+  readonly caught?: Change;
+}
+
+/** Each call is judged on the graph that the earlier ones have left. Not even `graph.operator` takes the caller around a block. */
+export function writeInFunction(before: Graph, actor: Actor, calls: readonly Call[]): Outcome {
+  const outcome = write(before, 'operator', calls);
+  const ofRights = calls.flatMap((call, nth) => {
+    const graph = write(before, 'operator', calls.slice(0, nth)).after;
+    return call.asOperator ? [] : faultsOfCaller(graph, callerIn(graph, before, actor), call);
+  });
   const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after: outcome.after, actor });
-  const faults = [...outcome.faults, ...(isBlocked ? ['FORBIDDEN'] : [])];
+  const faults = [...outcome.faults, ...ofRights, ...(isBlocked ? ['FORBIDDEN'] : [])];
   return { ...outcome, faults };
+}
+
+/** Whose rights a function has, after it has changed `before` into `graph`. A renamed caller stays the same person. */
+export function callerIn(graph: Graph, before: Graph, actor: Actor): Actor {
+  if (!graph.app.isStrict) return 'operator';
+  const person = graph.entities.get(before.personOf(actor)?.tag ?? '');
+  return person ? { handle: String(person.values['handle']) } : actor;
+}
+
+export function faultsOfCaller(before: Graph, actor: Actor, change: Change): string[] {
+  if (actor === 'operator') return [];
+  // Visitors have only the role `read`.
+  if (before.app.hasAccounts && actor.handle === null) return ['FORBIDDEN'];
+  return [...faultsOfRights({ before, after: write(before, 'operator', [change]).after, actor }, [change])];
 }
 
 function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<Fault> {

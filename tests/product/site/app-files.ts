@@ -43,7 +43,7 @@ extend type Mutation {
   callForList(calls: JSON!): [Entity!]!
   callForVisitors(calls: JSON!, caller: String): [Entity!]! @visitors
   makeMistake(calls: JSON!, mistake: String!): Boolean
-  describe(query: String!, id: ID!, fields: [String!]!): Boolean
+  describe(query: String!, id: ID!, fields: [String!]!, calls: JSON!, asOperator: Boolean!): Boolean @visitors
   orderJobs(jobs: JSON!): Boolean
 }`;
 

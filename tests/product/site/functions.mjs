@@ -8,12 +8,25 @@ const expanded = (text) => text.replace(/‹(\d+) (.)›/g, (_, length, characte
 /** Calls members of `graph`, such as `createTool`. `#0` in an input stands for the result of the first call. */
 function call(calls, graph) {
   const results = [];
-  for (const { name, input } of calls) {
-    const revive = (_, value) =>
-      /^#\d+$/.test(JSON.stringify(value).slice(1, -1)) ? results[value.slice(1)].id : value;
-    results.push(graph[name](JSON.parse(JSON.stringify(input), revive)));
+  const revive = (_, value) => (/^#\d+$/.test(JSON.stringify(value).slice(1, -1)) ? results[value.slice(1)].id : value);
+  const make = ({ name, input, asOperator }) =>
+    (asOperator ? graph.operator : graph)[name](JSON.parse(JSON.stringify(input), revive));
+  for (const each of calls) {
+    if (each.caught && typeof orCode(() => make(each.caught)) !== 'string')
+      throw new TypeError(`${each.caught.name} was allowed`);
+    results.push(make(each));
   }
   return results;
+}
+
+/** The result, or the code of a refusal. */
+function orCode(act) {
+  try {
+    return act();
+  } catch (error) {
+    if (error.code === undefined) throw error;
+    return error.code;
+  }
 }
 
 export const callForNothing = ({ calls }, graph) => void call(calls, graph);
@@ -43,7 +56,9 @@ export async function visit({ ids }) {
 }
 
 export function callForVisitors({ calls, caller }, graph) {
-  if ((graph.me?.tag ?? null) !== caller) throw new TypeError(`the caller is ${graph.me?.tag}, not ${caller}`);
+  const { me } = graph.operator;
+  if ((me?.tag ?? null) !== caller || graph.me?.id !== me?.id)
+    throw new TypeError(`the caller is ${me?.tag}, not ${caller}`);
   return callForList({ calls }, graph);
 }
 
@@ -55,14 +70,23 @@ export function makeMistake({ calls, mistake }, graph) {
   if (mistake === 'type error') graph.nothing.here();
 }
 
-/** It refuses with what it has read, which also tests the details of a refusal. */
-export function describe({ query, id, fields }, graph) {
-  const entity = graph[query](id);
-  const plain = (value) => {
+/** It refuses with what it has read after its calls, which also tests the details of a refusal. */
+export function describe({ query, id, fields, calls, asOperator }, graph) {
+  call(calls, graph);
+  const [entity, whole] = [(asOperator ? graph.operator : graph)[query](id), graph.operator[query](id)];
+  const plain = (name) => {
+    const value = entity[name];
     if (value === null || typeof value !== 'object' || value instanceof Date) return value;
-    return value.tag ?? { totalCount: value.count, unordered: value.first(100).map(({ tag }) => tag) };
+    if (value.tag !== undefined) return value.tag;
+    const tags = value.first(100).map(({ tag }) => tag);
+    if (
+      whole[name].first(100).some((end) => value.has(end) !== tags.includes(end.tag)) ||
+      value.first(1)[0]?.tag !== tags[0]
+    )
+      throw new TypeError(`the reads of ${name} disagree`);
+    return { totalCount: value.count, unordered: tags };
   };
-  throw Object.assign(new Error(shortened(JSON.stringify(fields.map((name) => plain(entity[name]))))), {
+  throw Object.assign(new Error(shortened(JSON.stringify(fields.map((name) => orCode(() => plain(name)))))), {
     reason: 'READ',
     field: query,
   });

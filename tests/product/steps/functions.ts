@@ -2,14 +2,18 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { waitFor } from '#tests/support/wait.ts';
+import { drawCalls } from '../draw/draw-calls.ts';
+import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
-import { keptSize, readFieldsOf, typeOf } from '../model/app.ts';
-import { idOf, type View } from '../model/reads.ts';
+import { isGuarded, keptSize, readFieldsOf, typeOf } from '../model/app.ts';
+import type { Actor, Entity, Graph } from '../model/graph.ts';
+import { idOf, View } from '../model/reads.ts';
 import { deletionOf, type Change } from '../model/changes.ts';
-import { write, writeInFunction } from '../model/writes.ts';
-import { shortened, sorted, visitor, type Run } from '../run.ts';
+import { callerIn, write, writeInFunction, type Call } from '../model/writes.ts';
+import { shortened, sorted, visitor, type Run, type Who } from '../run.ts';
 import { mutationRequest, typedOperation, withPositions } from '../site/documents.ts';
 import { builtInType, uncapitalized, withNewNames } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
@@ -20,7 +24,9 @@ export const functionSteps = {
   'a function': {
     weight: 5,
     async play(run, draws) {
-      const changes = run.changes(draws, 'operator').several(run.graph, draws.between(1, 3));
+      // Under rules, most changes that are drawn for an operator would be refused.
+      const restricted = run.app.isStrict ? run.drawClient(draws, 0.1) : undefined;
+      const changes = run.changes(draws, restricted?.().actor ?? 'operator').several(run.graph, draws.between(1, 3));
       const kept = changes.filter(({ act }) => act !== 'delete');
       const last = changes.at(-1)?.act === 'delete' ? undefined : kept.at(-1);
       const name = draws.pick(kinds.result.filter((each) => last !== undefined || each !== 'callForRequired'));
@@ -31,15 +37,26 @@ export const functionSteps = {
         callForList: (view: View) => kept.flatMap((change) => shown(run, view, change) ?? []),
       };
       const query = `mutation ($calls: JSON!) { it: ${name}(calls: $calls) ${name === 'callForNothing' ? '' : idAndTag(run)} }`;
-      const mutation = { request: { query, variables: { calls: callsOf(run, changes) } }, result: results[name] };
-      const client = run.drawClient(draws);
-      if (await run.mutate(draws, client, writeInFunction(run.graph, client().actor, changes), mutation)) run.saw(name);
+      const client = restricted ?? run.drawClient(draws);
+      const { actor } = client();
+      const calls = drawCalls(draws.aside, run.graph, actor, changes);
+      const mutation = { request: { query, variables: { calls: callsOf(run, calls) } }, result: results[name] };
+      if (!(await run.mutate(draws, client, writeInFunction(run.graph, actor, calls), mutation))) return;
+      run.saw(name);
+      if (restricted === undefined || actor === 'operator') return;
+      for (const { asOperator, caught } of calls) {
+        run.saw(asOperator ? 'a change by graph.operator' : 'a change as the caller');
+        if (caught) run.saw('a caught refusal');
+      }
     },
   },
   'a function with a mistake': {
     weight: 1.5,
     async play(run, draws) {
-      const changes = run.changes(draws, 'operator').several(run.graph, 1);
+      const changes = run
+        .changes(draws, 'operator')
+        .several(run.graph, 1)
+        .map((change) => ({ ...change, asOperator: true }));
       const mistake = draws.pick(['invalid date', 'unknown field', 'no input', 'type error']);
       const faults = [
         ...writeInFunction(run.graph, 'operator', changes).faults,
@@ -57,26 +74,11 @@ export const functionSteps = {
   'a function that reads': {
     weight: 2,
     async play(run, draws) {
-      const { app, graph } = run;
-      const entity = draws.among(graph.all());
-      if (entity === undefined) throw new NotApplicable();
-      const [{ properties }, fields] = [typeOf(app, entity.type), readFieldsOf(app, entity.type)];
-      const names = JSON.stringify([...properties, ...fields].map(({ name }) => name));
-      const query = `mutation { it: describe(query: "${uncapitalized(entity.type)}", id: "${idOf(entity.tag)}", fields: ${names}) }`;
-      const result = await run.ask(run.operator(), { query }, { node: draws.below(3) });
-      run.compareRefusal(result, ['REFUSED']);
-      const extensions = result.errors?.[0]?.extensions;
-      deepStrictEqual(
-        [extensions?.['reason'], extensions?.['field']],
-        ['READ', withNewNames(run.app, uncapitalized(entity.type))],
-      );
-      const ends = fields.map(({ name, isSingle }) => {
-        const unordered = graph.ends(entity, name).map(({ tag }) => tag);
-        return isSingle ? (unordered[0] ?? null) : { totalCount: unordered.length, unordered };
-      });
-      const expected = [...properties.map(({ name }) => graph.value(entity, name)), ...ends];
-      const message = shortened(run.site.translate(JSON.stringify(expected)));
-      deepStrictEqual(sorted(JSON.parse(result.errors?.[0]?.message ?? '')), sorted(JSON.parse(message)));
+      await readInFunction(run, draws, run.operator());
+      if (!run.app.hasRules) return;
+      const { aside } = draws;
+      for (const handle of aside.some(run.app.isStrict ? 1 : 0.2, [null, ...handles]))
+        await readInFunction(run, aside, run.as(handle));
     },
   },
   'a job': {
@@ -130,8 +132,9 @@ export const visitorSteps = {
         const who = client();
         const changes = run.changes(draws, 'operator').several(run.graph, draws.between(1, 2));
         const query = `mutation ($calls: JSON!, $caller: String) { it: callForVisitors(calls: $calls, caller: $caller) ${idAndTag(run)} }`;
-        const variables = { calls: callsOf(run, changes), caller: run.graph.personOf(who.actor)?.tag ?? null };
-        const result = await run.mutate(draws, client, writeInFunction(run.graph, who.actor, changes), {
+        const calls = drawCalls(draws.aside, run.graph, who.actor, changes);
+        const variables = { calls: callsOf(run, calls), caller: run.graph.personOf(who.actor)?.tag ?? null };
+        const result = await run.mutate(draws, client, writeInFunction(run.graph, who.actor, calls), {
           request: { query, variables },
           result: (view) => changes.flatMap((change) => shown(run, view, change) ?? []),
         });
@@ -148,8 +151,9 @@ export const answerSteps = {
       const changes = run.changes(draws, 'operator').several(run.graph, draws.between(1, 3));
       const query = `mutation ($calls: JSON!) { it: callForValue(calls: $calls) { count entities ${idAndTag(run)} } }`;
       const client = run.drawClient(draws);
-      await run.mutate(draws, client, writeInFunction(run.graph, client().actor, changes), {
-        request: { query, variables: { calls: callsOf(run, changes) } },
+      const calls = drawCalls(draws.aside, run.graph, client().actor, changes);
+      await run.mutate(draws, client, writeInFunction(run.graph, client().actor, calls), {
+        request: { query, variables: { calls: callsOf(run, calls) } },
         result: (view) => ({
           count: changes.length,
           entities: changes.flatMap((change) => shown(run, view, change) ?? []),
@@ -204,8 +208,60 @@ function shown({ graph }: Run, view: View, change: Change | undefined): object |
   return view.select(graph.entities.get(change?.tag ?? ''), { properties: [], fields: [] });
 }
 
-function callsOf(run: Run, changes: readonly Change[]): unknown {
-  return withPositions(changes.map((change) => typedOperation(run.app, change)));
+function callsOf(run: Run, calls: readonly Call[]): unknown {
+  return withPositions(
+    calls.map((call) => ({
+      ...typedOperation(run.app, call),
+      asOperator: call.asOperator,
+      caught: call.caught && typedOperation(run.app, call.caught),
+    })),
+  );
+}
+
+/** Reads all fields of an entity, perhaps after a change. The function then refuses, so nothing stays. */
+async function readInFunction(run: Run, draws: Draws, who: Who): Promise<void> {
+  const { app } = run;
+  const changes = run.changes(draws.aside, who.actor).several(run.graph, draws.aside.below(2));
+  const drawn = drawCalls(draws.aside, run.graph, who.actor, changes);
+  const { after, faults } = writeInFunction(run.graph, who.actor, drawn);
+  const [graph, calls] = faults.length === 0 ? [after, drawn] : [run.graph, []];
+  const entity = draws.among(graph.all().filter(({ tag }) => run.graph.entities.has(tag)));
+  if (entity === undefined) throw new NotApplicable();
+  const asOperator = draws.aside.chance(0.15);
+  const names = JSON.stringify(
+    [...typeOf(app, entity.type).properties, ...readFieldsOf(app, entity.type)].map(({ name }) => name),
+  );
+  const given = `query: "${uncapitalized(entity.type)}", id: "${idOf(entity.tag)}", fields: ${names}, asOperator: ${asOperator}`;
+  const query = `mutation ($calls: JSON!) { it: describe(${given}, calls: $calls) }`;
+  const result = await run.ask(who, { query, variables: { calls: callsOf(run, calls) } }, { node: draws.below(3) });
+  const expected = fieldsAsSeen(graph, asOperator ? 'operator' : callerIn(graph, run.graph, who.actor), entity);
+  run.compareRefusal(result, [expected === null ? 'NOT_FOUND' : 'REFUSED']);
+  if (expected === null) return;
+  const { extensions, message = '' } = result.errors?.[0] ?? {};
+  deepStrictEqual(
+    [extensions?.['reason'], extensions?.['field']],
+    ['READ', withNewNames(app, uncapitalized(entity.type))],
+  );
+  deepStrictEqual(
+    sorted(JSON.parse(message)),
+    sorted(JSON.parse(shortened(run.site.translate(JSON.stringify(expected))))),
+  );
+  if (!isDeepStrictEqual(expected, fieldsAsSeen(graph, 'operator', entity))) run.saw('a read that rules restrict');
+}
+
+/** Null: the entity is hidden. */
+function fieldsAsSeen(graph: Graph, actor: Actor, entity: Entity): unknown[] | null {
+  const [{ app }, view] = [graph, new View(graph, actor)];
+  if (!view.sees(entity)) return null;
+  const values = typeOf(app, entity.type).properties.map(({ name, read }) =>
+    graph.allows(actor, read, entity) ? graph.value(entity, name) : null,
+  );
+  const ends = readFieldsOf(app, entity.type).map((field) => {
+    const unordered = view.ends(entity, field.name).map(({ tag }) => tag);
+    if (!field.isSingle) return { totalCount: unordered.length, unordered };
+    return unordered[0] ?? (field.isRequired && !isGuarded(app, field) ? 'NOT_FOUND' : null);
+  });
+  return [...values, ...ends];
 }
 
 /** One job makes a change, which must take effect once whatever happens. Others beside it must not be disturbed. */
