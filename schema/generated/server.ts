@@ -736,6 +736,8 @@ export type Declared = {
   readonly social: Scalars['Boolean']['output'];
   /** The property with `@subject`. Null if the rules know no people. */
   readonly subject: Maybe<DeclaredSubject>;
+  /** For operators: why a client may or may not read, update and delete an entity, and read and update its properties that have rules. */
+  readonly why: Maybe<ReadonlyArray<ExplainedRight>>;
 };
 
 
@@ -748,6 +750,14 @@ export type DeclaredDeletionArgs = {
 /** The entity types that the schema of a node declares. */
 export type DeclaredRightsArgs = {
   id: Scalars['ID']['input'];
+};
+
+
+/** The entity types that the schema of a node declares. */
+export type DeclaredWhyArgs = {
+  id: Scalars['ID']['input'];
+  person?: InputMaybe<Scalars['ID']['input']>;
+  subject?: InputMaybe<Scalars['String']['input']>;
 };
 
 /** An argument of a mutation. */
@@ -1075,6 +1085,36 @@ export type EventPosition = {
   readonly sequence: Scalars['Sequence']['input'];
   /** The id of the node. */
   readonly source: Scalars['ID']['input'];
+};
+
+/** Whether a client has one right, and why. */
+export type ExplainedRight = {
+  /** Whether the rules give the client this right now. */
+  readonly isAllowed: Scalars['Boolean']['output'];
+  /** The name of a property. Null if the right is to the entity. */
+  readonly property: Maybe<Scalars['String']['output']>;
+  /** One sentence that says what has decided. Its wording may change. */
+  readonly reason: Scalars['String']['output'];
+  /** `read`, `update` or `delete`. */
+  readonly right: Scalars['String']['output'];
+  /** The grants and denials of the right. */
+  readonly rules: ReadonlyArray<ExplainedRule>;
+  /** All of this as lines of text. Its wording may change. */
+  readonly text: Scalars['String']['output'];
+};
+
+/** A grant or a denial, as it applies to one client and one entity. */
+export type ExplainedRule = {
+  /** Where it is inherited from, where each step of its path leads, and the values that decide its conditions. The wording may change. */
+  readonly details: ReadonlyArray<Scalars['String']['output']>;
+  /** Whether it holds. */
+  readonly holds: Scalars['Boolean']['output'];
+  /** Whether it is a denial. */
+  readonly isDenial: Scalars['Boolean']['output'];
+  /** Its file and line. Null if no file states it. */
+  readonly location: Maybe<Scalars['String']['output']>;
+  /** Its path and conditions. */
+  readonly text: Scalars['String']['output'];
 };
 
 /** A page of statuses from several lists. */

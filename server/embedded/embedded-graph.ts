@@ -14,7 +14,8 @@ import type { OperationRequest } from '#server/gateway/execution/operation-plan.
 import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import type { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
-import type { Graph, GraphResult, OperationOptions, PictureOptions } from './start.ts';
+import { askWhy } from './ask-why.ts';
+import type { Explanation, Graph, GraphResult, OperationOptions, PictureOptions, RightQuestion } from './start.ts';
 
 interface EmbeddedGraphOptions {
   readonly node: StartedNode;
@@ -69,6 +70,10 @@ export class EmbeddedGraph implements Graph {
 
   as(subject: string | null): Operations {
     return this.#operationsOf(subject);
+  }
+
+  why(question: RightQuestion): Promise<Explanation> {
+    return askWhy(this.query, question);
   }
 
   #operationsOf(subject: string | null | undefined): Operations {

@@ -5,6 +5,24 @@ export type { GraphResult, GraphResultError, Operations, TypedDocument } from '#
 
 // The types here are public. This file imports only those of other public files (`server/build/build-parts.ts`).
 
+/** What `why` takes. */
+export interface RightQuestion {
+  /** The subject of the client's token. Null: a visitor. */
+  readonly subject: string | null;
+  readonly right: 'read' | 'update' | 'delete';
+  /** The id of the entity. */
+  readonly id: string;
+  /** Asks about this property of the entity. It must have a rule of its own. */
+  readonly property?: string;
+}
+
+/** What `why` answers. */
+export interface Explanation {
+  readonly isAllowed: boolean;
+  /** Each rule with its file and line, and the step at which it held or failed. The wording may change. */
+  readonly text: string;
+}
+
 /** How `start` runs a graph. All options may be left out. */
 export interface StartOptions {
   /**
@@ -60,6 +78,8 @@ export interface Graph extends Operations {
    * client whose token does not name a subject.
    */
   as(subject: string | null): Operations;
+  /** Whether the rules give a client a right to an entity, and why. Rejects with `GraphError`. */
+  why(question: RightQuestion): Promise<Explanation>;
   /** Keeps a picture of at most 25 MiB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
   sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options?: PictureOptions): Promise<string>;
   /**

@@ -5,6 +5,7 @@ import { useSteadyQuery } from '../connection/steady-query.ts';
 import { formatCount } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
+import { AskWhy } from './app/ask-why.tsx';
 import { AssociationLists, type EntityProps } from './association-lists.tsx';
 import { Deletion } from './deletion.tsx';
 import { entityDocument, type Entity } from './entity-documents.ts';
@@ -134,6 +135,7 @@ function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNod
   return (
     <div className="tools person-actions">
       <SocialLink entity={entity} />
+      <AskWhy id={entity.id} types={types} />
       {rights.update ? (
         <button type="button" className="button" onClick={() => setOpen('form')}>
           Edit

@@ -126,6 +126,11 @@ export class OperationContext {
     return this.#inForce === (this.#options.rules?.now() ?? this.declarations);
   }
 
+  /** The declarations with the rules by which the present run decides. */
+  get inForce(): Declarations {
+    return this.#inForce;
+  }
+
   /** Call it before each run, which may read at a later index than the one before. */
   followRules(): void {
     if (this.hasPresentRules) return;

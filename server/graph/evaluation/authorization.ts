@@ -5,7 +5,7 @@
  */
 import { instantOf, isDateTime } from '../date-time.ts';
 import { declaredAssociation, declaredInverse, type PropertyDeclaration } from '../declarations.ts';
-import { clausesOf, explained, isOpen, noRule } from '../rules/access-rules.ts';
+import { clausesOf, explained, isOpen, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
 import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
 import type { Entity, JsonValue } from '../entity.ts';
@@ -157,15 +157,11 @@ export class CommandAuthorization {
     if (!this.#check.allowsAction(rule)) throw new Refusal('FORBIDDEN', refusalOfAction(action, rule));
   }
 
-  /** A hidden entity is the subject's own if a grant to delete it names the subject alone, such as `author`. */
   #takeBackEntity(operation: OperationOf<'delete-entity'>): void {
     const entity = this.#isHidden(operation.id) && this.#view.entity(existing(operation.id));
     if (!entity) return;
-    const { grants, denials } = this.#rules.types.get(entity.type)?.delete ?? noRule;
-    const own = grants?.filter(
-      ({ steps }) => steps !== null && steps.length <= 1 && steps.every(({ single }) => single),
-    );
-    if (this.#allows({ grants: own ?? [], denials }, entity.id) === true) this.#takingBack.add(operation);
+    const rule = ruleOfTakingBack(this.#rules.types.get(entity.type)?.delete ?? noRule);
+    if (this.#allows(rule, entity.id) === true) this.#takingBack.add(operation);
   }
 
   /** An association with one hidden end is the subject's own if the other end is the subject, or something that it may change. */

@@ -144,6 +144,12 @@ export function goesOnAfterList({ steps }: Pick<Clause, 'steps'>): boolean {
   return steps?.slice(0, -1).some(({ single }) => !single) === true;
 }
 
+/** Who may delete an entity that is hidden from them: those whom a grant to delete it names alone, such as `author`. */
+export function ruleOfTakingBack({ grants, denials }: Rule): Rule {
+  const own = grants?.filter(({ steps }) => steps !== null && steps.length <= 1 && steps.every(({ single }) => single));
+  return { grants: own ?? [], denials };
+}
+
 export function mapRules(rules: AccessRules, change: (rule: Rule) => Rule): AccessRules {
   const rights =
     <Right extends string>(names: readonly Right[]) =>

@@ -45,7 +45,7 @@ const proofOf = oncePer(({ where, isOfDenial }: CallerCondition): Conditions => 
   return precompiled(isOfDenial ? not(forward) : forward);
 });
 
-function hasConfirmedEmail({ properties }: Entity): boolean {
+export function hasConfirmedEmail({ properties }: Entity): boolean {
   const account = properties[credentialsProperty];
   return typeof account === 'object' && account !== null && 'email' in account && typeof account['email'] === 'string';
 }

@@ -1,5 +1,6 @@
-import type { DeclaredDeletionArgs } from '#schema/generated/server.ts';
+import type { DeclaredDeletionArgs, DeclaredWhyArgs } from '#schema/generated/server.ts';
 import { builtInName, isBuiltIn } from '#server/declarations/later-files.ts';
+import { perform } from '#server/gateway/context/maybe-promise.ts';
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import type { FieldInfo } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -8,6 +9,7 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Module } from '../module.ts';
 import { previewDeletion } from './deletion-preview.ts';
+import { explainRights } from './explain-rights.ts';
 import { describeMutations } from './own-mutations.ts';
 
 export const inspection: Module = {
@@ -23,6 +25,7 @@ export const inspection: Module = {
         if (jobTypeOf(context.declarations, info) === null) return [];
         return context.once(info, () => context.service.functionLog());
       },
+      why: (_, args: DeclaredWhyArgs, context) => perform(explainRights(context, args)),
       deletion: (_, { ids }: DeclaredDeletionArgs, context) =>
         previewDeletion(
           context,

@@ -367,6 +367,14 @@ export type DependentsQueryVariables = Exact<{
 
 export type DependentsQuery = { declared: { deletion: { isCut: boolean, deleted: Array<{ type: string, count: number }>, restricting: Array<{ type: string, count: number }> } | null } };
 
+export type WhyQueryVariables = Exact<{
+  id: string;
+  person?: string | null | undefined;
+}>;
+
+
+export type WhyQuery = { declared: { why: Array<{ right: string, property: string | null, isAllowed: boolean, reason: string, rules: Array<{ isDenial: boolean, text: string, location: string | null, holds: boolean, details: Array<string> }> }> | null } };
+
 export type BotConductFragment = { rate: number, seed: number, version: string, mix: Array<{ action: BotAction, weight: number }> };
 
 export type BotQueryVariables = Exact<{ [key: string]: never; }>;
@@ -967,6 +975,25 @@ export const DependentsDocument = gql`
   }
 }
     ` as unknown as DocumentNode<DependentsQuery, DependentsQueryVariables>;
+export const WhyDocument = gql`
+    query Why($id: ID!, $person: ID) {
+  declared {
+    why(id: $id, person: $person) {
+      right
+      property
+      isAllowed
+      reason
+      rules {
+        isDenial
+        text
+        location
+        holds
+        details
+      }
+    }
+  }
+}
+    ` as unknown as DocumentNode<WhyQuery, WhyQueryVariables>;
 export const BotDocument = gql`
     query Bot {
   bot {
