@@ -8,7 +8,7 @@ import type { Declarations, PropertyDeclaration } from '#server/graph/declaratio
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { clausesOf, noRule, ruleOfTakingBack, type AccessRules, type Rule } from '#server/graph/rules/access-rules.ts';
+import { clausesOf, explained, noRule, ruleOfTakingBack, type AccessRules, type Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '#server/graph/rules/actions.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { ClauseExplainer, indented, linesOf, type ExplainedClause } from './explain-clause.ts';
@@ -113,6 +113,7 @@ function* judgeChange(question: Question, right: 'update' | 'delete', read: Verd
   const { entity, declarations, authorizer } = question;
   const ruleOf = (rules: AccessRules): Rule => rules.types.get(entity.type)?.[right] ?? noRule;
   const verdict = yield* judge(question, ruleOf);
+  if (entity.deletingKey !== null) return { ...verdict, isAllowed: false, reason: 'The entity is being deleted.' };
   if (declarations.rules === undefined) return verdict;
   if (declarations.rules.subject !== null && (yield* waitFor(authorizer.subject())) === null)
     return { ...verdict, isAllowed: false, reason: 'A client without an entity may change nothing.' };
@@ -136,7 +137,7 @@ function* judge(question: Question, pick: (rules: AccessRules) => Rule | undefin
   if (clausesOf(rule).length < clausesOf(statedRule).length)
     return because('A part of the rule allows nobody until the leader has added an inverse to older associations.');
   if (rule.grants?.length !== 0) return because('No grant holds.');
-  return because(`No rule ${stated?.isStrict ? 'of this strict schema ' : ''}grants it, so only operators may.`);
+  return because(`No rule grants it, so only operators may${statedRule.missing === undefined ? '' : explained(statedRule)}.`);
 }
 
 /** A verdict that is a refusal already keeps its reason. */

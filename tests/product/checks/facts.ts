@@ -2,7 +2,8 @@
 import { fail } from 'node:assert/strict';
 import type { GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
-import { hasSecret, isGuarded, readFieldsOf, type App } from '../model/app.ts';
+import { hasSecret, readFieldsOf, type App } from '../model/app.ts';
+import { isGuarded } from '../model/inheritance.ts';
 import type { Actor, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
 import { plural, uncapitalized } from '../site/names.ts';

@@ -5,7 +5,9 @@ import type { Draws } from '../draw/draws.ts';
 import { abstractOf, hasSecret, readFieldsOf } from '../model/app.ts';
 import { idOf, View, type Query } from '../model/reads.ts';
 import { itOf, type Run, type Who } from '../run.ts';
+import type { Request } from '../site/documents.ts';
 import { newNames } from '../site/names.ts';
+import { checkExplanation } from './explanations.ts';
 import { checkRelevance } from './relevance.ts';
 import { checkTextOrder } from './text-order.ts';
 
@@ -16,6 +18,7 @@ export async function auditPeople(run: Run, draws: Draws): Promise<void> {
   for (const handle of [null, ...run.graph.all(run.app.person).map(({ values }) => String(values['handle']))]) {
     const [who, node] = [run.as(handle), draws.below(3)];
     await lookUpAll(run, who, node);
+    await explainSome(run, draws.aside, handle, node);
     await checkTextOrder(run, who, node);
     await checkRelevance(run, who, node);
     for (const query of queries) {
@@ -23,6 +26,20 @@ export async function auditPeople(run: Run, draws: Draws): Promise<void> {
       run.noteRead(who, query);
       run.trace.length = length;
     }
+  }
+}
+
+async function explainSome(run: Run, draws: Draws, handle: string | null, node: number): Promise<void> {
+  const ask = async (request: Request): Promise<unknown> => {
+    const result = await run.ask(run.operator(), request, { node });
+    deepStrictEqual(result.errors, undefined);
+    const { errors } = await run.ask(run.as(handle), request, { node });
+    deepStrictEqual(errors?.[0]?.extensions.code, 'FORBIDDEN');
+    return itOf(result);
+  };
+  for (const { name } of run.app.types) {
+    const entity = draws.among(run.graph.all(name));
+    if (entity !== undefined) await checkExplanation(ask, { graph: run.graph, entity, handle });
   }
 }
 

@@ -13,6 +13,7 @@ import {
 } from '../model/app.ts';
 import { withFields, withoutStatements, withRules } from '../model/features.ts';
 import { newNames } from '../site/names.ts';
+import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
 import { withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
@@ -49,6 +50,7 @@ export function drawApp(draws: Draws, bounds: Bounds): App {
   for (const { name } of types)
     app = withNewRules(draws, draws.chance(0.7) ? withComputed(draws, app, name) : app, name);
   for (const { name, kind } of app.abstractTypes) if (kind === 'interface') app = withNewRules(draws, app, name);
+  for (const { name } of [...types, ...app.abstractTypes]) app = withInheritedGrants(draws.aside, app, name);
   for (const name of draws.some(0.5, own))
     app = withType(app, name, ({ properties }) => ({
       guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
@@ -83,7 +85,10 @@ export const schemaChanges = {
     withType(app, draws.pick(['Tool', 'Loan']), ({ properties }) => ({
       properties: properties.map((each) => (each.name === 'size' ? { ...each, default: draws.below(5) } : each)),
     })),
-  'a new rule': (draws: Draws, app: App): App => withNewRules(draws, app, draws.pick(app.types).name),
+  'a new rule': (draws: Draws, app: App): App => {
+    const { name } = draws.pick(app.types);
+    return withInheritedGrants(draws.aside, withoutInvalidGrants(withNewRules(draws, app, name)), name);
+  },
   'a new list along paths': withThrough,
   'a new computed property': (draws: Draws, app: App): App => withComputed(draws, app, draws.pick(app.types).name),
 };
@@ -110,10 +115,10 @@ export function withSingle(app: App, field: string): App {
 /** Removes the property `secret` from all types, and the statements that name it. */
 export function withoutSecrets(app: App): App {
   const { types, ...rest } = withoutStatements((_, statement) => JSON.stringify(statement).includes('"secret"'))(app);
-  return {
+  return withoutInvalidGrants({
     ...rest,
     types: types.map((type) => ({ ...type, properties: type.properties.filter(({ name }) => name !== 'secret') })),
-  };
+  });
 }
 
 /** Removes a type, and all that names one of its associations. */
@@ -132,7 +137,7 @@ export function withoutType(app: App, removed: string): App {
     properties: type.properties.filter(stays),
     guard: type.guard && !stays(type.guard) ? { counted: undefined } : type.guard,
   }));
-  return { ...app, types: kept.filter(stays), fields: fields.filter(stays), throughs: throughs.filter(stays) };
+  return withoutInvalidGrants({ ...app, types: kept.filter(stays), fields: fields.filter(stays), throughs: throughs.filter(stays) });
 }
 
 const tag: Property = { name: 'tag', kind: 'String', isIndexed: true };

@@ -20,6 +20,15 @@ export interface Statement {
   /** About the person who acts. */
   readonly caller?: Condition | undefined;
   readonly isDenial?: boolean;
+  /** What its only path means, if that is like `mayRead(loanParent)`. */
+  readonly inherits?: Inheritance;
+}
+
+export interface Inheritance {
+  readonly right: Exclude<Right, 'create'>;
+  readonly path: string;
+  /** The type at the end of the path. It may be abstract. */
+  readonly type: string;
 }
 
 /** Undefined: the schema states nothing. */
@@ -178,19 +187,6 @@ export function permits(rule: Rule, applies: (statement: Statement) => boolean, 
 export function fieldsOf(app: App, type: string): readonly Field[] {
   if (abstractOf(app, type)?.kind === 'union') return [];
   return app.fields.filter((field) => isOf(app, type, field.type) && field.isUndeclared !== true);
-}
-
-/** Whether a field is nullable even if it is required: it has a rule for reading, or its inverse has one that hides something. */
-export function isGuarded(app: App, { read, inverse }: Field): boolean {
-  return read !== undefined || effectiveOf(fieldOf(app, inverse).read).length > 0;
-}
-
-/** The statements of a rule for reading that have an effect. No grant has one if everybody is granted the right anyway. */
-export function effectiveOf(read: Rule = []): readonly Statement[] {
-  const isForAll = read.some(
-    ({ paths, where, caller, isDenial }) => !isDenial && paths.includes('everybody') && !where && !caller,
-  );
-  return read.filter(({ isDenial, paths }) => (isDenial ? paths.length > 0 : !isForAll));
 }
 
 /** The fields that queries ask for. */

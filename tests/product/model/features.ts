@@ -12,6 +12,9 @@ export const withoutForReads = {
   'a read by a condition with or or not': withoutConditions(['or', 'not']),
   'a read by a condition on the caller': withoutStatements((_, { caller }) => caller !== undefined),
   'a read by everybody': withoutPaths(/^everybody$/),
+  'a read by an inherited grant': withoutInherited('type'),
+  'a property that is read by an inherited grant': withoutInherited('property'),
+  'an association that is read by an inherited grant': withoutInherited('association'),
   'a denied entity': withoutRules('type', ({ isDenial }) => isDenial === true),
   'a denied property': withoutRules('property', ({ isDenial }) => isDenial === true),
   'a denied association': withoutRules('association', ({ isDenial }) => isDenial === true),
@@ -43,6 +46,7 @@ export const withoutForChanges = {
     (right, { caller }) => right !== 'read' && caller !== undefined,
   ),
   'a change by everybody': withoutStatements((right, { paths }) => right !== 'read' && paths.includes('everybody')),
+  'a change by an inherited grant': withoutStatements((right, { inherits }) => right !== 'read' && inherits !== undefined),
   'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
   'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
   'a protected property': withoutStatements((right, _, place) => right === 'write' && place === 'property'),
@@ -70,6 +74,10 @@ function withoutPaths(pattern: RegExp): Without {
 
 function withoutRules(at: Place, isDropped: (statement: Statement) => boolean = () => true): Without {
   return withoutStatements((_, statement, place) => place === at && isDropped(statement));
+}
+
+function withoutInherited(at: Place): Without {
+  return withoutRules(at, ({ inherits }) => inherits !== undefined);
 }
 
 function withoutDenials(rights: readonly string[], at: Place): Without {
@@ -116,6 +124,7 @@ export function followedLists({ types, fields, throughs }: App): ReadonlySet<str
     ...fields.flatMap(({ read, add, remove }) => [read, add, remove]),
     ...throughs.map(({ read }) => read),
   ];
-  const paths = rules.flatMap((rule = []) => rule.flatMap((statement) => statement.paths));
-  return new Set(paths.flatMap((path) => path.split('.').slice(0, -1)));
+  const followed = ({ paths, inherits }: Statement): string[] =>
+    inherits?.path.split('.') ?? paths.flatMap((path) => path.split('.').slice(0, -1));
+  return new Set(rules.flatMap((rule = []) => rule.flatMap(followed)));
 }

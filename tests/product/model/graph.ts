@@ -5,12 +5,14 @@ import {
   propertyOf,
   ruleOf,
   type App,
+  type Inheritance,
   type Right,
   type Rule,
   type Statement,
   type Value,
 } from './app.ts';
 import { meets } from './conditions.ts';
+import { fieldsIn, isFromTarget, needsReading } from './inheritance.ts';
 
 export interface Entity {
   /** Names the entity in the test, where the product has an id. It is a property too, so it survives an export. */
@@ -25,6 +27,10 @@ export interface Entity {
 
 /** An operator, or whoever has this handle. Visitors have none. */
 export type Actor = 'operator' | { readonly handle: string | null };
+
+/** Which grants count, by the fields that lead to the person. Null: the grant is to everybody. */
+type Counts = (fields: readonly string[] | null) => boolean;
+const always: Counts = () => true;
 
 /** The entities of an app, and who has which right to them. */
 export class Graph {
@@ -94,10 +100,10 @@ export class Graph {
     return actor === 'operator' ? undefined : this.find(this.app.person, 'handle', actor.handle);
   }
 
-  may(actor: Actor, right: Right, entity: Entity): boolean {
-    return (
-      (right === 'read' || this.canChange(actor)) && this.allows(actor, ruleOf(this.app, entity.type, right), entity)
-    );
+  may(actor: Actor, right: Right, entity: Entity, counts = always): boolean {
+    if (actor === 'operator') return true;
+    const applies = (each: Statement) => this.#applies(actor, each, [entity, entity], each.isDenial ? always : counts);
+    return (right === 'read' || this.canChange(actor)) && permits(ruleOf(this.app, entity.type, right), applies, counts(null));
   }
 
   /** Without an entity, a client has no right to any change, not even as `everybody`. */
@@ -107,7 +113,7 @@ export class Graph {
 
   /** For a rule of an association, `target` is the entity at the other end. */
   allows(actor: Actor, rule: Rule, from: Entity, target = from): boolean {
-    return actor === 'operator' || permits(rule, (statement) => this.#applies(actor, statement, from, target), true);
+    return actor === 'operator' || permits(rule, (statement) => this.#applies(actor, statement, [from, target]), true);
   }
 
   /** Whether the rule of an association lets the actor read it. It is stated at one end, and valid for both. */
@@ -117,16 +123,30 @@ export class Graph {
     return this.allows(actor, read, from, to) && this.allows(actor, fieldOf(this.app, inverse).read, to, from);
   }
 
-  leads(path: string, from: Entity, actor: Actor): boolean {
-    if (path === 'everybody') return true;
-    const fields = path.split('.').filter((step) => step !== 'self' && step !== 'target');
+  leads(path: string | Inheritance, from: Entity, actor: Actor, counts = always): boolean {
+    if (typeof path !== 'string') return this.#inherits(actor, path, { from, fields: fieldsIn(path.path), counts });
+    if (path === 'everybody') return counts(null);
+    const fields = fieldsIn(path);
     const newestAt = (nth: number): number => (nth < fields.length - 1 ? this.app.bounds.followedMax : Infinity);
     const reached = fields.reduce(
       (at, field, nth) => at.flatMap((entity) => this.ends(entity, field, newestAt(nth))),
       [from],
     );
     const person = this.personOf(actor);
-    return reached.some((entity) => entity === person);
+    return counts(fields) && reached.some((entity) => entity === person);
+  }
+
+  /** Follows the fields that are left of the path, and asks for the right at its end. */
+  #inherits(actor: Actor, inherits: Inheritance, left: { from: Entity; fields: string[]; counts: Counts }): boolean {
+    const { from, counts } = left;
+    const [field, ...fields] = left.fields;
+    if (field === undefined)
+      return this.may(actor, inherits.right, from, counts) && (!needsReading(inherits) || this.may(actor, 'read', from));
+    return this.ends(from, field).some((end, nth) => {
+      // A path to a person goes on only after the newest entries.
+      const further: Counts = (rest) => (nth < this.app.bounds.followedMax || !rest?.length) && counts(rest && [field, ...rest]);
+      return this.#inherits(actor, inherits, { from: end, fields, counts: further });
+    });
   }
 
   /** An association that is there keeps its position. */
@@ -147,20 +167,20 @@ export class Graph {
   /** A statement may hold at either end. But the association is only public if both ends make it so. */
   #showsSymmetric(actor: Actor, rule: Rule, one: Entity, other: Entity): boolean {
     const isPublic = [one, other].every((end) =>
-      rule?.some((each) => !each.isDenial && each.paths.includes('everybody') && this.#applies(actor, each, end, end)),
+      rule?.some((each) => !each.isDenial && this.#applies(actor, each, [end, end], (fields) => fields === null)),
     );
+    const atEitherEnd = (each: Statement, counts: Counts): boolean =>
+      this.#applies(actor, each, [one, other], counts) || this.#applies(actor, each, [other, one], counts);
     const applies = (each: Statement): boolean =>
-      !each.isDenial && each.paths.includes('everybody')
-        ? isPublic
-        : this.#applies(actor, each, one, other) || this.#applies(actor, each, other, one);
+      each.isDenial ? atEitherEnd(each, always) : isPublic || atEitherEnd(each, (fields) => fields !== null);
     return permits(rule, applies, true);
   }
 
-  #applies(actor: Actor, statement: Statement, from: Entity, target: Entity): boolean {
-    const { paths, where } = statement;
+  #applies(actor: Actor, statement: Statement, [from, target]: readonly [Entity, Entity], counts = always): boolean {
+    const { paths, where, inherits } = statement;
     return (
       this.concerns(actor, statement) &&
-      paths.some((path) => this.leads(path, path.startsWith('target') ? target : from, actor)) &&
+      paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, counts)) &&
       (where === undefined || meets(this, from, where))
     );
   }

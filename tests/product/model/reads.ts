@@ -3,7 +3,6 @@ import {
   fieldOf,
   fieldsOf,
   hasSecret,
-  isGuarded,
   longText,
   propertyOf,
   throughOf,
@@ -15,6 +14,7 @@ import {
 } from './app.ts';
 import { meets, partsOf, rankOf } from './conditions.ts';
 import { sum, type Actor, type Entity, type Graph } from './graph.ts';
+import { isGuarded } from './inheritance.ts';
 import { entriesOf, type Entry } from './paths.ts';
 
 export interface Selection {

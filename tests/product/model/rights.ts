@@ -1,7 +1,8 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
-import { fieldOf, permits, propertyOf, ruleOf, type Field, type Statement } from './app.ts';
+import { fieldOf, permits, propertyOf, type Field, type Statement } from './app.ts';
 import { meets } from './conditions.ts';
 import type { Actor, Entity, Graph } from './graph.ts';
+import { isFromTarget } from './inheritance.ts';
 import type { Change, Link } from './changes.ts';
 
 interface Commit {
@@ -36,12 +37,9 @@ function isHidden({ actor, before }: Commit, tag: string | null): boolean {
 
 /** People can delete a hidden entity by a grant that names them alone. */
 function isOwn({ actor, before }: Commit, entity: Entity): boolean {
-  const namesOne = (path: string): boolean =>
-    path === 'self' || before.app.fields.some(({ name, isSingle }) => name === path && isSingle);
-  const rule = ruleOf(before.app, entity.type, 'delete').map((each) =>
-    each.isDenial ? each : { ...each, paths: each.paths.filter(namesOne) },
-  );
-  return rule.some(({ isDenial }) => !isDenial) && before.allows(actor, rule, entity);
+  const namesOne = (fields: readonly string[] | null): boolean =>
+    fields !== null && fields.length <= 1 && fields.every((name) => fieldOf(before.app, name).isSingle);
+  return before.may(actor, 'delete', entity, namesOne);
 }
 
 /** People can remove an association to a hidden entity from themselves, or from what they may change. */
@@ -88,9 +86,9 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
     const entity = graph.entities.get(tag);
     return entity !== undefined && question(graph, entity);
   };
-  const appliesAt = ({ paths, where }: Statement, self: string, target: string): boolean =>
+  const appliesAt = ({ paths, where, inherits }: Statement, self: string, target: string): boolean =>
     paths.some((path) =>
-      ask(path.startsWith('target') ? target : self, (graph, start) => graph.leads(path, start, actor)),
+      ask(isFromTarget(path) ? target : self, (graph, start) => graph.leads(inherits ?? path, start, actor)),
     ) &&
     (where === undefined || ask(self, (graph, entity) => meets(graph, entity, where)));
   // The client chooses from which end it names a symmetric association, so a denial counts at both.

@@ -1,7 +1,8 @@
 /** The associations without which `undelete` leaves something out: those that it requires, and those that could hide it. */
-import { effectiveOf, fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule } from './app.ts';
+import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule, type Statement } from './app.ts';
 import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
+import { effectiveOf, fieldsIn, inheritedBy, isFromTarget, namesSomebody } from './inheritance.ts';
 
 /** An association on the way of a rule. `isDenied`: it leads to a person who is denied, and so is not needed. */
 export interface Step {
@@ -52,44 +53,63 @@ function denyingFields(app: App): string[] {
     ...app.throughs,
     ...app.fields,
   ];
-  const denials = guarded.flatMap(({ read = [] }) => read.filter(({ isDenial }) => isDenial));
+  const paths = guarded.flatMap(({ read }) => pathsOf(app, effectiveOf(app, read)));
   return [
-    ...denials.flatMap(({ paths }) => paths.flatMap((path) => fieldsIn(path).slice(-1))),
+    ...paths.flatMap(({ fields, isDenial }) => (isDenial ? fields.slice(-1) : [])),
     ...app.types.flatMap(({ name }) => blocksOf(app, name)),
   ];
 }
 
-function fieldsIn(path: string): string[] {
-  return path.split('.').filter((step) => !['self', 'target', 'everybody'].includes(step));
-}
-
 /** The lists of people who must not add associations to entities of this type. */
 function blocksOf(app: App, type: string): string[] {
-  const denied = new Set(
-    app.fields.flatMap(({ add = [] }) => add.flatMap(({ paths, isDenial }) => (isDenial ? paths : []))),
-  );
+  const paths = app.fields.flatMap(({ add = [] }) => pathsOf(app, add));
+  const denied = new Set(paths.filter(({ isDenial }) => isDenial).map(({ fields }) => fields.join('.')));
   const own = app.fields.filter((field) => isOf(app, type, field.type)).map(({ name }) => name);
-  return own.filter((name) => denied.has(name) || denied.has(`target.${name}`));
+  return own.filter((name) => denied.has(name));
 }
 
 /** The paths from a person to associations without which they could have more rights. */
 function bansIn(app: App): string[][] {
   const bans: string[][] = [];
   withRules((rule, right) => {
-    for (const { caller, paths, isDenial = false } of right === 'read' ? effectiveOf(rule) : (rule ?? []))
-      if (caller && paths.length > 0) bans.push(...hidingPaths(caller, isDenial));
+    for (const each of right === 'read' ? effectiveOf(app, rule) : (rule ?? []))
+      if (each.caller && namesSomebody(app, each)) bans.push(...hidingPaths(each.caller, each.isDenial ?? false));
     return rule;
   })(app);
   return bans;
 }
 
 function stepsOf(graph: Graph, rule: Rule, self: Entity, target: Entity): Step[] {
-  return effectiveOf(rule).flatMap(({ paths, where, isDenial = false }) => [
-    ...(where && paths.length > 0 ? hidingPaths(where, isDenial) : []).flatMap((fields) => along(graph, self, fields)),
-    ...(isDenial ? paths : []).flatMap((path) =>
-      along(graph, path.startsWith('target') ? target : self, fieldsIn(path), true),
-    ),
-  ]);
+  return pathsOf(graph.app, effectiveOf(graph.app, rule)).flatMap(({ fields, isDenial, isAtTarget }) =>
+    along(graph, isAtTarget ? target : self, fields, isDenial),
+  );
+}
+
+/** Without these associations, a rule may allow more. `isDenial`: they lead to denied people. */
+interface Path {
+  readonly fields: readonly string[];
+  readonly isDenial?: boolean;
+  readonly isAtTarget?: boolean;
+}
+
+function pathsOf(app: App, rule: readonly Statement[]): Path[] {
+  return rule.flatMap((statement) => {
+    if (!namesSomebody(app, statement)) return [];
+    const { paths, where, isDenial = false, inherits } = statement;
+    // An inherited denial with a condition needs the way to its entity.
+    const ofWhere = where ? [...hidingPaths(where, isDenial), ...(isDenial ? [[]] : [])] : [];
+    const denied = isDenial ? paths.filter((path) => path !== 'everybody') : [];
+    const after = (path: string, rest: Path): Path => ({
+      ...rest,
+      fields: [...fieldsIn(path), ...rest.fields],
+      isAtTarget: isFromTarget(path),
+    });
+    return [
+      ...ofWhere.map((fields) => ({ fields })),
+      ...denied.map((path) => after(path, { fields: [], isDenial })),
+      ...(inherits ? pathsOf(app, inheritedBy(app, inherits)).map((rest) => after(inherits.path, rest)) : []),
+    ];
+  });
 }
 
 function along(graph: Graph, from: Entity, [field, ...rest]: readonly string[], isDenial = false): Step[] {

@@ -8,6 +8,7 @@ import { fieldOf, isOf, type Rule } from '../model/app.ts';
 import { deletionOf } from '../model/changes.ts';
 
 import type { Actor, Graph } from '../model/graph.ts';
+import { withInherited } from '../model/inheritance.ts';
 import { idOf, View } from '../model/reads.ts';
 import { write } from '../model/writes.ts';
 import { itOf, type Run, type Who } from '../run.ts';
@@ -132,8 +133,8 @@ function knowsPast(
   const rules = JSON.stringify([
     ...app.types.filter(({ name }) => types.some((type) => isOf(app, name, type))).map((type) => type.rules.read),
     ...others,
-  ]);
-  if (actor === 'operator' || !/"(where|caller)"/.test(rules)) return true;
+  ].flatMap((rule) => withInherited(app, rule)));
+  if (actor === 'operator' || !/"(where|caller|update|delete)"/.test(rules)) return true;
   return setup.isPreloaded && !setup.isCacheTiny && !/"(some|none|every)"/.test(rules);
 }
 

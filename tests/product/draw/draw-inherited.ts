@@ -1,0 +1,134 @@
+/** Grants such as `mayRead(loanParent)`, within the limits that a schema has for them. */
+import { abstractOf, fieldOf, fieldsOf, ruleOf } from '../model/app.ts';
+import type { App, Condition, EntityType, Field, Inheritance, Rule, Statement } from '../model/app.ts';
+import { withoutStatements } from '../model/features.ts';
+import { Graph, sum } from '../model/graph.ts';
+import { effectiveOf, fieldsIn, needsReading, typesAtEnd } from '../model/inheritance.ts';
+import { QueryDraws } from './draw-queries.ts';
+import type { Draws } from './draws.ts';
+
+const stepsMax = 5;
+const clausesMax = 200;
+const names = { read: 'mayRead', update: 'mayUpdate', delete: 'mayDelete' };
+
+/** Adds such grants to the rules of a type, and to those that its properties, associations and lists have. */
+export function withInheritedGrants(draws: Draws, app: App, name: string): App {
+  if (!app.hasRules || !draws.isOfLateSeed) return app;
+  const widened = (rule: Rule, probability: number, target?: string): Rule => {
+    const grant = draws.maybe(probability, () => drawGrant(draws, app, name, target));
+    if (grant === undefined) return rule;
+    const others = draws.chance(0.5) ? rule : rule?.filter(({ isDenial }) => isDenial);
+    return widened([...(others ?? []), grant], 0.2, target);
+  };
+  const ofType = (type: EntityType): EntityType => {
+    const { read, write, update, delete: deletion } = type.rules;
+    // If people cannot sign up, little else happens.
+    const often = name === app.person ? 0 : 0.5;
+    const rules = {
+      ...type.rules,
+      read: widened(read, often + 0.1),
+      write: widened(write, often / 2),
+      update: widened(update, 0.15),
+      delete: widened(deletion, 0.4),
+    };
+    const properties = type.properties.map((each) =>
+      each.inherited
+        ? each
+        : { ...each, read: each.read && widened(each.read, 0.4), write: each.write && widened(each.write, often) },
+    );
+    return { ...type, properties, rules: type.isBuiltIn && app.hasAccounts ? type.rules : rules };
+  };
+  const ofField = (field: Field): Field => {
+    const [read, add, remove] = [field.read, field.add, field.remove].map((rule) => rule && widened(rule, 0.4, field.to));
+    return { ...field, read, add, remove };
+  };
+  return withoutInvalidGrants({
+    ...app,
+    types: app.types.map((type) => (type.name === name ? ofType(type) : type)),
+    fields: app.fields.map((field) => (field.type === name && !field.isBuiltIn ? ofField(field) : field)),
+    throughs: app.throughs.map((list) =>
+      list.type === name && !list.isBuiltIn ? { ...list, read: widened(list.read, 0.3) } : list,
+    ),
+  });
+}
+
+/** A change of one rule can close a cycle, or take those that inherit it past a limit. */
+export function withoutInvalidGrants(app: App): App {
+  let isValid = true;
+  const rest = withoutStatements((_, statement) => {
+    if (!isValid || sizeOf(app, statement) !== undefined) return false;
+    isValid = false;
+    return true;
+  })(app);
+  return isValid ? app : withoutInvalidGrants(rest);
+}
+
+/** `target`: for an association, the type at its other end. */
+function drawGrant(draws: Draws, app: App, type: string, target: string | undefined): Statement | undefined {
+  const condition = (about: string): Condition =>
+    new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(about);
+  for (let tries = 0; tries < 10; tries++) {
+    const inherits = drawInheritance(draws, app, target && draws.chance(0.6) ? [target, 'target'] : [type]);
+    const grant = {
+      paths: [`${names[inherits.right]}(${inherits.path})`],
+      inherits,
+      where: draws.maybe(abstractOf(app, type) ? 0 : 0.25, () => condition(type)),
+      caller: draws.maybe(0.15, () => condition(app.person)),
+    };
+    if (sizeOf(app, grant) !== undefined) return grant;
+  }
+  return undefined;
+}
+
+function drawInheritance(draws: Draws, app: App, [start, ...steps]: [string, ...string[]]): Inheritance {
+  let type = start;
+  for (let left = draws.pick([0, 1, 1, 1, 2]) - steps.length; left > 0 && fieldsOf(app, type).length > 0; left--) {
+    const field = draws.pick(fieldsOf(app, type));
+    steps.push(field.name);
+    type = field.to;
+  }
+  return { right: draws.pick(['read', 'read', 'update', 'delete'] as const), path: steps.join('.') || 'self', type };
+}
+
+/** Upper bounds for a statement with all that it inherits. */
+interface Size {
+  readonly steps: number;
+  readonly clauses: number;
+  /** It can be inherited through a list. */
+  readonly isPlain: boolean;
+}
+
+/** Undefined: a schema may refuse the statement. `heirs`: the statements that inherit it. */
+function sizeOf(app: App, statement: Statement, heirs: readonly Statement[] = []): Size | undefined {
+  const { paths, where, caller, isDenial, inherits } = statement;
+  if (heirs.includes(statement)) return undefined;
+  if (inherits === undefined) {
+    const steps = Math.max(depthOf(where), ...paths.map((path) => fieldsIn(path).length));
+    return { steps, clauses: paths.length, isPlain: !isDenial && (!where || paths.includes('everybody')) };
+  }
+  const size = inheritedSize(app, inherits, [...heirs, statement]);
+  return size && { ...size, steps: Math.max(size.steps, depthOf(where)), isPlain: size.isPlain && !where && !caller };
+}
+
+function inheritedSize(app: App, inherits: Inheritance, heirs: readonly Statement[]): Size | undefined {
+  const types = typesAtEnd(app, inherits);
+  const own = types.flatMap((type) => ruleOf(app, type, inherits.right));
+  const reading = needsReading(inherits) ? types.flatMap((type) => ruleOf(app, type, 'read')) : [];
+  const sizes = new Map([...own, ...reading].map((each) => [each, sizeOf(app, each, heirs)]));
+  const all = [...sizes.values()];
+  if (!all.every((size) => size !== undefined)) return undefined;
+  const count = (rule: readonly Statement[]): number => sum(rule.map((each) => sizes.get(each)?.clauses ?? 0));
+  // Each grant takes the denials along, and the rule for reading.
+  const clauses = (types.length + count(own)) * (2 + count([...own.filter(({ isDenial }) => isDenial), ...reading]));
+  const fields = fieldsIn(inherits.path).map((name) => fieldOf(app, name));
+  const steps = fields.length + Math.max(0, ...all.map((size) => size.steps));
+  const isPlain = types.length === 1 && effectiveOf(app, reading).length === 0 && all.every((size) => size.isPlain);
+  const isValid = steps <= stepsMax && clauses <= clausesMax && (isPlain || fields.every(({ isSingle }) => isSingle));
+  return isValid ? { steps, clauses, isPlain } : undefined;
+}
+
+function depthOf(where: Condition | undefined): number {
+  if (where === undefined) return 0;
+  if ('of' in where) return Math.max(0, ...where.of.map(depthOf));
+  return 'field' in where ? 1 + depthOf('to' in where ? where.to : undefined) : 0;
+}

@@ -1,0 +1,136 @@
+// Goal: rules decide as the model does, their explanations agree, and a strict schema without one of its grants gives nobody more.
+// Method: random apps on a gateway over a node in memory. Without a cluster, this tries far more schemas than `product.test.ts`.
+import { deepStrictEqual, ok } from 'node:assert/strict';
+import { expect, test } from 'vitest';
+import { scaled } from '#consensus/collections/testing/scale.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
+import { at, TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
+import { modulesOf } from '#server/modules/all-modules.ts';
+import { checkExplanation } from './checks/explanations.ts';
+import { drawApp } from './draw/draw-app.ts';
+import { ChangeDraws, handles } from './draw/draw-changes.ts';
+import { withoutInvalidGrants } from './draw/draw-inherited.ts';
+import { Draws } from './draw/draws.ts';
+import { readFieldsOf, type App } from './model/app.ts';
+import type { Change } from './model/changes.ts';
+import { withoutStatements } from './model/features.ts';
+import { Graph, type Actor } from './model/graph.ts';
+import { idOf, View, type Query } from './model/reads.ts';
+import { write } from './model/writes.ts';
+import { sorted } from './run.ts';
+import { schemaOf } from './site/app-files.ts';
+import { mutationRequest, queryRequest, typedOperation, type Request } from './site/documents.ts';
+
+const [firstSeed, seeds] = [Number(process.env['RULES_SEED'] ?? 2_000), Number(process.env['RULES_SEEDS'] ?? scaled(100))];
+
+test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', async (seed) => {
+  const draws = new Draws(seed, 0);
+  const app = drawPlainApp(draws);
+  const trial = new Trial(app);
+  for (let nth = 0; nth < 120; nth++) {
+    const actor = nth < 50 ? 'operator' : { handle: draws.pick(handles) };
+    const wanted = nth < 25 ? ({ act: 'create', ...(nth < 5 && { type: app.person }) } as const) : {};
+    await trial.change(actor, new ChangeDraws(draws, actor, []).one(trial.graph, wanted));
+  }
+  const rights = await trial.checkRights();
+  const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
+  if (fewer === undefined) return;
+  trial.deploy(fewer);
+  expect((await trial.checkRights()).difference(rights)).toEqual(new Set());
+});
+
+/** An app with rules, and without what needs a real node: accounts, functions, pictures and computed properties. */
+function drawPlainApp(draws: Draws): App {
+  const app = drawApp(draws, { followedMax: 100 });
+  if (app.hasAccounts || !app.hasRules) return drawPlainApp(draws);
+  const types = app.types.map((type) => ({
+    ...type,
+    guard: undefined,
+    properties: type.properties.filter(({ kind, computed }) => kind !== 'Picture' && !computed),
+  }));
+  return { ...app, types, namesakes: [] };
+}
+
+function withoutOneGrant(draws: Draws, app: App): App | undefined {
+  const statements = app.types.flatMap(({ rules }) => Object.values(rules).flatMap((rule) => rule ?? []));
+  return draws
+    .shuffled(statements.filter(({ isDenial }) => !isDenial))
+    .map((grant) => withoutStatements((_, statement) => statement === grant)(app))
+    .find((fewer) => withoutInvalidGrants(fewer) === fewer);
+}
+
+function served(app: App) {
+  const modules = modulesOf({ social: app.isSocial });
+  const read = readDeclarations({ text: schemaOf(app), functions: true, modules });
+  return { schema: executableSchema({ ...read, modules }), declarations: read.declarations };
+}
+
+/** A gateway and its model, side by side. */
+class Trial {
+  graph: Graph;
+  #gateway: TestGateway;
+  readonly #ids = new Map<string, string>();
+
+  constructor(app: App) {
+    this.graph = new Graph(app);
+    this.#gateway = new TestGateway(served(app));
+  }
+
+  deploy(app: App): void {
+    this.graph = this.graph.under(app);
+    this.#gateway = new TestGateway(served(app), this.#gateway.node);
+  }
+
+  async change(actor: Actor, change: Change): Promise<void> {
+    const { after, faults } = write(this.graph, actor, [change]);
+    const { name, input } = typedOperation(this.graph.app, change);
+    const request = mutationRequest({ name: 'batch', input: { operations: [{ [name]: input }] } }, '{ ids }');
+    const { data, errors } = await this.#ask(actor, request);
+    const isExpected = errors ? faults.includes(textAt(errors, 0, 'extensions', 'code')) : faults.length === 0;
+    ok(isExpected, JSON.stringify({ actor, faults, errors, ...change, values: Object.keys(change.values) }));
+    if (errors) return;
+    this.graph = after;
+    if (change.act === 'create') this.#ids.set(idOf(change.tag), textAt(data, 'it', 'ids', 0));
+  }
+
+  /** Compares what everybody reads, and the explanations. Returns all rights that anybody has. */
+  async checkRights(): Promise<Set<string>> {
+    const { graph } = this;
+    const rights = new Set<string>();
+    const ask = (request: Request) => this.#read('operator', request);
+    for (const handle of [null, ...handles]) {
+      for (const query of graph.app.types.map(({ name }) => listOf(graph.app, name))) {
+        const expected = this.#withIds(new View(graph, { handle }).answer(query));
+        deepStrictEqual(sorted(await this.#read({ handle }, queryRequest(graph.app, query))), sorted(expected));
+      }
+      for (const entity of graph.all())
+        for (const right of await checkExplanation(ask, { graph, entity, handle }))
+          rights.add(`${handle} ${right} ${entity.tag}`);
+    }
+    return rights;
+  }
+
+  async #read(actor: Actor, request: Request): Promise<Data> {
+    const { data, errors } = await this.#ask(actor, request);
+    deepStrictEqual(errors, undefined);
+    return at(data, 'it');
+  }
+
+  async #ask(actor: Actor, request: Request): Promise<{ readonly data?: Data; readonly errors?: Data }> {
+    const { query, variables } = this.#withIds(request);
+    this.#gateway.subject = actor === 'operator' ? undefined : actor.handle;
+    return JSON.parse(JSON.stringify(await this.#gateway.execute(query, { ...variables })));
+  }
+
+  #withIds<Value>(value: Value): Value {
+    return JSON.parse(JSON.stringify(value).replace(/«\w+»/g, (name) => this.#ids.get(name) ?? name));
+  }
+}
+
+/** All entities of a type with their associations. A required one that leads to a hidden entity would be an error. */
+function listOf(app: App, type: string): Query {
+  const optional = readFieldsOf(app, type).filter(({ isRequired }) => !isRequired);
+  const fields = optional.map(({ name: field }) => ({ field, select: { properties: [], fields: [] } }));
+  return { kind: 'list', type, select: { properties: [], fields } };
+}
