@@ -28,6 +28,7 @@ import { routeSteps } from './steps/routes.ts';
 import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
 import { olderDataSteps, ruleSteps } from './steps/rules.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
+import { strictWriteSteps } from './steps/strict-writes.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
 import { shrink } from './shrink.ts';
 
@@ -47,6 +48,7 @@ const closingSteps = {
   ...creationTimeSteps,
   ...routeSteps,
   ...guardSteps,
+  ...strictWriteSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -165,7 +167,8 @@ async function playStep(run: Run, place: Place, saw: (kind: string) => void): Pr
 function drawStep(draws: Draws, { position }: Place): string | undefined {
   const closing = closingNames[position - stepsOfRun - 1];
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
-  const names = [...steps.keys()].filter((name) => !draws.isOfEarlySeed || !(name in closingSteps));
+  const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
+  const names = [...steps.keys()].filter((name) => !(name in onlyAtEnd));
   return draws.pickByWeight(names, weights);
 }
 

@@ -22,7 +22,10 @@ import { sorted } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import { mutationRequest, queryRequest, typedOperation, type Request } from './site/documents.ts';
 
-const [firstSeed, seeds] = [Number(process.env['RULES_SEED'] ?? 2_000), Number(process.env['RULES_SEEDS'] ?? scaled(100))];
+const [firstSeed, seeds] = [
+  Number(process.env['RULES_SEED'] ?? 2_000),
+  Number(process.env['RULES_SEEDS'] ?? scaled(100)),
+];
 
 test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', async (seed) => {
   const draws = new Draws(seed, 0);
@@ -63,7 +66,7 @@ function withoutOneGrant(draws: Draws, app: App): App | undefined {
 function served(app: App) {
   const modules = modulesOf({ social: app.isSocial });
   const read = readDeclarations({ text: schemaOf(app), functions: true, modules });
-  return { schema: executableSchema({ ...read, modules }), declarations: read.declarations };
+  return { schema: executableSchema({ ...read, modules, functions: true }), declarations: read.declarations };
 }
 
 /** A gateway and its model, side by side. */

@@ -132,7 +132,7 @@ export function randomHistory(
 }
 
 /** Commits the beginning of a large deletion of this entity. If one is under way, it ends instead, and its entity is restored. */
-function toggleDeletion({ state }: MemoryNode, id?: string): void {
+export function toggleDeletion({ state }: MemoryNode, id?: string): void {
   const all = [...state.graph.entities.values()];
   const marked = all.find(({ deletingKey }) => deletingKey !== null);
   const entity = marked ?? all.find((each) => encodeGlobalId(each.type, each.id) === id);

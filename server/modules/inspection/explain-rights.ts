@@ -8,7 +8,14 @@ import type { Declarations, PropertyDeclaration } from '#server/graph/declaratio
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { clausesOf, explained, noRule, ruleOfTakingBack, type AccessRules, type Rule } from '#server/graph/rules/access-rules.ts';
+import {
+  clausesOf,
+  explained,
+  noRule,
+  ruleOfTakingBack,
+  type AccessRules,
+  type Rule,
+} from '#server/graph/rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '#server/graph/rules/actions.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { ClauseExplainer, indented, linesOf, type ExplainedClause } from './explain-clause.ts';
@@ -119,9 +126,16 @@ function* judgeChange(question: Question, right: 'update' | 'delete', read: Verd
     return { ...verdict, isAllowed: false, reason: 'A client without an entity may change nothing.' };
   const ofAll = yield* judge(question, (rules) => ruleOfAction(rules, anyChange));
   if (!ofAll.isAllowed)
-    return { ...ofAll, reason: 'A denial at Mutation refuses every change.', rules: [...verdict.rules, ...ofAll.rules] };
+    return {
+      ...ofAll,
+      reason: 'A denial at Mutation refuses every change.',
+      rules: [...verdict.rules, ...ofAll.rules],
+    };
   if (read.isAllowed) return verdict;
-  if (right === 'delete' && (yield* waitFor(authorizer.allows(ruleOfTakingBack(ruleOf(declarations.rules)), entity.id))))
+  if (
+    right === 'delete' &&
+    (yield* waitFor(authorizer.allows(ruleOfTakingBack(ruleOf(declarations.rules)), entity.id)))
+  )
     return { ...verdict, reason: 'The entity is hidden, but people may take back what is their own.' };
   return refused(verdict, needsReading);
 }
@@ -137,7 +151,9 @@ function* judge(question: Question, pick: (rules: AccessRules) => Rule | undefin
   if (clausesOf(rule).length < clausesOf(statedRule).length)
     return because('A part of the rule allows nobody until the leader has added an inverse to older associations.');
   if (rule.grants?.length !== 0) return because('No grant holds.');
-  return because(`No rule grants it, so only operators may${statedRule.missing === undefined ? '' : explained(statedRule)}.`);
+  return because(
+    `No rule grants it, so only operators may${statedRule.missing === undefined ? '' : explained(statedRule)}.`,
+  );
 }
 
 /** A verdict that is a refusal already keeps its reason. */

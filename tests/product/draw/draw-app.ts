@@ -137,7 +137,12 @@ export function withoutType(app: App, removed: string): App {
     properties: type.properties.filter(stays),
     guard: type.guard && !stays(type.guard) ? { counted: undefined } : type.guard,
   }));
-  return withoutInvalidGrants({ ...app, types: kept.filter(stays), fields: fields.filter(stays), throughs: throughs.filter(stays) });
+  return withoutInvalidGrants({
+    ...app,
+    types: kept.filter(stays),
+    fields: fields.filter(stays),
+    throughs: throughs.filter(stays),
+  });
 }
 
 const tag: Property = { name: 'tag', kind: 'String', isIndexed: true };

@@ -39,7 +39,9 @@ export function withInheritedGrants(draws: Draws, app: App, name: string): App {
     return { ...type, properties, rules: type.isBuiltIn && app.hasAccounts ? type.rules : rules };
   };
   const ofField = (field: Field): Field => {
-    const [read, add, remove] = [field.read, field.add, field.remove].map((rule) => rule && widened(rule, 0.4, field.to));
+    const [read, add, remove] = [field.read, field.add, field.remove].map(
+      (rule) => rule && widened(rule, 0.4, field.to),
+    );
     return { ...field, read, add, remove };
   };
   return withoutInvalidGrants({

@@ -46,7 +46,9 @@ export const withoutForChanges = {
     (right, { caller }) => right !== 'read' && caller !== undefined,
   ),
   'a change by everybody': withoutStatements((right, { paths }) => right !== 'read' && paths.includes('everybody')),
-  'a change by an inherited grant': withoutStatements((right, { inherits }) => right !== 'read' && inherits !== undefined),
+  'a change by an inherited grant': withoutStatements(
+    (right, { inherits }) => right !== 'read' && inherits !== undefined,
+  ),
   'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
   'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
   'a protected property': withoutStatements((right, _, place) => right === 'write' && place === 'property'),

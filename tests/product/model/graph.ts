@@ -103,7 +103,10 @@ export class Graph {
   may(actor: Actor, right: Right, entity: Entity, counts = always): boolean {
     if (actor === 'operator') return true;
     const applies = (each: Statement) => this.#applies(actor, each, [entity, entity], each.isDenial ? always : counts);
-    return (right === 'read' || this.canChange(actor)) && permits(ruleOf(this.app, entity.type, right), applies, counts(null));
+    return (
+      (right === 'read' || this.canChange(actor)) &&
+      permits(ruleOf(this.app, entity.type, right), applies, counts(null))
+    );
   }
 
   /** Without an entity, a client has no right to any change, not even as `everybody`. */
@@ -141,10 +144,13 @@ export class Graph {
     const { from, counts } = left;
     const [field, ...fields] = left.fields;
     if (field === undefined)
-      return this.may(actor, inherits.right, from, counts) && (!needsReading(inherits) || this.may(actor, 'read', from));
+      return (
+        this.may(actor, inherits.right, from, counts) && (!needsReading(inherits) || this.may(actor, 'read', from))
+      );
     return this.ends(from, field).some((end, nth) => {
       // A path to a person goes on only after the newest entries.
-      const further: Counts = (rest) => (nth < this.app.bounds.followedMax || !rest?.length) && counts(rest && [field, ...rest]);
+      const further: Counts = (rest) =>
+        (nth < this.app.bounds.followedMax || !rest?.length) && counts(rest && [field, ...rest]);
       return this.#inherits(actor, inherits, { from: end, fields, counts: further });
     });
   }

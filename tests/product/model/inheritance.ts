@@ -1,5 +1,14 @@
 /** What follows from inherited grants for a schema, whatever its graph is. `Graph.leads` says whom they allow. */
-import { abstractOf, fieldOf, ruleOf, type App, type Field, type Inheritance, type Rule, type Statement } from './app.ts';
+import {
+  abstractOf,
+  fieldOf,
+  ruleOf,
+  type App,
+  type Field,
+  type Inheritance,
+  type Rule,
+  type Statement,
+} from './app.ts';
 
 export function fieldsIn(path: string): string[] {
   return path.split('.').filter((step) => !['self', 'target', 'everybody'].includes(step));

@@ -130,10 +130,12 @@ function knowsPast(
   types: readonly string[],
   ...others: readonly Rule[]
 ): boolean {
-  const rules = JSON.stringify([
-    ...app.types.filter(({ name }) => types.some((type) => isOf(app, name, type))).map((type) => type.rules.read),
-    ...others,
-  ].flatMap((rule) => withInherited(app, rule)));
+  const rules = JSON.stringify(
+    [
+      ...app.types.filter(({ name }) => types.some((type) => isOf(app, name, type))).map((type) => type.rules.read),
+      ...others,
+    ].flatMap((rule) => withInherited(app, rule)),
+  );
   if (actor === 'operator' || !/"(where|caller|update|delete)"/.test(rules)) return true;
   return setup.isPreloaded && !setup.isCacheTiny && !/"(some|none|every)"/.test(rules);
 }
