@@ -68,7 +68,8 @@ export class RuleExpander {
     if (grants === null) return { grants, denials };
     const expanded = grants.flatMap((grant) => this.#clausesOf(grant, right));
     const rule = isSymmetric ? { grants: expanded, denials } : withCommonDenials(expanded, denials);
-    return right === 'read' && rule.grants.some(isForAll) ? { ...rule, grants: null } : rule;
+    const openedBy = rule.grants.filter(isForAll);
+    return right === 'read' && openedBy.length > 0 ? { ...rule, grants: null, openedBy } : rule;
   }
 
   #clausesOf({ node, clause, inherits }: StatedClause, right: string): readonly Clause[] {

@@ -135,7 +135,6 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await rights().toContain('May read phone');
     const failed = page.locator('.why-rule', { hasText: 'loans.tool.owner' });
     expect(await failed.innerText()).toMatch(/^Grant fails: .*instaface\.graphql:\d+\s+loans leads nowhere$/);
-    await page.screenshot({ path: '/tmp/why.png' });
     await checkEveryLook(page);
 
     await click(page, 'Close');

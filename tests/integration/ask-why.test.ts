@@ -28,7 +28,7 @@ const types = `extend schema @strict
 
 async function startClub() {
   const started = await startWithRules(types);
-  const [ada, bob, cyd] = await started.people('ada', 'bob', 'cyd');
+  const [ada, bob = '', cyd] = await started.people('ada', 'bob', 'cyd');
   const [club = '', note = ''] = await started.write(
     { createClub: { name: 'chess', members: [ada, bob], barred: [bob] } },
     { createNote: { name: 'plan', club: '#0', author: bob } },
@@ -39,7 +39,8 @@ async function startClub() {
 }
 
 test('each rule comes with its line, its origin and its steps', async () => {
-  const { why } = await startClub();
+  const { why, bob } = await startClub();
+  expect(await why(null, 'read', { id: bob })).toContain('grant holds: everybody (schema:2)');
   expect(await why('ada', 'read')).toMatchInlineSnapshot(`
     "Person "ada" may read Note "plan". A grant holds.
       grant holds: mayRead(club) (schema:12)

@@ -166,6 +166,26 @@ describePage('docs/rules.md', (page) => {
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
   });
 
+  test('says why somebody may not read a photo', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Club'));
+    const mutation = `mutation { batch(input: { operations: [
+      { createUser: { handle: "ada", name: "Ada" } }
+      { createUser: { handle: "bob", name: "Bob" } }
+      { createClub: { slug: "chess", admins: ["#0"] } }
+      { createPhoto: { url: "board.jpg", owner: "#0", club: "#2" } }
+    ] }) { ids } }`;
+    machine.write(
+      'why.ts',
+      `import { start } from 'instaface';
+      const graph = await start({ schema: 'instaface.graphql', memory: true });
+      const photo = (await graph.mutate(${JSON.stringify(mutation)})).batch.ids[3];
+      ${page.take('graph.why(')}
+      await graph.stop();`,
+    );
+    expect(await machine.run('node why.ts')).toBe(page.take('may not read Photo'));
+  });
+
   test('shows the articles of a private account in a feed after an approval, and until a block', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Article'));

@@ -98,7 +98,7 @@ export async function play(playing: Playing): Promise<void> {
   const { played, report } = await shrink(
     first,
     (positions) => attempt(playing, positions),
-    AbortSignal.timeout(shrinkMs),
+    shrinkMs === 0 ? AbortSignal.abort() : AbortSignal.timeout(shrinkMs),
   );
   const ofFocus = focus ? `PRODUCT_FOCUS='${focus}' ` : '';
   throw new Error(`${ofFocus}PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`);

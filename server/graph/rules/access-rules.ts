@@ -48,6 +48,8 @@ export interface Rule {
   /** Empty: nobody. Null: everybody, but for changes, the subject must have an entity. */
   readonly grants: readonly Clause[] | null;
   readonly denials: readonly Clause[];
+  /** `grants` is null because of these grants to everybody. Only explanations need them. */
+  readonly openedBy?: readonly Clause[];
   /** A strict schema states no grant. This says which directive is missing. */
   readonly missing?: string;
   /** It is already adapted to the deletions that are under way (`during-deletion.ts`). */

@@ -41,7 +41,7 @@ export class ClauseExplainer {
   *ofRule(rule: Rule, entity: Entity): Waiting<ExplainedClause[]> {
     const { grants, denials } = this.#conditions.inForce(rule);
     const explained: ExplainedClause[] = [];
-    for (const clause of [...(grants ?? []), ...denials]) {
+    for (const clause of [...(grants ?? rule.openedBy ?? []), ...denials]) {
       const holds = yield* this.#meets(entity, this.#conditions.ofClause(clause));
       if (clause.isOfDeletion && !holds) continue;
       explained.push({

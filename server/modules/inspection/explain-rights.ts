@@ -146,7 +146,7 @@ function* judge(question: Question, pick: (rules: AccessRules) => Rule | undefin
   const isAllowed = yield* waitFor(authorizer.allows(rule, entity.id));
   const rules = yield* clauses.ofRule(rule, entity);
   const because = (reason: string): Verdict => ({ isAllowed, reason, rules });
-  if (isAllowed) return because(rule.grants === null ? 'It is open to everybody.' : 'A grant holds.');
+  if (isAllowed) return because(rules.some(({ holds }) => holds) ? 'A grant holds.' : 'It needs no grant of its own.');
   if (rules.some(({ isDenial, holds }) => isDenial && holds)) return because('A denial holds.');
   if (clausesOf(rule).length < clausesOf(statedRule).length)
     return because('A part of the rule allows nobody until the leader has added an inverse to older associations.');
