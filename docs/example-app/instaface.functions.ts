@@ -8,13 +8,13 @@ export const borrow: Functions['borrow'] = ({ tool: id, days }, graph) => {
   if (last !== undefined && last.end > graph.now) throw new Error(`${tool.name} is lent`);
   if (graph.me === null) throw new Error('sign in first');
   const end = new Date(graph.now.getTime() + days * dayMs);
-  return graph.createLoan({ tool, borrower: graph.me, start: graph.now, end });
+  // No rule lets people create a loan, so nobody gets around the check above.
+  return graph.operator.createLoan({ tool, borrower: graph.me, start: graph.now, end });
 };
 
+/** It has the rights of its caller, so the rules of `Loan` say who can do this. */
 export const giveBack: Functions['giveBack'] = ({ loan: id }, graph) => {
-  const { borrower, end, tool } = graph.loan(id);
-  if (![borrower.id, tool.owner.id].some((person) => person === graph.me?.id))
-    throw new Error(`only ${borrower.name} and ${tool.owner.name} can do this`);
+  const { end, tool } = graph.loan(id);
   if (end <= graph.now) throw new Error(`${tool.name} is back already`);
   return graph.updateLoan({ id, end: graph.now });
 };
@@ -22,6 +22,7 @@ export const giveBack: Functions['giveBack'] = ({ loan: id }, graph) => {
 /** A trigger: checks every change of a loan. */
 export const Loan: Functions['Loan'] = (loan, before, graph) => {
   if (loan !== null && loan.end <= loan.start) throw new Error('a loan ends after its start');
+  if (loan !== null && before !== null && loan.end > before.end) throw new Error('a loan cannot be extended');
   if (loan !== null && before === null) graph.later(tellOwner, { loan: loan.id });
 };
 

@@ -24,7 +24,10 @@ test('of all neighbours who want a tool at once, one gets it, until it is back',
   await ada.mutate(GiveBackDocument, { loan: (await lastLoan(ada))?.id ?? '' });
   await borrow(bob, drill);
   const loan = (await lastLoan(bob))?.id ?? '';
-  await assert.rejects(cyd.mutate(GiveBackDocument, { loan }), { message: 'only Bob and Ada can do this' });
+  await assert.rejects(cyd.mutate(GiveBackDocument, { loan }), { code: 'FORBIDDEN' });
+  const extend =
+    'mutation ($loan: ID!) { updateLoan(input: { id: $loan, end: "2999-01-01T00:00:00Z" }) { loan { id } } }';
+  await assert.rejects(bob.mutate(extend, { loan }), { message: 'a loan cannot be extended' });
 });
 
 test('the owner of a tool reads the phone number of who has it', async (context) => {

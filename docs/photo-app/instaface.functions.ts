@@ -1,10 +1,10 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { CallerClient, Client, Functions } from './instaface.types.ts';
 
-/** The schema lets only moderators call it. Both changes are one commit. */
+/** The schema lets only moderators call it. They cannot make these changes in any other way. */
 export const ban: Functions['ban'] = ({ photo: id }, graph) => {
-  graph.updatePerson({ id: graph.photo(id).author.id, isBanned: true });
-  graph.deletePhoto({ id });
+  graph.operator.updatePerson({ id: graph.photo(id).author.id, isBanned: true });
+  graph.operator.deletePhoto({ id });
 };
 
 /** The webhook of a payment provider. It has no token, and signs the body instead. */

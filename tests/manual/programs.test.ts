@@ -107,7 +107,7 @@ describePage('docs/functions.md', (page) => {
     const borrow = 'mutation ($tool: ID!, $days: Int!) { borrow(tool: $tool, days: $days) { borrower { handle } } }';
     const borrowing = `const ada = graph.as('ada');
       await ada.mutate('mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }');
-      const made = await ada.mutate<{ createTool: { tool: { id: string } } }>('mutation { createTool(input: { name: "Saw" }) { tool { id } } }');
+      const made = await graph.mutate<{ createTool: { tool: { id: string } } }>('mutation { createTool(input: { name: "Saw" }) { tool { id } } }');
       await ada.mutate('${borrow}', { tool: made.createTool.tool.id, days: 1 });`;
     machine.write('loans.test.ts', page.take('node:test', { '// … borrow a tool': borrowing }));
     await compile(machine);
@@ -134,7 +134,7 @@ describePage('docs/functions.md', (page) => {
 
   test('a checkout answers, a signed webhook counts once, and a migration fills a property', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', `extend type User @subject ${page.take('type Checkout')}`);
+    machine.write('instaface.graphql', `extend schema @strict extend type User @subject ${page.take('type Checkout')}`);
     const here = { 'https://pay.example/sessions': 'data:,{"url":"there"}' };
     machine.write('checkout.ts', page.take('export const checkout', here));
     machine.write('paid.ts', page.take('export const routes'));
