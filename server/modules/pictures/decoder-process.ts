@@ -1,18 +1,19 @@
 /** The process that decodes pictures. See `decoder.ts`. */
 import { readFile } from 'node:fs/promises';
+import type { Metadata, Sharp } from 'sharp';
 import type { ErrorCode } from '#server/graph/errors.ts';
-import { picturePixelsMax, scaledTo, type Dimensions, type PictureSize } from './picture-sizes.ts';
+import { picturePixelsMax, scaledTo, type CopySize, type Dimensions } from './picture-sizes.ts';
 
 export interface DecoderTask {
   /** The bytes, or the path of a file. */
   readonly input: Uint8Array | string;
   /** Null: only the header is read, and the result has no bytes. */
-  readonly size: PictureSize | null;
+  readonly size: CopySize | null;
 }
 
 export interface Decoded {
   readonly original: Dimensions;
-  readonly webp: Buffer;
+  readonly copy: Buffer;
 }
 
 export type DecoderAnswer = Decoded | { readonly code: ErrorCode; readonly message: string };
@@ -47,17 +48,37 @@ async function decode(input: Buffer, size: DecoderTask['size']): Promise<Decoder
   if (sharp === null)
     return { code: 'PICTURES_UNAVAILABLE', message: 'this node cannot load the optional package sharp: install it' };
   // Many cameras write files that cause warnings.
-  const image = sharp(input, { autoOrient: true, failOn: 'error', limitInputPixels: false });
-  const { width, height } = (await image.metadata()).autoOrient;
+  const options = { autoOrient: true, failOn: 'error', limitInputPixels: false } as const;
+  const image = sharp(input, options);
+  const metadata = await image.metadata();
+  const { width, height } = metadata.autoOrient;
   if (width * height > picturePixelsMax) {
     const message = `the picture has ${width} × ${height} pixels; at most ${picturePixelsMax} are allowed`;
     return { code: 'TOO_LARGE', message };
   }
   const original = { width, height };
-  if (size === null) return { original, webp: Buffer.alloc(0) };
+  if (size === null) return { original, copy: Buffer.alloc(0) };
   // sharp writes no metadata unless it is asked to.
+  if (size === 'full') {
+    const whole = sharp(input, { ...options, animated: keepsFrames(metadata) });
+    return { original, copy: await encodedLike(whole, metadata).toBuffer() };
+  }
   const smaller = image.resize({ ...scaledTo(size, original), fit: 'fill' }).webp({ effort: 2 });
-  return { original, webp: await smaller.toBuffer() };
+  return { original, copy: await smaller.toBuffer() };
+}
+
+/** sharp cannot turn an animation. The further pages of other formats are separate pictures. */
+function keepsFrames({ format, width, height, pages = 1, orientation = 1 }: Metadata): boolean {
+  return (format === 'gif' || format === 'webp') && orientation === 1 && width * height * pages <= picturePixelsMax;
+}
+
+/** Keeps the format, except that AVIF takes too long to encode and becomes WebP. */
+function encodedLike(image: Sharp, { format, space, isPalette }: Metadata): Sharp {
+  // Other colour spaces, such as CMYK, are converted to sRGB.
+  if (space === 'srgb' || space === 'rgb16') image.keepIccProfile();
+  if (format === 'jpeg') return image.jpeg({ quality: 90 });
+  if (format === 'png') return image.png({ palette: isPalette, adaptiveFiltering: !isPalette });
+  return format === 'gif' ? image.gif({ effort: 1 }) : image.webp({ quality: 90, effort: 2 });
 }
 
 process.on('message', (task: DecoderTask) => {

@@ -33,10 +33,14 @@ async function requestPicture(
   client: Client,
   { address, origin, signal }: { readonly address: string; readonly origin: string; readonly signal: AbortSignal },
 ): Promise<Response> {
-  if (!isPrivate(address)) return fetch(`${origin}/${address}`, { signal });
   const token = await client.token();
   const headers = token === null ? {} : { authorization: `Bearer ${token}` };
-  return fetch(`${origin}/pictures/export?address=${address}`, { method: 'POST', headers, signal });
+  const original = await fetch(`${origin}/pictures/export?address=${address}`, { method: 'POST', headers, signal });
+  // For nodes of 0.3.0: they lack the route.
+  if (isPrivate(address) || ![401, 403, 404, 405].includes(original.status)) return original;
+  await original.body?.cancel();
+  // A client that is no operator gets what everybody gets. In a strict app, that is a copy without metadata.
+  return fetch(`${origin}/${address}`, { signal });
 }
 
 /** Sends the file that had this address. Resolves to its present one, which is the same unless the bytes were changed. */

@@ -73,7 +73,7 @@ test('it goes on when the database answers again, and ends with the leadership',
 });
 
 test('objects stay as long as the archive, and a tombstone stays until all its objects are removed', async () => {
-  const objects = new Set(['7-a', '7-a.tiny.webp', '7-a.large.webp', '9-a']);
+  const objects = new Set(['7-a', '7-a.tiny.webp', '7-a.large.webp', '7-a.full', '9-a']);
   const state = { nowMs: 47 * hourMs, isUnavailable: true, commits: new Array<unknown>() };
   const edges = [{ to: 7, properties: { name: '7-a' } }];
   const task = objectRemoval(

@@ -50,8 +50,8 @@ export function objectRemoval(leader: LeaderTools, store: Pick<ObjectStore, 'rem
 
 async function removeObjects(store: Pick<ObjectStore, 'remove'>, name: unknown): Promise<void> {
   if (typeof name !== 'string') return;
-  for (const each of [name, ...Object.keys(pictureSizes).map((size) => sizedName(name, size))])
-    await store.remove(each);
+  const sizes = [...Object.keys(pictureSizes), 'full'];
+  for (const each of [name, ...sizes.map((size) => sizedName(name, size))]) await store.remove(each);
 }
 
 async function edgesBefore(leader: LeaderTools, type: string, until: number) {

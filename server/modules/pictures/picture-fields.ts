@@ -43,7 +43,7 @@ export function withPictureDetails(typeDefs: DocumentNode): DocumentNode {
     const result = item === null ? details : `[${details}${item.kind === Kind.NON_NULL_TYPE ? '!' : ''}]`;
     const text = `type ${type.name.value} {
       "The address, width and height of \`${name}\`."
-      ${name}Details("Default: the file as it was sent." size: ${present('PictureSize')}): ${result}
+      ${name}Details("Default: the full size." size: ${present('PictureSize')}): ${result}
     }`;
     const [added] = parse(text, { noLocation: true }).definitions;
     if (added?.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(added);

@@ -8,7 +8,7 @@ import type { Reader } from '#server/gateway/context/reader.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decoder } from './decoder.ts';
-import type { PictureSize } from './picture-sizes.ts';
+import type { CopySize } from './picture-sizes.ts';
 import { isGranted, type SignedGrant } from './private-pictures.ts';
 import type { ObjectStore, StoredObject } from './store/object-store.ts';
 import type { ScratchFolder } from './store/scratch-folder.ts';
@@ -49,7 +49,7 @@ export interface PictureFile {
   readonly content: Buffer | StoredObject;
 }
 
-/** Finds the files of pictures, and makes their smaller sizes. The methods reject with GraphError. */
+/** Finds the files of pictures, and makes their copies. The methods reject with GraphError. */
 export class PictureFiles {
   readonly #storage: PictureStorage;
   readonly #downloads = new WorkQueue();
@@ -75,25 +75,26 @@ export class PictureFiles {
     return (await readAs(service, 'SESSION', read)) ?? (await readAs(service, 'LINEARIZABLE', read));
   }
 
-  async open(picture: PictureContent, size: PictureSize | null): Promise<PictureFile> {
-    if (size !== null) return { type: 'image/webp', content: await this.#smaller(picture, size) };
-    if (picture.kind === 'large') return { type: picture.type, content: await this.#original(picture.name) };
-    const content = Buffer.from(picture.data, 'base64');
-    return { type: pictureMediaType(content) ?? 'application/octet-stream', content };
+  /** `size` null: the original, with its metadata. */
+  async open(picture: PictureContent, size: CopySize | null): Promise<PictureFile> {
+    const type = mediaTypeOf(picture, size);
+    if (size !== null) return { type, content: await this.#copy(picture, size) };
+    if (picture.kind === 'large') return { type, content: await this.#original(picture.name) };
+    return { type, content: Buffer.from(picture.data, 'base64') };
   }
 
-  async #smaller(picture: PictureContent, size: PictureSize): Promise<PictureFile['content']> {
+  async #copy(picture: PictureContent, size: CopySize): Promise<PictureFile['content']> {
     const name = sizedName(picture.name, size);
     const stored = picture.kind === 'large' ? await this.#storage.store.get(name) : null;
     return stored ?? this.#resized.forceFetch(name, { context: () => this.#resize(picture, size) });
   }
 
-  async #resize(picture: PictureContent, size: PictureSize): Promise<Buffer> {
+  async #resize(picture: PictureContent, size: CopySize): Promise<Buffer> {
     if (picture.kind === 'small')
-      return (await decoder.decode({ input: Buffer.from(picture.data, 'base64'), size })).webp;
+      return (await decoder.decode({ input: Buffer.from(picture.data, 'base64'), size })).copy;
     const { scratch, store } = this.#storage;
     if (scratch === null) throw missingFile();
-    const { webp } = await this.#downloads.run(() =>
+    const { copy } = await this.#downloads.run(() =>
       scratch.withFile(async (input) => {
         const { body } = await this.#original(picture.name);
         await pipeline(body, createWriteStream(input));
@@ -101,8 +102,8 @@ export class PictureFiles {
       }),
     );
     // A store that is full can still be read. The failure is logged.
-    await store.put(sizedName(picture.name, size), webp).catch(() => undefined);
-    return webp;
+    await store.put(sizedName(picture.name, size), copy).catch(() => undefined);
+    return copy;
   }
 
   async #original(name: string): Promise<StoredObject> {
@@ -110,6 +111,13 @@ export class PictureFiles {
     if (found === null) throw missingFile();
     return found;
   }
+}
+
+function mediaTypeOf(picture: PictureContent, size: CopySize | null): string {
+  if (size !== null && size !== 'full') return 'image/webp';
+  const type =
+    picture.kind === 'large' ? picture.type : pictureMediaType(Buffer.from(picture.data.slice(0, 64), 'base64'));
+  return size === 'full' && type === 'image/avif' ? 'image/webp' : (type ?? 'application/octet-stream');
 }
 
 function missingFile(): GraphError {

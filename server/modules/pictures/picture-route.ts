@@ -52,6 +52,8 @@ export class PictureRoutes implements ModuleService {
   readonly #uploads: PictureUploads;
   readonly #actors: Actors;
   readonly #ofPerson: RateLimit;
+  /** What an address without a size gives. Null: the original, which may have the camera's location. */
+  readonly #defaultSize: 'full' | null;
 
   constructor({ config, declarations, log, rateLimit, service }: ModuleHost) {
     const storage = { service, declarations, ...storageOf(config, log) };
@@ -59,6 +61,7 @@ export class PictureRoutes implements ModuleService {
     this.#uploads = new PictureUploads(storage);
     this.#actors = new Actors(declarations);
     this.#ofPerson = rateLimit(config.limits.picturesPerHourMax, 3_600);
+    this.#defaultSize = declarations.rules?.isStrict === true ? 'full' : null;
   }
 
   async #serve(exchange: Exchange, path: string): Promise<void> {
@@ -66,11 +69,12 @@ export class PictureRoutes implements ModuleService {
     exchange.response.setHeader('access-control-allow-origin', '*');
     const key = pictureKey(path.slice(1)) ?? missing();
     const query = queryOf(exchange);
-    const size = query.get('size');
-    if (size !== null && !isPictureSize(size)) {
+    const asked = query.get('size');
+    if (asked !== null && !isPictureSize(asked)) {
       const message = `size must be one of ${Object.keys(pictureSizes).join(', ')}`;
       return refuse(exchange, { status: 400, code: 'BAD_INPUT', message });
     }
+    const size = asked ?? this.#defaultSize;
     const grant = isPrivateKey(key) ? (grantIn(key, query) ?? missing()) : null;
     const etag = size === null ? `"${key}"` : `"${key}.${size}"`;
     // Whoever has a picture has the right one, since its address names its content.
@@ -82,9 +86,10 @@ export class PictureRoutes implements ModuleService {
     return replyFile(exchange, file, { 'cache-control': `private, max-age=${seconds}` });
   }
 
-  /** Gives an operator any picture by what entities store of it. */
+  /** Gives an operator the original of any picture by what entities store of it. */
   async #export(exchange: Exchange, { role }: KnownClient): Promise<void> {
-    if (role !== 'operate') throw new GraphError('FORBIDDEN', 'only operators may export private pictures');
+    if (role !== 'operate')
+      throw new GraphError('FORBIDDEN', 'only operators may export private pictures and originals');
     const key = pictureKey(queryOf(exchange).get('address')) ?? missing();
     const file = await this.#files.open((await this.#files.find(key, null)) ?? missing(), null);
     return replyFile(exchange, file, { 'cache-control': 'no-store' });

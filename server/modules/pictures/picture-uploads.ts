@@ -94,13 +94,13 @@ export class PictureUploads {
       const hash = await receive(head, rest, input);
       const key = upload.isPrivate ? privateKeyOf(hash) : hash;
       // Only decoding all of it shows whether a file is damaged.
-      const { original, webp } = await decoder.decode({ input, size: 'tiny' });
+      const { original, copy } = await decoder.decode({ input, size: 'tiny' });
       await this.#commit('begin-picture', { key, ...(upload.isPrivate && privateInput(upload)) }, upload);
       const begun = await readAs(service, 'LINEARIZABLE', (reader) => readPicture(reader, key));
       if (begun === null) throw new GraphError('BUSY', 'the picture was removed during its upload: send it again');
       const name = objectName(key, begun.id);
       await store.put(name, input);
-      await store.put(sizedName(name, 'tiny'), webp);
+      await store.put(sizedName(name, 'tiny'), copy);
       await this.#commit('finish-picture', { key, id: begun.id, type: checkedMediaType(head), ...original }, upload);
       return key;
     });

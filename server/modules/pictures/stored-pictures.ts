@@ -73,7 +73,7 @@ export function objectName(key: string, id: EntityId): string {
 }
 
 export function sizedName(name: string, size: string): string {
-  return `${name}.${size}.webp`;
+  return size === 'full' ? `${name}.full` : `${name}.${size}.webp`;
 }
 
 /** `data`: the bytes in base64. `type`: the media type of the object with this name. */

@@ -1,6 +1,6 @@
 /** The types of an app that have the names of built-in ones work like any other. */
 import { deepStrictEqual } from 'node:assert/strict';
-import { photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/pictures/testing/photos.ts';
 import type { Run } from '../run.ts';
 import type { Steps } from './step.ts';
 
@@ -9,7 +9,9 @@ export const namesakeSteps = {
 } satisfies Steps;
 
 async function showLogos(run: Run): Promise<void> {
-  const url = await run.sendPicture(new Blob([await photo('logo')]));
+  const file = await photo('logo');
+  const url = await run.sendPicture(new Blob([file]));
+  deepStrictEqual(await download(run.site.urls[0] ?? '', url, file), run.app.isStrict ? 'copy' : 'same');
   const mutate = async (field: string): Promise<unknown> => {
     const { data, errors } = await run.ask(
       run.operator(),

@@ -26,6 +26,7 @@ async function showPortrait(run: Run, draws: Draws): Promise<void> {
   const file = await photo(person.tag);
   const stored = await run.sendPicture(new Blob([file]), { private: true });
   await setPortrait(stored);
+  const shown = app.isStrict ? 'copy' : 'same';
   const addresses = new Set([stored]);
   const clients = [run.operator, ...Array.from({ length: 4 }, () => run.drawClient(draws, 0))];
   for (const who of clients.map((client) => client()).filter(({ isRefused }) => !isRefused)) {
@@ -34,7 +35,7 @@ async function showPortrait(run: Run, draws: Draws): Promise<void> {
     const [address] = /pictures\/[^"]+/.exec(JSON.stringify(data)) ?? [];
     const isVisible: boolean = new View(graph, who.actor).select(person, { properties: [], fields: [] }) !== null;
     const got = address && (await download(draws.pick(site.urls), address, file));
-    deepStrictEqual([got, errors], [isVisible ? 'same' : undefined, undefined]);
+    deepStrictEqual([got, errors], [isVisible ? shown : undefined, undefined]);
     addresses.add(address ?? stored);
   }
   deepStrictEqual(await download(draws.pick(site.urls), stored), 404);

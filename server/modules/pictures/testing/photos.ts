@@ -19,9 +19,12 @@ export function animation(): Buffer {
   return readFileSync(new URL('red-then-blue.avif', import.meta.url));
 }
 
-/** The status for an address, or `same` if the answer is this file. */
-export async function download(origin: string, address: string, file?: Buffer): Promise<number | 'same'> {
+/** The status for an address, or `same` if the answer is this file, or `copy` if it is a `photo` that is upright and without metadata. */
+export async function download(origin: string, address: string, file?: Buffer): Promise<number | 'same' | 'copy'> {
   const response = await fetch(`${origin}/${address}`);
   const body = Buffer.from(await response.arrayBuffer());
-  return file?.equals(body) === true ? 'same' : response.status;
+  if (file === undefined || !response.ok) return response.status;
+  if (file.equals(body)) return 'same';
+  const { width, height, exif } = await sharp(body).metadata();
+  return width === 400 && height === 600 && exif === undefined ? 'copy' : response.status;
 }
