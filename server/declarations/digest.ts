@@ -31,11 +31,12 @@ export function digestOf({ entities, associations, rules }: Omit<Declarations, '
       ...(computed === undefined ? [] : [computed.key]),
     ]);
   const canonical = [
-    byName(entities).map(({ type, key, properties, unique }) => [
+    byName(entities).map(({ type, key, properties, unique, combinations }) => [
       type,
       key,
       propertiesIn(properties),
       ...(unique === undefined ? [] : [unique.toSorted()]),
+      ...(combinations === undefined ? [] : [combinations.map(({ space }) => space).toSorted()]),
     ]),
     byName(associations).map(
       ({ type, inverse, fromType, toType, single, required = false, onDelete = null, properties = null }) => [

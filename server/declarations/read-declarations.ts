@@ -12,6 +12,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
 import { withNullableProperties, readRules } from './read-rules.ts';
+import { withCombinations } from './read-combinations.ts';
 import { readThrough } from './read-through.ts';
 import { SchemaErrors } from './schema-errors.ts';
 
@@ -67,7 +68,8 @@ export function declarationsOf(
   const { entities: written, associations } = withStoredNames(declared, names);
   const builtIn = new Set(modules.flatMap(({ files = [] }) => files.map((file) => basename(file))));
   const rules = readRules(typeDefs, { declared: { entities: written, associations }, errors, builtIn });
-  const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
+  const computed = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
+  const entities = withCombinations(typeDefs, { entities: computed, associations }, errors);
   const through = readThrough(typeDefs, { entities, associations, ...(rules && { rules }) }, errors);
   errors.end();
   const declarations = { entities, associations, through, ...(rules && { rules }), modules };

@@ -99,6 +99,8 @@ export interface EntityDeclaration {
   readonly keyBefore?: string | null;
   /** Further properties that are unique within the type (`@unique`). Absent: none. */
   readonly unique?: readonly string[];
+  /** Absent: none. */
+  readonly combinations?: readonly Combination[];
   readonly properties: ReadonlyMap<string, PropertyDeclaration>;
 }
 
@@ -270,6 +272,24 @@ export interface KeySpace {
   readonly property: string;
 }
 
+/** Properties and single associations that are unique together (`combinations.ts`). */
+export interface Combination extends KeySpace {
+  readonly type: EntityType;
+  /** The parts as JSON. The record of the schema holds it in place of the name of a unique property. */
+  readonly property: string;
+  readonly properties: readonly CombinedProperty[];
+  readonly associations: readonly AssociationType[];
+  /** The names of the parts, for messages. */
+  readonly fields: readonly string[];
+}
+
+export interface CombinedProperty {
+  readonly name: string;
+  readonly isTime: boolean;
+  /** Counts for entities without a stored value. Null: there is none. */
+  readonly defaultValue: JsonValue;
+}
+
 /** As the column of the names of types, in every database. */
 export const spaceCharactersMax = 64;
 
@@ -292,6 +312,11 @@ export const keySpaces = oncePer(({ type, key, unique = [] }: EntityDeclaration)
   const own = unique.map((property) => ({ space: spaceOf(type, property), property }));
   return key === null ? own : [{ space: type, property: key }, ...own];
 });
+
+/** The spaces of a type's unique properties and of its combinations. */
+export function allKeySpaces(declaration: EntityDeclaration): readonly KeySpace[] {
+  return [...keySpaces(declaration), ...(declaration.combinations ?? [])];
+}
 
 /** Whether its texts may be stored apart from their entities (`long-texts.ts`). */
 export function isLongProperty({ constraint }: Pick<PropertyDeclaration, 'constraint'>): boolean {

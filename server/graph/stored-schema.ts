@@ -6,10 +6,12 @@
  * The record is itself an entity, so it is in the log and in the database like all others. Every leader finds it, whichever of them it
  * starts from.
  */
+import { combinationsOf, isCombinationSpace, recordedCombination } from './combinations.ts';
 import { computationsOf } from './computed/progress.ts';
-import { keySpaces, propertyOfSpace, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
+import { allKeySpaces, propertyOfSpace, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
 import type {
   AssociationDeclaration,
+  Combination,
   Computation,
   Declarations,
   EntityDeclaration,
@@ -57,7 +59,7 @@ export type KeyConflict = {
 };
 
 export type StoredKey = {
-  /** The property whose values are stored as keys. */
+  /** The property whose values are stored as keys, or the parts of a combination. */
   readonly property: string | null;
   readonly change: KeyChange | null;
   /** Every entity has been checked: it holds its key, or is a conflict. */
@@ -68,11 +70,11 @@ export type StoredKey = {
 
 export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
-  /** By entity type; for a further unique property by its space, such as `Photo.slug` (`KeySpace`). */
+  /** By entity type; for a further unique property or a combination by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
   /** For stored data of 0.4.0: texts are still sorted and searched as in that release (`query/former-texts.ts`). */
   readonly hasFormerTexts?: boolean;
-  /** The progress of each backfill (`backfillsOf`). */
+  /** The progress of each backfill (`backfillsOf`), and a mark for each combination (`withMarkedCombinations`). */
   readonly computed: Progresses;
   readonly guards: readonly Guard[];
   /** The last declared `@default` of each property, by `defaultName`. */
@@ -153,7 +155,7 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
     if (!keys.has(type)) keys.set(type, { property: key, change: null, checked: key === null, conflicts: [] });
   }
   for (const declaration of own.entities.values())
-    for (const { space, property } of keySpaces(declaration)) {
+    for (const { space, property } of allKeySpaces(declaration)) {
       // Entities of a type that is known may have been written without this key: it is built once all nodes declare it.
       const isNew = !stored.keys.has(declaration.type);
       const known = { property: isNew ? property : null, change: null, checked: !isNew, conflicts: [] };
@@ -161,10 +163,33 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
     }
   const isNews = [...associations].some(([type, known]) => stored.associations.get(type) !== known);
   const backfills = backfillsOf(own, stored);
-  const computed = new Map([...stored.computed].filter(([key]) => backfills.some((each) => each.key === key)));
+  const isKept = (key: string): boolean => keys.has(key) || backfills.some((each) => each.key === key);
+  const computed = new Map([...stored.computed].filter(([key]) => isKept(key)));
   const guards = [...guardsOf(own), ...formerGuards(stored.guards, own)];
   const isChanged = isNews || keys.size > stored.keys.size || computed.size < stored.computed.size;
-  return isChanged || !jsonEqual(guards, stored.guards) ? { ...stored, associations, keys, computed, guards } : stored;
+  return withMarkedCombinations(
+    isChanged || !jsonEqual(guards, stored.guards) ? { ...stored, associations, keys, computed, guards } : stored,
+  );
+}
+
+/**
+ * For nodes of 0.4.0: as leaders they write entities without the keys of combinations. Before that, they drop the
+ * backfills that they do not know. So each combination has a mark among these, and is checked again if it is gone.
+ */
+function withMarkedCombinations(stored: StoredSchema): StoredSchema {
+  const unmarked = [...stored.keys].filter(([space]) => isCombinationSpace(space) && !stored.computed.has(space));
+  if (unmarked.length === 0) return stored;
+  const [keys, computed] = [new Map(stored.keys), new Map(stored.computed)];
+  for (const [space, { property, change }] of unmarked) {
+    keys.set(space, {
+      property,
+      change: change && { ...change, before: null },
+      checked: property === null,
+      conflicts: [],
+    });
+    computed.set(space, 'done');
+  }
+  return { ...stored, keys, computed };
 }
 
 /** What the leader adds to the entities that are older than a declaration. */
@@ -259,6 +284,11 @@ export function declarationsInForce(own: Declarations, stored: StoredSchema): De
     const unique = uniqueInForce(stored, type);
     if (unique.length > 0 || declaration.unique !== undefined) entities.set(type, { ...declaration, unique });
   }
+  for (const types of [entities, removed])
+    for (const [type, declaration] of types) {
+      const combinations = combinationsInForce(own, stored, type);
+      if (combinations.length > 0 || declaration.combinations) types.set(type, { ...declaration, combinations });
+    }
   const inForce = {
     ...own,
     entities,
@@ -275,6 +305,15 @@ function uniqueInForce({ keys }: StoredSchema, type: EntityType): readonly strin
   return [...keys].flatMap(([space, { property, change }]) => {
     const own = typeOfSpace(space) === type ? propertyOfSpace(space) : null;
     return own !== null && (property === own || change?.to === own) ? [own] : [];
+  });
+}
+
+/** The same for its combinations. The record describes those that the schema lacks. */
+function combinationsInForce(own: Declarations, { keys }: StoredSchema, type: EntityType): readonly Combination[] {
+  return [...keys].flatMap(([space, { property, change }]) => {
+    const parts = change?.to ?? property;
+    if (parts === null || typeOfSpace(space) !== type || !isCombinationSpace(space)) return [];
+    return combinationsOf(own).get(space) ?? recordedCombination(type, parts);
   });
 }
 

@@ -1,6 +1,7 @@
 // Goal: a changed schema damages no stored data, and nodes do the work that the change requires while the cluster serves. Method: three
 // real nodes in one process, restarted with one schema after the other.
 import { expect, test } from 'vitest';
+import { combinationOf } from '#server/graph/combinations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
@@ -134,6 +135,33 @@ test('a property can become unique for stored entities, and later allow duplicat
     );
   await waitFor('every node to report that codes need not be unique', isFree, boundMs);
   await expect(create(after, 'p0', 'x')).rejects.toMatchObject({ code: 'CONFLICT' });
+});
+
+test('a combination is built page by page, and holds under the next leader', async () => {
+  const before = withPhotos(null);
+  const url = { name: 'url', isTime: false, defaultValue: null };
+  const combinations = [combinationOf('Photo', { properties: [url], associations: ['ownedby'] })];
+  const entities = new Map(
+    [...before.entities].map(([type, each]) => [type, type === 'Photo' ? { ...each, combinations } : each]),
+  );
+  const changing = await ChangingCluster.start(before);
+  const to = idOf(await createUser(await changing.cluster.leader(), 'ann'));
+  const create = async (names: readonly string[]) =>
+    mutate(
+      await changing.cluster.leader(),
+      names.flatMap((name, nth) => [
+        { kind: 'create-entity', type: 'Photo', properties: { url: name, code: name } },
+        { kind: 'set-association', from: { created: 2 * nth }, type: 'ownedby', to, properties: {} },
+      ]),
+    );
+  for (const letter of 'abb') await create(Array.from({ length: 300 }, (_, nth) => `${letter}${nth}`));
+
+  const leader = await changing.restartWith({ ...before, entities, digest: 'photos by owner and url' });
+  const isLogged = () => changing.cluster.messages.some((text) => text.includes('KEY_CONFLICTS'));
+  await waitFor('the duplicates to be logged', isLogged, boundMs);
+  await create(['new']);
+  await changing.restartWith(before, [leader.nodeId]);
+  for (const name of ['a0', 'b299', 'new']) await expect(create([name])).rejects.toMatchObject({ code: 'CONFLICT' });
 });
 
 test('an index for stored entities is built during a rolling upgrade', async () => {

@@ -332,3 +332,48 @@ test('`purge` deletes all of a removed type, and nothing else', { timeout: bound
   // Their keys are free again.
   await createTools();
 });
+
+test(
+  'a unique combination is built for stored entities, survives @was, and can be dropped',
+  { timeout: boundMs },
+  async () => {
+    const seats = (unique: string, fields: string) => `type Hall @entity { name: String }
+    type Seat @entity ${unique} { hall: Hall @association(type: "in", inverse: "has") ${fields} }`;
+    const graph = new StoredGraph();
+    let running = await graph.start(seats('', 'row: Int'));
+    const create = async (type: string, input: string): Promise<string> => {
+      const mutation = `mutation { it: create${type}(input: { ${input} }) { made: ${type.toLowerCase()} { id } } }`;
+      return (await running.mutate<{ it: { made: { id: string } } }>(mutation)).it.made.id;
+    };
+    const hall = await create('Hall', 'name: "Main"');
+    const seat = (row: string) => create('Seat', `hall: "${hall}", ${row}`);
+    const oldest = await seat('');
+    for (const row of [1, 2]) await seat(`row: ${row}`);
+
+    const withOwner = seats('@unique(fields: ["hall", "owner"])', 'row: Int owner: Hall @association(type: "of")');
+    expect((await graph.check(withOwner)).findings).toEqual([]);
+    const unique = seats('@unique(fields: ["hall", "row"])', 'row: Int @default(value: 1)');
+    const duplicate = { code: 'KEY_CONFLICTS', message: '1 have the same hall and row as an older Seat' };
+    expect((await graph.check(unique)).findings).toContainEqual(expect.objectContaining(duplicate));
+    await graph.stop();
+    expect((await graph.check(unique)).findings).toContainEqual(expect.objectContaining(duplicate));
+
+    running = await graph.start(unique);
+    await expect(seat('row: 2')).rejects.toMatchObject({
+      code: 'CONFLICT',
+      message: 'another Seat already has the same hall and row',
+    });
+    const isReported = async () =>
+      (await (await fetch(`${running.url}/health/ready`)).text()).includes('Seat(hall, row)');
+    await waitFor('the duplicate to be reported', isReported);
+    await running.mutate(`mutation { updateSeat(input: { id: "${oldest}", hall: null }) { seat { id } } }`);
+    await waitFor('the warning to end', async () => !(await isReported()), 30_000);
+
+    running = await graph.start(
+      seats('@unique(fields: ["line", "hall"])', 'line: Int @default(value: 1) @was(name: "row")'),
+    );
+    await expect(seat('line: 2')).rejects.toThrow('the same line and hall');
+    running = await graph.start(seats('', 'row: Int'));
+    await seat('row: 2');
+  },
+);

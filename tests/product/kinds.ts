@@ -11,6 +11,7 @@ export const kinds = {
     'a strict schema',
     'a key',
     'a unique property',
+    'a unique combination',
     'a default',
     'a constraint',
     'a required association',

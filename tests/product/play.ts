@@ -200,6 +200,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a strict schema': app.isStrict,
     'a key': app.types.some(({ key }) => key === 'code'),
     'a unique property': properties.some(({ isUnique }) => isUnique),
+    'a unique combination': app.types.some(({ combination }) => combination !== undefined),
     'a default': properties.some((property) => property.default !== undefined),
     'a constraint': properties.some(({ max }) => max !== undefined),
     'a required association': app.fields.some(({ isRequired }) => isRequired),

@@ -1,7 +1,8 @@
+import { combinationsOf, isCombinationSpace, spaceName } from '#server/graph/combinations.ts';
 import { followComputed } from '#server/graph/computed/follow-changes.ts';
 import { backfillInverses } from '#server/graph/evaluation/backfill-inverses.ts';
 import { backfillEntitiesMax, backfillCounts, backfillSums } from '#server/graph/computed/backfill.ts';
-import { keySpaces, typeOfSpace, type Declarations, type Progress } from '#server/graph/declarations.ts';
+import { allKeySpaces, typeOfSpace, type Declarations, type Progress } from '#server/graph/declarations.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -179,7 +180,9 @@ export class SchemaChanges implements OwnEntries {
             ? 'all associations have their inverse'
             : 'a computed property has its value for all entities';
         this.#options.log.info({ type, association, kind }, done);
-        return this.#encode(entry, withProgress(stored, key, 'done'), []);
+        // The new inverses may have completed combinations.
+        const unchecked = new Set(kind === 'inverse' ? combinationsOf(this.#options.schema.declarations).keys() : []);
+        return this.#encode(entry, withoutConflicts(withProgress(stored, key, 'done'), unchecked), []);
       }
       const { declarations } = this.#options.schema;
       const draft = new GraphDraft({ view, declarations, index: entry.index, now: entry.date });
@@ -195,7 +198,7 @@ export class SchemaChanges implements OwnEntries {
     });
   }
 
-  /** Removes or writes the keys of the next entities. `space`: an entity type, or one of its unique properties (`KeySpace`). */
+  /** Removes or writes the keys of the next entities. `space`: an entity type, or one of its unique properties or combinations (`KeySpace`). */
   #changeKeys(entry: EntryHead, stored: StoredSchema, [space, known]: readonly [string, StoredKey]): Uint8Array | null {
     const { change } = known;
     const step = change?.step ?? 'put';
@@ -253,15 +256,16 @@ export class SchemaChanges implements OwnEntries {
   }
 
   #logKeys(type: EntityType, property: string | null, conflicts: readonly KeyConflict[]): void {
-    const { log } = this.#options;
+    const { log, schema } = this.#options;
+    const about = isCombinationSpace(type) ? { type: spaceName(schema.declarations, type) } : { type, property };
     if (conflicts.length === 0) {
-      log.info({ type, property }, 'the stored keys match the schema');
+      log.info(about, 'the stored keys match the schema');
       return;
     }
     const name = (id: EntityId): string => encodeGlobalId(typeOfSpace(type), id);
     const same = conflicts.map(({ id, holder }) => `${name(id)} and ${name(holder)}`);
     log.error(
-      { code: 'KEY_CONFLICTS', type, property, same },
+      { code: 'KEY_CONFLICTS', ...about, same },
       'several entities have the same key: it finds only the oldest, until the others get another key or are deleted',
     );
   }
@@ -278,7 +282,7 @@ function withBegunChanges(stored: StoredSchema, own: Declarations, nextId: Entit
   for (const [space, known] of stored.keys) {
     const declaration = own.entities.get(typeOfSpace(space));
     if (declaration === undefined || known.change !== null) continue;
-    const to = keySpaces(declaration).find((each) => each.space === space)?.property ?? null;
+    const to = allKeySpaces(declaration).find((each) => each.space === space)?.property ?? null;
     if (known.property === to) continue;
     const step = known.property === null ? 'put' : 'remove';
     begun = withKey(begun, space, { ...known, change: { to, step, before: null }, conflicts: [] });

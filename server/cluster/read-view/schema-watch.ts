@@ -1,4 +1,6 @@
 import type { StoreQuery } from '#server/graph/cache-key.ts';
+import { combinationsOf, spaceName } from '#server/graph/combinations.ts';
+import { changedBy, setsPart } from '#server/graph/evaluation/combination-keys.ts';
 import { isCreation, type Command, type Operation } from '#server/graph/evaluation/command.ts';
 import { computationsOf, isComputed } from '#server/graph/computed/progress.ts';
 import { keySpaces, typeOfSpace } from '#server/graph/declarations.ts';
@@ -6,6 +8,7 @@ import type { Computation, Declarations, EntityDeclaration } from '#server/graph
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { moduleOperation } from '#server/graph/evaluation/graph-module.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import {
@@ -67,7 +70,8 @@ export class SchemaWatch {
   #types: StoredTypes | null = null;
   /** Types that have entities with the same key, of which one has changed: its key may now be free for another one. */
   readonly #touched = new Set<EntityType>();
-  #conflicting: ReadonlyMap<EntityId, EntityType> = new Map();
+  /** The entities that share a key, by its space. */
+  #conflicting: ReadonlyMap<string, ReadonlySet<EntityId>> = new Map();
   /** Types that have stored data and are missing in the schema of this node. */
   #hidden: readonly string[] = [];
   /** The undeclared types that were last checked for stored data, as text. */
@@ -153,7 +157,7 @@ export class SchemaWatch {
       (typeNamed(entities, type) ?? typeNamed(associations, type)) !== undefined;
     const hidden = this.#hidden.filter((type) => !isNewName(type)).join(', ');
     const split = this.#hidden.filter(isNewName).join(', ');
-    const conflicting = [...new Set(this.#conflicting.values())].join(', ');
+    const conflicting = [...this.#conflicting.keys()].map((space) => spaceName(this.#declarations, space)).join(', ');
     const inverses = [...new Set(restrictionsOf(this.own, this.#stored ?? emptyStoredSchema).inverses)];
     return [
       ...inverses.map(
@@ -184,14 +188,14 @@ export class SchemaWatch {
   }
 
   #onEffect(effect: Effect): void {
-    if (effect.kind !== 'entity-put' && effect.kind !== 'entity-removed') return;
-    const id = effect.kind === 'entity-put' ? effect.entity.id : effect.id;
-    const type = this.#conflicting.get(id);
-    if (type !== undefined) {
-      this.#touched.add(type);
+    for (const [space, ids] of this.#conflicting) {
+      const parts = combinationsOf(this.#declarations).get(space) ?? { type: typeOfSpace(space), associations: [] };
+      const id = changedBy(effect, parts);
+      if (id === null || !ids.has(id)) continue;
+      this.#touched.add(space);
       this.#options.onRecord();
     }
-    if (effect.kind === 'entity-put' && id === schemaEntityId) this.#set(effect.entity);
+    if (effect.kind === 'entity-put' && effect.entity.id === schemaEntityId) this.#set(effect.entity);
   }
 
   /**
@@ -245,7 +249,15 @@ export class SchemaWatch {
         !operations.some((operation) => needsRecord(operation, declarations))
       );
     if (!this.#isRecorded) return false;
-    return !this.#isChanging || !operations.some((operation) => isAboutChangingKey(operation, stored, view));
+    if (!this.#isChanging) return true;
+    const inForce = this.#declarations;
+    const changing = [...combinationsOf(inForce).values()].filter(({ space }) => stored.keys.get(space)?.change);
+    return !operations.some(
+      (operation) =>
+        isAboutAnyKey(operation, inForce) ||
+        isAboutChangingKey(operation, stored, view) ||
+        changing.some((each) => setsPart(operation, each, inForce)),
+    );
   }
 
   /** Resolves when the record has changed, at the latest after `retryMs`. */
@@ -264,9 +276,9 @@ export class SchemaWatch {
     const keys = [...stored.keys];
     this.#isChanging = keys.some(([, { change }]) => change !== null);
     this.#conflicting = new Map(
-      keys.flatMap(([type, { conflicts }]) =>
-        conflicts.flatMap(({ id, holder }) => [[id, type] as const, [holder, type] as const]),
-      ),
+      keys
+        .filter(([, { conflicts }]) => conflicts.length > 0)
+        .map(([space, { conflicts }]) => [space, new Set(conflicts.flatMap(({ id, holder }) => [id, holder]))]),
     );
     this.#touched.clear();
     this.#changed.wakeAll();
@@ -374,11 +386,11 @@ export class SchemaWatch {
 
 /**
  * True for deletions, which also remove edges of types that only the record may know, and for every operation about a key. With computed properties,
- * any operation may change an accumulator.
+ * any operation may change an accumulator, and with combinations a key.
  */
 function needsRecord(operation: Operation, declarations: Declarations): boolean {
   const { entities } = declarations;
-  if (computationsOf(declarations).length > 0) return true;
+  if (computationsOf(declarations).length > 0 || combinationsOf(declarations).size > 0) return true;
   switch (operation.kind) {
     case 'delete-entity':
     case 'call':
@@ -399,9 +411,12 @@ function uniqueProperties(declaration: EntityDeclaration | undefined): readonly 
   return declaration === undefined ? [] : keySpaces(declaration).map(({ property }) => property);
 }
 
+function isAboutAnyKey(operation: Operation, declarations: Declarations): boolean {
+  if (operation.kind === 'module') return moduleOperation(declarations, operation.name)?.createsAnyType === true;
+  return operation.kind === 'call';
+}
+
 function isAboutChangingKey(operation: Operation, stored: StoredSchema, view: GraphView): boolean {
-  // A function may change any entity.
-  if (operation.kind === 'call') return true;
   if (!isCreation(operation) && operation.kind !== 'update-entity') return false;
   const found = 'id' in operation && typeof operation.id === 'number' ? view.entity(operation.id)?.type : undefined;
   const type = isCreation(operation) ? operation.type : (operation.expectedType ?? found);

@@ -9,6 +9,7 @@ import {
   storedEntityType,
 } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations, Dependents } from '../declarations.ts';
+import { combinationsOf } from '../combinations.ts';
 import { followComputed } from '../computed/follow-changes.ts';
 import { computationsOf } from '../computed/progress.ts';
 import type { Entity } from '../entity.ts';
@@ -18,6 +19,7 @@ import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax, listLengthMax } from '../limits.ts';
 import { announceDeletion, markEntity, removeBareEntity, removeWhole } from './delete-entity.ts';
 import { countKeys, edgesCount, hasDependents } from './dependents.ts';
+import { followCombinations } from '../evaluation/combination-keys.ts';
 import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
 import { afterCommand } from '../evaluation/graph-module.ts';
 import { heldKeys } from '../evaluation/unique-keys.ts';
@@ -58,7 +60,9 @@ export function deletionStep(options: StepOptions): {
   readonly finished: boolean;
 } {
   // With computed properties, each edge may bring the whole entity at its other end into the entry.
-  const share = computationsOf(options.declarations).length === 0 ? 1 : 1 / 2;
+  // With combinations, it may remove keys of that entity.
+  const share =
+    computationsOf(options.declarations).length + combinationsOf(options.declarations).size === 0 ? 1 : 1 / 2;
   const { effectsMax = share * deletionStepEffectsMax, edgesMax = Infinity } = options;
   const draft = new GraphDraft(options);
   const entity = draft.entity(options.id);
@@ -73,6 +77,7 @@ export function deletionStep(options: StepOptions): {
   assert(length <= effectsMax, `${length} effects in one step of a deletion`);
   // The deletion may have begun under other rules.
   announceDeletion(draft, entity);
+  followCombinations(draft, options.view);
   followComputed(draft, options.view);
   options.onChanged?.(draft);
   afterCommand(draft, options.view, null);

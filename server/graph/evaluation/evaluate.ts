@@ -5,6 +5,7 @@ import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError, recordedDetails } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
+import { followCombinations, positionOfCause, takenCombination } from './combination-keys.ts';
 import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
 import { createEntity, updateEntity } from './evaluate-entity.ts';
@@ -16,7 +17,7 @@ import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
 import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
-import { KeysMissing } from './graph-view.ts';
+import { KeysMissing, type GraphView } from './graph-view.ts';
 import { bindsFunctions, CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';
@@ -100,6 +101,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     refuseIncomplete(context, command, results);
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
     authorization?.authorizeAfter(results);
+    refuseDuplicates(context, command, view);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);
@@ -222,6 +224,14 @@ function refuseIncomplete(scope: DeletionScope, command: Command, results: reado
       `a ${entityName(entity.type)} cannot be without its ${associationName(association)}`,
     );
   }
+}
+
+/** Call it after the rules, so that a client without the right to write does not learn which combinations exist. */
+function refuseDuplicates(context: EvaluationContext, command: Command, view: GraphView): void {
+  const [duplicate] = followCombinations(context.draft, view);
+  if (duplicate === undefined) return;
+  const error = takenCombination(context.draft, duplicate.combination);
+  throw located(error, positionOfCause(duplicate, command, context), command);
 }
 
 /** Imported entities, which later commands complete. */

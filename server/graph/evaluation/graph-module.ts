@@ -20,6 +20,8 @@ export interface GraphModule {
 
 /** The methods let each operation declare the type of the input that `check` accepts. */
 export interface ModuleOperation {
+  /** It may create entities of any type, so it waits while keys are built. */
+  readonly createsAnyType?: boolean;
   /** Throws GraphError. The input may have come over a link, so its members may hold anything. */
   check(input: PropertyChanges, declarations: Declarations): void;
   evaluate(input: PropertyChanges, context: EvaluationContext): void;

@@ -1,10 +1,12 @@
-/** The commits by which the leader replaces the stored keys, page by page, when another property becomes unique. */
+/** The commits by which the leader replaces the stored keys, page by page, when another property or a combination becomes unique. */
 import { bound } from '../bound.ts';
-import type { Entity } from '../entity.ts';
+import { combinationsOf } from '../combinations.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import type { KeyConflict } from '../stored-schema.ts';
+import { combinationKey } from './combination-keys.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
+import { readEach } from './graph-view.ts';
 import { keyIn } from './unique-keys.ts';
 
 /** Entities that one commit of a key change looks at. This keeps its effects within the bound for a step of a large deletion. */
@@ -22,8 +24,8 @@ export interface KeyStep extends DraftOptions {
 /** Removes the keys of a property that is no longer the key from the entities that hold them. Throws KeysMissing, with all missing keys. */
 export function removeKeys(step: KeyStep): readonly Effect[] {
   const draft = new GraphDraft(step);
-  for (const { entity, key } of keysOf(step, draft))
-    if (draft.unique(step.space, key) === entity.id) draft.removeKey(step.space, key);
+  for (const { id, key } of keysOf(step, draft))
+    if (draft.unique(step.space, key) === id) draft.removeKey(step.space, key);
   return draft.takeEffects();
 }
 
@@ -39,32 +41,33 @@ export function putKeys(step: KeyStep): {
   const conflicts: KeyConflict[] = [];
   const keyed = keysOf(step, draft);
   const holders = keyed.map(({ key }) => draft.unique(step.space, key)).filter((id) => id !== null);
-  draft.need(holders.map((id) => ({ kind: 'entity', id })));
-  for (const { entity, key } of keyed) {
-    const { id, type } = entity;
+  readEach(holders, (id) => keyOf(step, draft, id));
+  for (const { id, key } of keyed) {
     const holder = draft.unique(step.space, key);
     if (holder === id) continue;
-    const other = holder === null ? null : draft.entity(holder);
     // For stored data of 0.1.0: the key may lead to an entity that does not have it, since old keys were left behind.
-    const isHeld = other !== null && other.type === type && keyIn(step.property, other.properties) === key;
-    if (!isHeld) draft.putKey(step.space, key, id);
-    else if (other.id < id) conflicts.push({ id, holder: other.id });
+    if (holder === null || keyOf(step, draft, holder) !== key) draft.putKey(step.space, key, id);
+    else if (holder < id) conflicts.push({ id, holder });
     else {
       draft.putKey(step.space, key, id);
-      conflicts.push({ id: other.id, holder: id });
+      conflicts.push({ id: holder, holder: id });
     }
   }
   return { effects: draft.takeEffects(), conflicts };
 }
 
-function keysOf(step: KeyStep, draft: GraphDraft): readonly { readonly entity: Entity; readonly key: string }[] {
-  const { type, space, ids, property } = step;
-  draft.need(ids.map((id) => ({ kind: 'entity', id })));
-  const keyed = ids.flatMap((id) => {
-    const entity = draft.entity(id);
-    const key = entity === null || entity.type !== type ? null : keyIn(property, entity.properties);
-    return entity === null || key === null ? [] : [{ entity, key }];
-  });
-  draft.need(keyed.map(({ key }) => ({ kind: 'unique', type: space, key })));
+function keysOf(step: KeyStep, draft: GraphDraft): readonly { readonly id: EntityId; readonly key: string }[] {
+  const keyed = readEach(step.ids, (id) => {
+    const key = keyOf(step, draft, id);
+    return key === null ? [] : { id, key };
+  }).flat();
+  draft.need(keyed.map(({ key }) => ({ kind: 'unique', type: step.space, key })));
   return keyed;
+}
+
+function keyOf({ declarations, type, space, property }: KeyStep, draft: GraphDraft, id: EntityId): string | null {
+  const combination = combinationsOf(declarations).get(space);
+  if (combination !== undefined) return combinationKey(draft, { combination, id });
+  const entity = draft.entity(id);
+  return entity?.type === type ? keyIn(property, entity.properties) : null;
 }

@@ -88,6 +88,6 @@ export function removeKeysOf(draft: GraphDraft, declaration: EntityDeclaration, 
 }
 
 /** Several entities may have had the same value before the property became unique. Only the one that holds the key may remove it. */
-function removeHeldKey(draft: GraphDraft, id: EntityId, space: string, key: string | null): void {
+export function removeHeldKey(draft: GraphDraft, id: EntityId, space: string, key: string | null): void {
   if (key !== null && draft.unique(space, key) === id) draft.removeKey(space, key);
 }

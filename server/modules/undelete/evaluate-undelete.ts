@@ -43,6 +43,7 @@ export type Rows = is.Checked<typeof isRows>;
 
 /** Leaves everything that exists as it is, so it can be repeated. */
 export const undeleteOperation: ModuleOperation = {
+  createsAnyType: true,
   check({ rows }, declarations) {
     const { entities, associations, needed = [] } = readRows(rows);
     for (const row of entities)

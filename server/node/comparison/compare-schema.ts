@@ -3,6 +3,7 @@ import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
+import { CombinationComparison } from './combination-comparison.ts';
 import { RuleComparison } from './rule-comparison.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
@@ -48,6 +49,9 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
       graph.defaultOf({ kind: 'entity', type }, property),
     );
     const renames = new RenameComparison(declaration);
+    const combinations = (declaration.combinations ?? []).map(
+      (each) => new CombinationComparison(each, declarations, graph),
+    );
     const required = associationsFrom(declarations, type).filter((association) => association.required === true);
     const missing = required.map((association): Missing => ({ association, ids: [], count: 0 }));
     for await (const page of allEntities(graph, type)) {
@@ -55,9 +59,10 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
       renames.add(page);
       rules.add(declaration, page);
       for (const each of missing) await addMissing(each, graph, page);
+      for (const each of combinations) await each.add(page);
       await edges.add(type, page);
     }
-    findings.push(...renames.findings(), ...comparison.findings());
+    findings.push(...renames.findings(), ...comparison.findings(), ...combinations.flatMap((each) => each.findings()));
     for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
   }
   findings.push(...rules.findings(graph.associationTypes));

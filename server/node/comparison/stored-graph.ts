@@ -79,7 +79,7 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
         const { edges, complete } = results[nth]?.kind === 'page' ? results[nth] : noEdges;
         const last = complete ? undefined : edges.at(-1);
         const { type } = decodeGlobalId(of.from);
-        // Only the ends of symmetric associations are compared, and these have one type.
+        // The ends are only compared with each other and with the start, so their types do not matter.
         const items = edges.map(({ to, properties }) => ({ properties, node: { id: encodeGlobalId(type, to) } }));
         return { of, items, next: last === undefined ? null : encodeCursor(last) };
       });

@@ -55,6 +55,7 @@ export function drawApp(draws: Draws, bounds: Bounds): App {
     app = withType(app, name, ({ properties }) => ({
       guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
     }));
+  if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
   return { ...app, namesakes: drawNamesakes(draws.aside, app) };
 }
 
@@ -334,6 +335,14 @@ function withUnion(draws: Draws, app: App, type: string): App {
 
 function withType(app: App, name: string, change: (type: EntityType) => Partial<EntityType>): App {
   return { ...app, types: app.types.map((type) => (type.name === name ? { ...type, ...change(type) } : type)) };
+}
+
+/** With an optional association, the result of `undelete` would depend on the order of its rows. */
+function withCombination(draws: Draws, app: App, type: string): App {
+  const required = fieldsOf(app, type).flatMap(({ name, isRequired }) => (isRequired ? name : []));
+  const fields = draws.some(0.8, required);
+  const properties = fields.length === 0 ? ['title', 'shade'] : [draws.pick(['title', 'shade'])];
+  return withType(app, type, () => ({ combination: draws.maybe(0.6, () => ({ properties, fields })) }));
 }
 
 function withComputed(draws: Draws, app: App, type: string): App {

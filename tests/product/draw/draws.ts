@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { Random } from '#tests/simulation/random.ts';
 
+const combinationsSeedMin = 3_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -31,6 +32,10 @@ export class Draws extends Random {
   /** Only late seeds draw strict schemas and inherited rules, for the same reason. */
   get isOfLateSeed(): boolean {
     return this.#seed >= lateSeedMin;
+  }
+
+  get hasCombinations(): boolean {
+    return this.#seed >= combinationsSeedMin;
   }
 
   newTag(): string {

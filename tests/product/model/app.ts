@@ -97,6 +97,8 @@ export interface EntityType {
   readonly name: string;
   readonly isBuiltIn?: boolean;
   readonly key?: string | undefined;
+  /** Properties and required associations that are unique together. */
+  readonly combination?: { readonly properties: readonly string[]; readonly fields: readonly string[] } | undefined;
   readonly properties: readonly Property[];
   readonly rules: { readonly [Each in Right | 'write']?: Rule };
   /** A function of the type refuses the size `refusedSize`, and more than `lengthMax` entities in the list `counted`. */

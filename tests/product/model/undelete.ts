@@ -1,5 +1,6 @@
 /** What `undelete` brings back, as `docs/backups.md` describes it. */
 import { fieldOf, fieldsOf, typeOf } from './app.ts';
+import { isDuplicate } from './combinations.ts';
 import { Graph, type Entity } from './graph.ts';
 import { neededBy, neededByAssociation, withIndirect, type Step } from './undelete-needs.ts';
 
@@ -44,6 +45,7 @@ function canComeBack(graph: Graph, entity: Entity): boolean {
   const { type, values } = entity;
   const { key, properties } = typeOf(graph.app, type);
   return (
+    !isDuplicate(graph, entity) &&
     !properties.some(({ name, isUnique }) => (isUnique || name === key) && graph.find(type, name, values[name])) &&
     fieldsOf(graph.app, type).every(({ name, isRequired }) => !isRequired || graph.ends(entity, name).length > 0)
   );

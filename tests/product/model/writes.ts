@@ -1,6 +1,7 @@
 /** What a mutation does to the graph, as `docs/types.md` and `docs/functions.md` describe it. */
 import { fieldOf, fieldsOf, keptSize, lengthMax, refusedSize, typeOf } from './app.ts';
 import type { Change, Link } from './changes.ts';
+import { isDuplicate } from './combinations.ts';
 import { remove } from './deletions.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
 import { faultsOfRights, repliesToBlocker } from './rights.ts';
@@ -111,6 +112,7 @@ function* applyLink(graph: Graph, from: Entity, { how, field, rank, to: tag }: L
 function* faultsOfEntity(graph: Graph, entity: Entity, isNew: boolean): Iterable<Fault> {
   for (const { name, isRequired } of fieldsOf(graph.app, entity.type))
     if (isRequired && graph.ends(entity, name).length === 0) yield isNew ? 'BAD_INPUT' : 'CONFLICT';
+  if (isDuplicate(graph, entity)) yield 'CONFLICT';
   const { guard } = typeOf(graph.app, entity.type);
   if (guard === undefined) return;
   if (graph.value(entity, 'size') === refusedSize) yield { code: 'REFUSED', field: 'size' };

@@ -88,7 +88,7 @@ function linesOf(app: App, properties: readonly Property[], fields: readonly Fie
   ];
 }
 
-function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityType): string {
+function typeText(app: App, { name, isBuiltIn, key, combination, properties, rules }: EntityType): string {
   const hasOwnRules = app.hasRules && !(isBuiltIn && app.hasAccounts);
   const parent = app.abstractTypes.find(({ kind, members }) => kind === 'interface' && members.includes(name));
   const implementing = parent ? ` implements ${parent.name}` : '';
@@ -96,6 +96,7 @@ function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityT
     isBuiltIn
       ? `extend type ${name}`
       : `type ${name}${implementing} @entity${key === undefined ? '' : `(key: "${key}")`}`,
+    combination ? ` @unique(fields: ${literal([...combination.fields, ...combination.properties])})` : '',
     hasOwnRules && name === app.person ? ' @subject' : '',
     hasOwnRules ? access(rules) : '',
     ...fieldsOf(app, name).map((field) =>
