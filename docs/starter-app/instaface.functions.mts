@@ -1,7 +1,7 @@
 // `npm start` writes these types from the schema.
 import type { Functions } from './instaface.types.ts';
 
-/** A mutation that the schema declares. */
+/** A mutation that the schema declares. It has the rights of its caller. */
 export const addNote: Functions['addNote'] = ({ text }, graph) => {
   if (graph.me === null) throw new Error('sign in first');
   return graph.createNote({ text: text.trim(), author: graph.me });

@@ -1,17 +1,19 @@
-import { relative } from 'node:path';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { readSettings } from '#server/config/config-source.ts';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { schemaText, unusedTypes } from '#server/declarations/read-schema.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import { locationOf } from '#server/declarations/type-nodes.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { leftOutOf, ownSchemaOf } from '#server/config/own-schema.ts';
+import { leftOutOf, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { readDatabaseUrl, defaultDatabase } from '#server/config/service-url.ts';
 import { compareSchema } from '#server/node/comparison/compare-schema.ts';
 import { describeFinding } from '#server/node/comparison/schema-finding.ts';
 import { describeRules } from './describe-rules.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
+import { queryTypes } from '#server/node/query-types.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { withDatabase, type StoredGraph } from '#server/node/comparison/stored-graph.ts';
 import { writtenSchemaHeader } from './written-schema.ts';
@@ -112,17 +114,28 @@ async function readOrErrors(schema: OwnSchema): Promise<NodeSchema | { readonly 
 
 /** The schema as clients see it, in SDL. */
 export function schemaCommand(flags: Readonly<Record<string, string>>): string {
-  const { typeDefs } = readNodeSchema(ownSchemaOf({ flags, env: process.env }));
+  return clientSchemaText(readNodeSchema(ownSchemaOf({ flags, env: process.env })));
+}
+
+export function clientSchemaText({ typeDefs }: NodeSchema): string {
   return `${writtenSchemaHeader}\n\n${schemaText(typeDefs)}`;
 }
 
-/** Writes the types for functions of the app, and returns the path of the file. */
-export async function typesCommand(flags: Readonly<Record<string, string>>): Promise<string> {
+/** Writes the types for the functions of the app, and for its queries if it has or wants these. Returns the paths of the files. */
+export async function typesCommand(
+  flags: Readonly<Record<string, string>>,
+  { queries = false } = {},
+): Promise<readonly string[]> {
   const schema = ownSchemaOf({ flags, env: process.env });
   // An author needs the types of a mutation before its function exists, or the file of the functions.
-  const file = await writeFunctionTypes(schema, readNodeSchema({ functions: '', ...schema }));
+  const read = readNodeSchema({ functions: '', ...schema });
+  const file = await writeFunctionTypes(schema, read);
   if (file === null) throw new UsageError('There is no schema here: name its file with --schema.');
-  return relative(schema.workingFolder, file);
+  const written = relative(schema.workingFolder, file);
+  const queryFile = join(schema.workingFolder, queryTypesFile);
+  if (!queries && !existsSync(queryFile)) return [written];
+  writeFileSync(queryFile, queryTypes(read.typeDefs));
+  return [written, queryTypesFile];
 }
 
 /** The graph of a running cluster, read through its API. */

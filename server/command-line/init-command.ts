@@ -1,12 +1,17 @@
-/** `init`: writes the files of `docs/starter-app` and new secrets into the folder of an app. It replaces no file. */
+/** `init`: writes the files of `docs/starter-app`, their types and new secrets into the folder of an app. It replaces no file. */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { functionFiles, usualPathIn } from '#server/config/own-schema.ts';
+import { functionFiles, functionTypesFile, queryTypesFile, usualPathIn } from '#server/config/own-schema.ts';
 import { isProgram, programFolder } from '#server/config/program-folder.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { functionTypes } from '#server/functions/function-types.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
+import { queryTypes } from '#server/node/query-types.ts';
+import { clientSchemaText } from './check-command.ts';
 
-const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts'];
+const starterFolder = join(programFolder, 'docs', 'starter-app');
+const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts', 'tsconfig.json'];
 const deploymentFiles = ['Dockerfile', 'docker-compose.yml', '.dockerignore', '.gitignore'];
 /** The script `test` that `npm init` writes. */
 const noTest = 'echo "Error: no test specified" && exit 1';
@@ -20,14 +25,17 @@ export function initCommand(folder: string): string {
   // The sample functions would keep a node with another schema from starting, and the other way round.
   const hasApp = usualPathIn(folder) !== null || functionFiles.some((name) => existsSync(join(folder, name)));
   const templates = [...(hasApp ? [] : sampleFiles), ...deploymentFiles].map((name) => [name, template(name)] as const);
+  const made = { ...(!hasApp && sampleTypes()), ...newSecrets() };
+  const keepsTsconfig = !hasApp && existsSync(join(folder, 'tsconfig.json'));
   mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
   return [
-    ...[...templates, ...Object.entries(newSecrets())].map(([name, text]) => writeNew(folder, name, text)),
-    ...addScripts(folder, manifest),
+    ...[...templates, ...Object.entries(made)].map(([name, text]) => writeNew(folder, name, text)),
+    ...extendManifest(folder, manifest, hasApp),
     '',
     ...(hasApp ? ['This folder has an app. Check its switches in the Dockerfile and in the script `start`.'] : []),
+    ...(keepsTsconfig ? [`For typed queries, your tsconfig.json must include ${queryTypesFile}.`] : []),
     ...warningsOf(folder, manifest),
-    'Next: `npm test`, `npm start`, or `docker compose up --build`.',
+    'Next: `npm install`. Then `npm test`, `npm start`, or `docker compose up --build`.',
     `See ${relative(folder, join(programFolder, 'docs', 'tutorial.md'))} to add a page, and deploying.md beside it.`,
   ].join('\n');
 }
@@ -51,7 +59,18 @@ function isObject(value: unknown): value is Members {
 
 /** Templates have no dot in front, since npm does not pack a `.gitignore`. */
 function template(name: string): string {
-  return readFileSync(join(programFolder, 'docs', 'starter-app', name.replace(/^\./, '')), 'utf8');
+  return readFileSync(join(starterFolder, name.replace(/^\./, '')), 'utf8');
+}
+
+/** What `types` and `schema` write for the sample, so that an editor knows its types before the first start. */
+function sampleTypes(): Readonly<Record<string, string>> {
+  const path = join(starterFolder, 'instaface.graphql');
+  const schema = readNodeSchema({ path, functions: '', accounts: true, social: false, workingFolder: starterFolder });
+  return {
+    [functionTypesFile]: functionTypes(schema.typeDefs, schema.modules),
+    [queryTypesFile]: queryTypes(schema.typeDefs),
+    'schema.graphql': clientSchemaText(schema),
+  };
 }
 
 function newSecrets(): Readonly<Record<string, string>> {
@@ -75,13 +94,26 @@ function writeNew(folder: string, name: string, text: string): string {
   return `wrote  ${name}`;
 }
 
-function addScripts(folder: string, manifest: Members): readonly string[] {
-  const scripts: Members = JSON.parse(template('scripts.json'));
-  const present = isObject(manifest['scripts']) ? manifest['scripts'] : {};
-  const missing = Object.entries(scripts).filter(([name]) => (present[name] ?? noTest) === noTest);
-  const changed = { ...manifest, scripts: { ...present, ...Object.fromEntries(missing) } };
-  if (missing.length > 0) writeFileSync(join(folder, 'package.json'), `${JSON.stringify(changed, null, 2)}\n`);
-  return missing.map(([name]) => `added  the script \`${name}\` to package.json`);
+/** Adds the scripts and packages that are missing. An existing app gets nothing for TypeScript, which it may not use. */
+function extendManifest(folder: string, manifest: Members, hasApp: boolean): readonly string[] {
+  const wanted: Record<'scripts' | 'devDependencies', Members> = JSON.parse(template('package-additions.json'));
+  const present = (section: string): Members => (isObject(manifest[section]) ? manifest[section] : {});
+  const scripts = Object.entries(wanted.scripts).filter(
+    ([name]) => (present('scripts')[name] ?? noTest) === noTest && !(hasApp && name === 'typecheck'),
+  );
+  const listed = { ...present('dependencies'), ...present('devDependencies') };
+  const packages = hasApp ? [] : Object.entries(wanted.devDependencies).filter(([name]) => !(name in listed));
+  if (scripts.length === 0 && packages.length === 0) return [];
+  const changed = {
+    ...manifest,
+    scripts: { ...present('scripts'), ...Object.fromEntries(scripts) },
+    ...(packages.length > 0 && { devDependencies: { ...present('devDependencies'), ...Object.fromEntries(packages) } }),
+  };
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(changed, null, 2)}\n`);
+  return [
+    ...scripts.map(([name]) => `added  the script \`${name}\` to package.json`),
+    ...packages.map(([name]) => `added  the package \`${name}\` to package.json`),
+  ];
 }
 
 function warningsOf(folder: string, { dependencies }: Members): readonly string[] {

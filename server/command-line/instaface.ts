@@ -373,9 +373,10 @@ function addSchemaCommands(): void {
     });
   withSchemaOptions(program.command('types'))
     .description('write instaface.types.ts beside the schema: the types for functions of your app')
-    .action(async (flags: SchemaFlags) => {
+    .option('--queries', 'also write instaface.queries.d.ts for gql.tada; the default if that file exists')
+    .action(async ({ queries, ...flags }) => {
       const { typesCommand } = await import('./check-command.ts');
-      process.stdout.write(`${await typesCommand(flags)} is written.\n`);
+      for (const file of await typesCommand(flags, { queries })) print(`${file} is written.`);
     });
 }
 

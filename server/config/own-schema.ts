@@ -15,6 +15,9 @@ export const functionFiles = ['ts', 'mts', 'js', 'mjs'].map((ending) => `instafa
 /** The file beside the schema with the types for the authors of functions. */
 export const functionTypesFile = 'instaface.types.ts';
 
+/** The file in the folder of an app with the types for its queries. It is kept current if it exists. */
+export const queryTypesFile = 'instaface.queries.d.ts';
+
 /** The same setting for a command that starts no node. Throws ConfigError (BAD_CONFIG). */
 export function ownSchemaOf(input: ConfigInput): OwnSchema {
   return readSettings(input, readOwnSchema);

@@ -86,7 +86,7 @@ function passLine(takeLine: StartOptions['log'], line: string): void {
 
 /** The options as flags and variables of a node. */
 function inputOf(options: StartOptions, text: string | null): ConfigInput {
-  const { data = '.instaface', env = {}, logLevel = '', memory, port = 0, schema = '', social } = options;
+  const { accounts, data = '.instaface', env = {}, logLevel = '', memory, port = 0, schema = '', social } = options;
   return {
     flags: {
       id: nodeId,
@@ -94,12 +94,23 @@ function inputOf(options: StartOptions, text: string | null): ConfigInput {
       port: String(port),
       peerPort: '0',
       schema: text === null ? schema : '',
-      social: social === undefined ? '' : social ? '1' : '0',
+      social: flagOf(social),
+      accounts: flagOf(accounts),
       logLevel,
     },
     // A DATABASE_URL in the environment is often that of the program. A graph in memory does not use it.
-    env: memory ? { ...env, DATABASE_URL: undefined } : env,
+    env: memory ? { ...env, ...(accounts && temporarySecret(env)), DATABASE_URL: undefined } : env,
   };
+}
+
+function flagOf(isOn: boolean | undefined): string {
+  return isOn === undefined ? '' : isOn ? '1' : '0';
+}
+
+/** The sessions of a graph in memory end with it, so nobody has to keep the secret that signs them. */
+function temporarySecret(env: ConfigInput['env']): ConfigInput['env'] {
+  const given = env['INSTAFACE_CLUSTER_SECRET'] || env['INSTAFACE_CLUSTER_SECRET_FILE'];
+  return given ? {} : { INSTAFACE_CLUSTER_SECRET: randomUUID() };
 }
 
 function configOf(input: ConfigInput, { memory, text }: { memory: boolean; text: string | null }): Config {
@@ -141,6 +152,7 @@ const logLevels = ['debug', 'info', 'warn', 'error'];
 const allowed: Readonly<Record<keyof StartOptions, readonly [what: string, accepts: (value: unknown) => boolean]>> = {
   schema: ['a string: GraphQL SDL or a path', isFilledText],
   social: ['true or false', isBoolean],
+  accounts: ['true or false', isBoolean],
   data: ['the path of a folder', isFilledText],
   memory: ['true or false', isBoolean],
   port: ['0 to 65535 (0: any that is free)', (value) => typeof value === 'number' && isPort(value)],

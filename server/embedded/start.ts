@@ -32,6 +32,8 @@ export interface StartOptions {
   readonly schema?: string | undefined;
   /** Whether the schema has the built-in users and statuses. Default: true. */
   readonly social?: boolean | undefined;
+  /** Whether people have accounts, as with `up --accounts`. Without `memory`, `env` must have `INSTAFACE_CLUSTER_SECRET`. Default: false. */
+  readonly accounts?: boolean | undefined;
   /** The folder that holds the graph. It is created if it is missing. Default: `.instaface` in the current folder. */
   readonly data?: string | undefined;
   /** Keeps the graph only in memory, for tests: only large pictures are written to a temporary folder, and `stop` ends the graph for good. Default: false. */

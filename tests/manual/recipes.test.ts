@@ -1,6 +1,8 @@
 // Goal: each recipe has the effect that it promises. Method: one node for each, with the common schema and the blocks of that recipe only.
 import { buildSchema } from 'graphql';
 import { expect, test } from 'vitest';
+import { openPage } from '#tests/e2e/chromium.ts';
+import { browserOn } from './copied-app.ts';
 import { newMachine, type Machine, type Variables } from './machine.ts';
 import { describePage, type Page } from './page.ts';
 
@@ -30,11 +32,12 @@ async function signUp(machine: Machine, handle: string) {
 }
 
 /** Starts a node with the blocks that contain these texts. Ada follows Bob. */
-async function startRecipe(page: Page, types: string, functions?: string) {
+async function startRecipe(page: Page, types?: string, functions?: string) {
   const machine = await newMachine();
-  machine.write('instaface.graphql', page.take('type Person @entity') + page.take(types));
+  machine.write('instaface.graphql', page.take('type Person @entity') + (types === undefined ? '' : page.take(types)));
   if (functions !== undefined)
-    machine.write('instaface.functions.mts', page.take('import type') + page.take(functions));
+    machine.write('instaface.functions.mts', page.take('import type { Client') + page.take(functions));
+  expect(JSON.parse(await machine.run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
   await machine.up('instaface up --nodes 1 --accounts --no-social --no-watch');
   const [ada, bob] = [await signUp(machine, 'ada'), await signUp(machine, 'bob')];
   await ada.update({ following: { connect: [bob.id] } });
@@ -98,6 +101,40 @@ describePage('docs/recipes.md', (page) => {
     expect(await ada.texts('feed')).toEqual(['begun first', 'begun later']);
   });
 
+  test('a cookie keeps and renews the session of one person, until it ends', async () => {
+    const { machine, ada } = await startRecipe(page);
+    machine.write('session.mts', page.take('function graphOf'));
+    machine.write('server.mts', page.take('createServer'));
+    const url = 'http://localhost:3000';
+    await machine.start(page.take('node server.mts')).prints(url);
+    const { page: tab } = await openPage(await browserOn(machine));
+    const signIn = async () => {
+      await tab.locator('[name=handle]').fill('ada');
+      await tab.locator('[name=password]').fill('a long enough phrase');
+      await tab.getByText('Sign in').click();
+      await tab.getByText('Hello, ada').waitFor();
+    };
+    await tab.goto(url);
+    await signIn();
+    await tab.getByText('Sign out').click();
+    await signIn();
+    const [cookie] = await tab.context().cookies();
+    expect(cookie).toMatchObject({ httpOnly: true, secure: true, sameSite: 'Lax' });
+
+    const curl = (options: string) => machine.run(`curl -si ${url} ${options}`);
+    const session = JSON.parse(Buffer.from(cookie?.value ?? '', 'base64url').toString());
+    const expired = Buffer.from(JSON.stringify({ ...session, expiresAt: new Date(0) })).toString('base64url');
+    expect(await curl(`-b __Host-session=${expired}`)).toMatch(/set-cookie: __Host-session=\w[^]*Hello, ada/);
+    for (const options of ['', '-b __Host-session=damaged']) expect(await curl(options)).toContain('Sign in');
+    expect(await curl(`-H 'origin: ${url}' -d 'handle=ada&password=wrong'`)).toContain('400 Bad Request');
+    expect(await curl("-H 'origin: https://other.example' -d ''")).toContain('403 Forbidden');
+
+    await ada.send('mutation { signOutEverywhere }');
+    await tab.reload();
+    await tab.getByText('Sign in').waitFor();
+    expect(await tab.context().cookies()).toEqual([]);
+  });
+
   test('the migration fills only the missing titles', async () => {
     const { machine, bob } = await startRecipe(page, 'title: String', 'const migrations');
     await bob.post('First line\nSecond line');
@@ -119,6 +156,6 @@ describePage('docs/recipes.md', (page) => {
     );
     expect(schema.getQueryType()?.getFields()).toHaveProperty('people');
     machine.write('instaface.graphql', page.take('type Person @entity', { 'following.posts': 'following.pots' }));
-    await expect(machine.run(page.take('instaface check'))).rejects.toThrow(/instaface\.graphql:5\b.*pots/);
+    await expect(machine.run(page.take('instaface check'))).rejects.toThrow(/instaface\.graphql:7\b.*pots/);
   });
 });

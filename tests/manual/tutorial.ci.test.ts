@@ -20,9 +20,9 @@ const patiently = { timeout: stepMsMax };
 const { devDependencies: versions } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 /** The exact versions of the clone in place of their major ones, so that a new release does not change this test. */
 const pinned = Object.fromEntries(
-  ['react', 'react-dom', 'vite'].map((name) => [
-    `${name}@${Number.parseInt(versions[name], 10)}`,
-    `${name}@${versions[name]}`,
+  ['react', 'react-dom', 'vite', '@types/react', '@types/react-dom'].map((name) => [
+    ` ${name}@${Number.parseInt(versions[name], 10)}`,
+    ` ${name}@${versions[name]}`,
   ]),
 );
 
@@ -57,7 +57,8 @@ class Reader {
     env['PATH'] = PATH;
     const { stdout } = await promisify(execFile)('bash', ['--norc', '-ec', this.#page.take(part, pinned)], {
       cwd: folder,
-      env: { ...environmentOutsideNpm, ...env },
+      // In CI, pnpm refuses to change its lock file.
+      env: { ...environmentOutsideNpm, ...env, CI: 'false' },
     });
     expect(stdout).toContain(quoted('a note has a text, and only its author reads it'));
   }
@@ -79,8 +80,39 @@ class Reader {
     await cluster.prints(quoted(outcome));
   }
 
+  async checkTypes(): Promise<void> {
+    await this.#machine.run('node_modules/.bin/tsc');
+  }
+
+  async runTests(): Promise<void> {
+    this.editThrough('const Greet');
+    expect(await this.#machine.run(this.#page.take('npx tsc', this.#runner))).toContain(quoted('pass 2'));
+  }
+
+  /** The mistakes are in copies of the files, which the page does not load. */
+  async makeTypeErrors(): Promise<void> {
+    const machine = this.#machine;
+    machine.write('web/field.tsx', machine.read('web/home.tsx').replace('id text', 'id txet'));
+    machine.write('web/variable.tsx', machine.read('web/posts.tsx').replace('{ text, author: me }', '{ text }'));
+    machine.write('variable.mts', machine.read('posts.test.mts').replace('author: ada.id', 'author: 7'));
+    machine.write(
+      'scalar.mts',
+      `import { graphql, type ResultOf } from 'gql.tada';
+      const Time = graphql('{ me { createdAt } }');
+      export const wrong: ResultOf<typeof Time> = { me: { createdAt: new Date() } };`,
+    );
+    const errors = await machine.run('! npx tsc');
+    expect(errors.match(/^\S+(?=\(\d)/gm)).toEqual(['scalar.mts', 'variable.mts', 'web/field.tsx', 'web/variable.tsx']);
+  }
+
+  async becomeOperator(ada: Tab): Promise<void> {
+    await this.#machine.run(this.#page.take('--operator'));
+    await enter(ada, 'Sign in', 'ada');
+  }
+
   async startCluster(): Promise<Terminal> {
     const cluster = await this.#machine.up(this.#page.take('instaface up', this.#runner));
+    await cluster.prints('npx instaface account NAME --operator --data .instaface');
     // A node would also run without these optional packages, so nothing else shows that it has found them.
     const loaded = await this.#machine.run('cat /proc/$(cat .instaface/n1/node.pid)/maps');
     expect(loaded).toMatch(/\/msgpackr-extract-linux-\w+\/.*\.node$/m);
@@ -156,8 +188,9 @@ describePage('docs/tutorial.md', (page) => {
     page.notRun('every test of the manual uses its result', 'npm pack');
     const reader = new Reader(page, await newMachine({ installed: false }), 'npx');
     await reader.createApp('npm init -y', systemPath);
-    const cluster = await reader.startCluster();
     reader.editThrough('People here');
+    await reader.checkTypes();
+    const cluster = await reader.startCluster();
     const { ada, bob } = await reader.openTabs();
     await ada.getByText(quoted('People here: 2')).waitFor();
     await submit(bob, 'Sign out');
@@ -165,12 +198,15 @@ describePage('docs/tutorial.md', (page) => {
 
     await reader.changeBackend(cluster, 'type Post @entity');
     reader.editThrough('const AllPosts');
-    for (const text of ['First', 'Second']) await submit(ada, 'Post', { text });
-    await showsPosts(bob, ['ada: Second', 'ada: First']);
-    await submit(bob, 'Delete');
-    for (const tab of [ada, bob]) await showsPosts(tab, ['ada: First']);
+    await reader.checkTypes();
+    await submit(ada, 'Post', { text: 'Too early' });
+    await ada.getByText(quoted('you may not create')).waitFor();
 
     await reader.changeBackend(cluster, 'extend type Post @access');
+    for (const text of ['First', 'Second']) await submit(ada, 'Post', { text });
+    await showsPosts(bob, ['ada: Second', 'ada: First']);
+    await submit(ada, 'Delete');
+    for (const tab of [ada, bob]) await showsPosts(tab, ['ada: First']);
     await cannotDelete(bob);
 
     await reader.changeBackend(cluster, 'extend type Mutation', 'nodes cannot use it');
@@ -179,6 +215,9 @@ describePage('docs/tutorial.md', (page) => {
     reader.editThrough('const Feed');
     await ada.getByRole('form', { name: 'Follow' }).waitFor();
     await followAda(bob);
+    await reader.runTests();
+    await reader.makeTypeErrors();
+    await reader.becomeOperator(ada);
     await reader.killLeader(cluster, ada, bob);
   });
 
@@ -193,6 +232,7 @@ describePage('docs/tutorial.md', (page) => {
     await submit(ada, 'Post', { text: 'First' });
     await followAda(bob);
     await cannotDelete(bob);
+    await reader.runTests();
     await reader.killLeader(cluster, ada, bob);
   });
 });

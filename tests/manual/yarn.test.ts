@@ -24,13 +24,16 @@ describeWithService('the package', namespaces, () => {
     env['PATH'] = join(tools, 'node_modules', '.bin') + delimiter + env['PATH'];
     env['YARN_ENABLE_TELEMETRY'] = '0';
     // The machine's network has no registry.
-    const install = 'YARN_NPM_REGISTRY_SERVER=$(npm config get registry) yarn add ./instaface.tgz';
-    await promisify(execFile)('bash', ['--norc', '-ec', install], {
-      cwd: folder,
-      env: { ...environmentOutsideNpm, ...env },
-    });
+    const install = (command: string) =>
+      promisify(execFile)('bash', ['--norc', '-ec', `YARN_NPM_REGISTRY_SERVER=$(npm config get registry) ${command}`], {
+        cwd: folder,
+        env: { ...environmentOutsideNpm, ...env },
+      });
+    await install('yarn add ./instaface.tgz');
 
     expect(await machine.run('yarn instaface init')).not.toContain('Attention');
+    await install('yarn install --no-immutable');
+    await machine.run('yarn typecheck');
     expect(await machine.run('yarn test')).toMatch(/ pass [1-9]/);
 
     // Async functions and the decoder of pictures run in processes of their own.

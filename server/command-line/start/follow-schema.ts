@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { basename, relative } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { functionFiles, ownSchemaOf } from '#server/config/own-schema.ts';
+import { functionFiles, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { addWithImports } from '#server/node/comparison/app-digests.ts';
 import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
@@ -62,7 +62,7 @@ export class SchemaFollower {
   start(): void {
     this.#looks = setInterval(() => this.#look(), lookMs);
     const { signal } = this.#change;
-    this.#work = this.#writeFunctionTypes(signal)
+    this.#work = this.#writeTypes(signal)
       .then(() => this.#updateSchema(signal))
       .then(() => this.#warn(signal))
       .catch(() => {});
@@ -107,7 +107,7 @@ export class SchemaFollower {
     if (files.values().every((text) => text.trim() === ''))
       return say(`${names} has no types any more. The nodes go on with those that they have.`);
     // Also if the functions have errors: their author needs the types to correct them.
-    await this.#writeFunctionTypes(signal);
+    await this.#writeTypes(signal);
     const urls = supervisor.nodes.map(({ url }) => url).join(',');
     const { errors, warnings, findings } = await this.#check(['--url', urls], signal);
     if (errors.length > 0) {
@@ -131,8 +131,10 @@ export class SchemaFollower {
     say(`All nodes use ${names} as it is now.`);
   }
 
-  async #writeFunctionTypes(signal: AbortSignal): Promise<void> {
-    if (this.#files.keys().some((file) => functionFiles.includes(basename(file)))) await this.#run(['types'], signal);
+  async #writeTypes(signal: AbortSignal): Promise<void> {
+    const hasFunctions = this.#files.keys().some((file) => functionFiles.includes(basename(file)));
+    const hasTypedQueries = existsSync(join(this.#options.ownSchema.workingFolder, queryTypesFile));
+    if (hasFunctions || hasTypedQueries) await this.#run(['types'], signal);
   }
 
   /** Updates the schema from which the types of clients are generated, if the app has it. */

@@ -73,6 +73,7 @@ export async function up(command: UpCommand): Promise<void> {
     const urls = supervisor.nodes.map((node) => node.url);
     if (command.json) process.stdout.write(`${JSON.stringify(addressesOf(supervisor))}\n`);
     else sayReady(supervisor, command.dataFolder, say);
+    if (ownSchema.accounts) say(operatorHint(relative(workingFolder, command.dataFolder)));
     if (command.watch ?? isWatchUsual(command)) follower.start();
     // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
     const isStopped = stopped.done.then(() => false);
@@ -135,6 +136,12 @@ function sayReady(supervisor: Supervisor, dataFolder: string, say: Say): void {
   say(
     `  open ${first?.url}/ for the client and ${first?.url}/playground for the playground; data in ${resolve(dataFolder)}; Ctrl-C stops`,
   );
+}
+
+/** With `--data`, the command finds the nodes at any ports. */
+function operatorHint(dataFolder: string): string {
+  const data = /^[\w./-]+$/.test(dataFolder) ? dataFolder : `"${dataFolder || '.'}"`;
+  return `To see and change all data, sign up and become an operator: npx instaface account NAME --operator --data ${data}`;
 }
 
 function startBot(urls: readonly string[], rate: number, token: string | null, say: Say): ChildProcess {

@@ -40,6 +40,17 @@ test('an existing app keeps its files and scripts, gets no sample, and is told w
   expect(readdirSync(folder).filter((name) => name.endsWith('.mts'))).toEqual([]);
 });
 
+test('a TypeScript project keeps its configuration and the versions of its packages', () => {
+  const manifest = { dependencies: { typescript: '5' }, devDependencies: { '@types/node': '22' } };
+  const files = { 'tsconfig.json': '{ "include": ["src"] }', 'schema.graphql': 'type Query { mine: Int }' };
+  const { folder, read } = folderWith({ ...files, 'package.json': JSON.stringify(manifest) });
+  expect(initCommand(folder)).toContain('tsconfig.json must include instaface.queries.d.ts');
+  for (const [name, text] of Object.entries(files)) expect(read(name)).toBe(text);
+  const { dependencies, devDependencies } = JSON.parse(read('package.json'));
+  expect(dependencies).toEqual(manifest.dependencies);
+  expect(devDependencies).toEqual({ '@types/node': '22', 'gql.tada': expect.any(String) });
+});
+
 test.each(['{', '[]', 'null'])('nothing is written beside the package.json %s', (text) => {
   const { folder } = folderWith({ 'package.json': text });
   expect(() => initCommand(folder)).toThrow('not a JSON object');
