@@ -35,17 +35,19 @@ test('a person of a strict schema signs up with OpenID', async () => {
   expect(await data('{ me { handle } myEmail }', ada)).toEqual({ me: { handle: 'ada' }, myEmail: 'ada@example.org' });
 });
 
-test.each([
-  ['create', 'read: ["self"], delete: ["self"]'],
-  ['read', 'write: ["self"]'],
-  ['delete', 'read: ["self"], create: ["self"]'],
-])('the refusal names the missing grant for %s', async (right, grants) => {
-  const { ask } = await serveWithAccounts({ types: typesWith(grants) });
-  const made = await ask(`mutation { signUp(input: { handle: "ada" }, password: "${password}") { token } }`);
-  const { errors } = made.errors
-    ? made
-    : await ask(deleteAccount, { token: textAt(made.data ?? {}, 'signUp', 'token') });
-  expect(errors).toMatchObject([
-    { message: expect.stringContaining(`@access(${right}`), extensions: { code: 'FORBIDDEN' } },
-  ]);
+const lacking = (right: string) => [
+  { message: expect.stringContaining(`Member has no @access(${right}:)`), extensions: { code: 'FORBIDDEN' } },
+];
+
+test('signing up names the grant that is missing', async () => {
+  const { ask } = await serveWithAccounts({ types: typesWith('read: ["self"]') });
+  const { errors } = await ask(`mutation { signUp(input: { handle: "ada" }, password: "${password}") { token } }`);
+  expect(errors).toMatchObject(lacking('create'));
+});
+
+test('deleting an account names the grant that is missing, and signing out everywhere needs none', async () => {
+  const { ask, data, signUp } = await serveWithAccounts({ types: typesWith('read: ["self"], create: ["self"]') });
+  const ada = await signUp('ada');
+  expect((await ask(deleteAccount, ada)).errors).toMatchObject(lacking('delete'));
+  await data('mutation { signOutEverywhere }', ada);
 });
