@@ -67,7 +67,7 @@ function sampleTypes(): Readonly<Record<string, string>> {
   const path = join(starterFolder, 'instaface.graphql');
   const schema = readNodeSchema({ path, functions: '', accounts: true, social: false, workingFolder: starterFolder });
   return {
-    [functionTypesFile]: functionTypes(schema.typeDefs, schema.modules),
+    [functionTypesFile]: functionTypes(schema.typeDefs, schema.modules, schema.declarations),
     [queryTypesFile]: queryTypes(schema.typeDefs),
     'schema.graphql': clientSchemaText(schema),
   };

@@ -61,6 +61,22 @@ describePage('docs/recipes.md', (page) => {
     expect(await ada.texts('feed')).toEqual(['after', 'before']);
   });
 
+  test('a person reacts once with each emoji, and the author of the post may delete that', async () => {
+    const { machine, ada, bob } = await startRecipe(page, 'type Reaction');
+    const [post, stranger] = [await bob.post('Hello'), await signUp(machine, 'cleo')];
+    const react = (emoji: string, who = ada) =>
+      who.create('Reaction', { author: undefined, person: ada.id, post, emoji });
+    const remove = `mutation { deleteReaction(input: { id: "${await react('👍')}" }) { __typename } }`;
+    await react('🎉');
+    await expect(react('👍')).rejects.toThrow('CONFLICT');
+    await expect(react('👎', bob)).rejects.toThrow('FORBIDDEN');
+    await expect(stranger.send(remove)).rejects.toThrow('FORBIDDEN');
+    await bob.send(remove);
+    expect(await stranger.send('{ reactions { nodes { emoji } } }')).toEqual({
+      reactions: { nodes: [{ emoji: '🎉' }] },
+    });
+  });
+
   test('a post that arrives before the others are marked stays unread', async () => {
     const { ada, bob } = await startRecipe(page, 'readUpTo: String @access');
     type Unread = { me: { readUpTo: string | null; feed: { unread: number; pageInfo: Variables } } };
@@ -95,7 +111,7 @@ describePage('docs/recipes.md', (page) => {
     const publish = `mutation { publish(draft: "${await bob.create('Draft', { text: 'begun first' })}") { id } }`;
     await bob.post('begun later');
     expect(await ada.send('{ drafts { totalCount } }')).toEqual({ drafts: { totalCount: 0 } });
-    await expect(ada.send(publish)).rejects.toThrow('this is not your draft');
+    await expect(ada.send(publish)).rejects.toThrow('NOT_FOUND');
     await bob.send(publish);
     await expect(bob.send(publish)).rejects.toThrow('NOT_FOUND');
     expect(await ada.texts('feed')).toEqual(['begun first', 'begun later']);

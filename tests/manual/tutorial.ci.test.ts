@@ -85,6 +85,8 @@ class Reader {
   }
 
   async runTests(): Promise<void> {
+    const checked = await this.#machine.run('node_modules/.bin/instaface check --accounts --no-social --json');
+    expect(JSON.parse(checked).warnings).toEqual([]);
     this.editThrough('const Greet');
     expect(await this.#machine.run(this.#page.take('npx tsc', this.#runner))).toContain(quoted('pass 2'));
   }

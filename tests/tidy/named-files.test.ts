@@ -8,7 +8,7 @@ import { readSources } from './sources.ts';
 const root = join(import.meta.dirname, '..', '..');
 const tracked = execFileSync('git', ['ls-files'], { cwd: root, encoding: 'utf8' }).split('\n').filter(Boolean);
 /** Files that an app has. */
-const ofApps = ['instaface.functions.ts', 'instaface.types.ts'];
+const ofApps = ['instaface.functions.ts', 'instaface.queries.d.ts', 'instaface.types.ts'];
 const names = new Set([...ofApps, ...tracked.map((path) => basename(path))]);
 const pages = tracked
   .filter((path) => path.endsWith('.md'))
@@ -36,6 +36,8 @@ test('source files that the documentation and comments name exist', () => {
   const missing = [...pages, ...comments].flatMap(({ path, text }) =>
     [...text.matchAll(/`([\w./-]+\.tsx?)`/g)]
       .map(([, named = '']) => named)
+      // The reader of the tutorial writes these files.
+      .filter((named) => !text.includes(`Create \`${named}\`:`))
       .filter((named) => !isThere(dirname(path), named))
       .map((named) => `${path}: ${named}`),
   );
