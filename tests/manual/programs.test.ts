@@ -17,6 +17,16 @@ function compile(machine: Machine): Promise<string> {
 }
 
 describePage('docs/clients.md', (page) => {
+  test('writes the types of queries only on request, and then keeps them current', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', 'type Tool @entity { name: String }');
+    expect(await machine.run('instaface types && ls')).not.toContain('queries');
+    await machine.run(`instaface ${page.take('types --queries')}`);
+    machine.write('instaface.graphql', 'type Shed @entity { name: String }');
+    await machine.run('instaface types');
+    expect(machine.read('instaface.queries.d.ts')).toContain('"createShed"');
+  });
+
   test('the program writes once and shows every change, though its node is cut off and the next one is killed', async () => {
     const machine = await newMachine();
     const origins = page.take('--allowed-origins');
