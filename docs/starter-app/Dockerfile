@@ -2,9 +2,9 @@
 FROM node:24-slim
 WORKDIR /app
 COPY package*.json *.tgz ./
-# The optional packages of Instaface include a second Node. Remove --omit=optional if a package of yours needs its own.
-# An app of pnpm or Yarn has no lock file for `npm ci`.
-RUN npm $([ -f package-lock.json ] && echo ci || echo install) --omit=dev --omit=optional --no-audit --no-fund \
+# `npm install` follows the lock file. Unlike `npm ci`, it also works without one, as in an app of pnpm or Yarn.
+# The optional packages of Instaface are the decoder of pictures, and a second Node, which the image does not need.
+RUN npm install --omit=dev --no-audit --no-fund && rm -rf node_modules/node-linux-* node_modules/.bin/node ~/.npm \
   && install -d -o node -g node /data
 # The same switches as in `npm start`.
 ENV INSTAFACE_ACCOUNTS=1 INSTAFACE_SOCIAL=0
