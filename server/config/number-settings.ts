@@ -78,6 +78,12 @@ export const limitSettings = {
     max: 1,
     about: '1: sorted lists, counts and searches come from indexes in memory; 0: the database answers them',
   },
+  responseCache: {
+    fallback: 1,
+    min: 0,
+    max: 1,
+    about: '1: answers and their parts are cached; 0: every query is executed, which shows what it costs',
+  },
   behindEntriesMax: {
     fallback: 32_768,
     min: 16,

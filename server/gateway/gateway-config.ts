@@ -18,6 +18,7 @@ type Settings =
 
 type Limits =
   | 'cacheBytesMax'
+  | 'responseCache'
   | 'requestBodyBytesMax'
   | 'queryDepthMax'
   | 'operationCostMax'

@@ -88,7 +88,7 @@ export class OperationEngine {
       row: thread?.position ?? 0,
     });
     const { answers } = cacheParts(limits.cacheBytesMax);
-    this.#responseCache = new ResponseCache(answers.max);
+    this.#responseCache = new ResponseCache(limits.responseCache === 0 ? 0 : answers.max);
     const resize = (): void => this.#responseCache.resize(answers.min + service.freeCacheBytes());
     this.#resizing = setInterval(resize, resizeEveryMs).unref();
     counters.exposeResponseCache(() => this.#responseCache.stats());

@@ -223,7 +223,7 @@ export class OperationExecutor {
     const { request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
     const { service, declarations, moduleServices, responseCache } = this.#options;
-    const requested = failure === null ? cacheKeyFor(request, session) : null;
+    const requested = failure === null && !responseCache.isOff ? cacheKeyFor(request, session) : null;
     const cached = requested === null ? null : this.#fromCache(requested, begun, session);
     if (cached !== null) return cached;
     const isRepeated = requested !== null && responseCache.isRequestedAgain(requested);
@@ -245,7 +245,10 @@ export class OperationExecutor {
     });
     const start = (): MaybePromise<ExecutionResult> => {
       const isWhole = request.asText === true && operation.type === OperationTypeNode.QUERY;
-      const parts = isWhole && session !== null ? new AnswerParts({ responseCache, reader, session, context }) : null;
+      const parts =
+        isWhole && session !== null && !responseCache.isOff
+          ? new AnswerParts({ responseCache, reader, session, context })
+          : null;
       const program = operation.program.start({ rootValue, context, variableValues, parts });
       if (!('run' in program)) return this.refused(program);
       const shared = parts && SharedAnswer.of(request, parts);

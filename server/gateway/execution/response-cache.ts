@@ -162,6 +162,10 @@ export class ResponseCache {
           });
   }
 
+  get isOff(): boolean {
+    return this.#entries === null;
+  }
+
   stats(): ResponseCacheStats {
     const { size: answers = 0, calculatedSize: bytes = 0 } = this.#entries ?? {};
     return { answers, bytes, hits: this.#hits, outdated: this.#outdated, crowdedOut: this.#crowdedOut };

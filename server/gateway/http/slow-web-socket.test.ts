@@ -21,6 +21,7 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
   let now = 0;
   const slowConsumers = new SlowConsumers(() => now);
   const limits = {
+    responseCache: 1,
     cacheBytesMax: 2 ** 20,
     requestBodyBytesMax: 1e6,
     queryDepthMax: 16,

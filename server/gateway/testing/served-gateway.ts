@@ -28,6 +28,7 @@ export const gatewayConfig: GatewayConfig = {
   publicUrls: new Map([['n2', 'http://n2.example:4001']]),
   timings: { slowOperationMs: 0, keepAliveMs: 65_000 },
   limits: {
+    responseCache: 1,
     cacheBytesMax: 2 ** 23,
     requestBodyBytesMax: bodyBytesMax,
     queryDepthMax: 16,

@@ -260,6 +260,7 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
     cacheBytesMax,
     preloadPercent: profile.preloadPercent,
     memoryIndexes: 1,
+    responseCache: 1,
     behindEntriesMax,
     behindBytesMax: 1_000_000,
     retainedEntries,
