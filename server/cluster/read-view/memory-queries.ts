@@ -19,8 +19,6 @@ const stepsMax = 40_000;
 const loadedKeysMax = 500;
 /** Of loading: for example the lists of the owners, the owners, their lists, and the entities of these. */
 const roundsMax = 5;
-/** Runs that fail because a range has changed during a pause. After them the database answers, whose results can be read at an earlier index. */
-const outdatedRunsMax = 2;
 /** An answer that has read more depends on whole types instead, which is cheaper to watch. */
 const dependenciesMax = 2_000;
 
@@ -34,8 +32,9 @@ export class MemoryQueries {
   readonly #reasons = new Map<string, Reason | null>();
   #steps = 0;
   #loadedKeys = 0;
-  #outdatedRuns = 0;
-  #isRunOutdated = false;
+  #retriesIndexes = true;
+  /** A range has changed under a run that may not try again. */
+  #hasGivenUp = false;
 
   constructor(shared: NodeIndexes, view: GraphView, touched: LastTouched) {
     const { builds, declarations, indexes, isWhole, wasList, isOff = false } = shared;
@@ -45,8 +44,8 @@ export class MemoryQueries {
     this.#touched = touched;
   }
 
-  beginRun(): void {
-    this.#isRunOutdated = false;
+  beginRun(retriesIndexes: boolean): void {
+    this.#retriesIndexes = retriesIndexes;
     this.#steps = 0;
   }
 
@@ -75,7 +74,7 @@ export class MemoryQueries {
   reasonFor(query: StoreQuery): Reason | null {
     if (this.#isOff) return reasons.off;
     const reason = this.#reasons.size === 0 ? null : this.#reasons.get(queryJson(query));
-    return reason ?? (this.#outdatedRuns >= outdatedRunsMax ? reasons.changed : null);
+    return reason ?? (this.#hasGivenUp ? reasons.changed : null);
   }
 
   /** Loads the values and builds the indexes that these queries have missed. Those for which that is not enough are left to the database. */
@@ -144,8 +143,7 @@ export class MemoryQueries {
   }
 
   #noteOutdated(): undefined {
-    if (!this.#isRunOutdated) this.#outdatedRuns += 1;
-    this.#isRunOutdated = true;
+    this.#hasGivenUp ||= !this.#retriesIndexes;
   }
 }
 

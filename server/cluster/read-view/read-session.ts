@@ -177,6 +177,16 @@ interface PinnedResult {
 }
 
 /**
+ * Where a run reads. It begins in one of the first two states, and can move once to one of the others.
+ *
+ * - `at-start`: at what was P when it began. It stays there after a miss, and loads the value.
+ * - `at-results`: at the older index of results of the database. A miss makes it leave, since it must lead to newer results.
+ * - `left`: it will not be the answer. It reads at P, to find out what else is missing.
+ * - `left-past`: the same, but P had passed its index. What it has missed may be known at P.
+ */
+type RunState = 'at-start' | 'at-results' | 'left' | 'left-past';
+
+/**
  * See ReadSession. All look-ups of a run return what is true at its index. That is P, unless a result of the database has changed since it was
  * read, and cannot be brought forward. Then the run is at the index of that result, and everything else is looked up as it was there. Fetched
  * values and results are pinned until the session is closed.
@@ -194,14 +204,9 @@ export class NodeReadSession implements ReadSession {
   /** The latest `asOfIndex` of the fetched values. They can be used once P has reached it. */
   #latestAsOfIndex = 0 as LogIndex;
   #runIndex: LogIndex;
-  /** Whether the run stays at its index after a miss. */
-  #keepsIndex = false;
-  /** Such a run is not the answer. Its look-ups return what is true at P, to find out what else is missing. */
-  #hasLeftIndex = false;
-  /** The run was at an earlier index than P when it left that. */
-  #missedInPast = false;
+  #state: RunState = 'at-results';
   /** A pinned result belongs to another index than the run. All results are then asked again together, so that they have the same one. */
-  #isTorn = false;
+  #areResultsTorn = false;
   readonly #fetches: FetchCost = { leaderFetches: 0, databaseFetches: 0 };
   #hits = 0;
   #misses = 0;
@@ -242,16 +247,16 @@ export class NodeReadSession implements ReadSession {
   }
 
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
-    const inMemory = this.#inMemory.answer(query, this.#pastIndex, note, this.#keepsIndex);
+    const inMemory = this.#inMemory.answer(query, this.#pastIndex, note, this.#state === 'at-start');
     if (inMemory !== undefined) return this.#seen(inMemory);
     const pinned = this.#results?.get(queryJson(query));
     const isUsable =
       pinned !== undefined && pinned.asOfIndex >= this.#floor && pinned.asOfIndex <= this.#options.cache.appliedIndex;
     if (!isUsable) return this.#seen<StoreResult>(undefined);
     note?.(this.#dependenciesOf(query));
-    if (this.#hasLeftIndex) return this.#seen(pinned.result);
+    if (this.hasLeftIndex()) return this.#seen(pinned.result);
     const result = this.#resultAt(pinned, this.#runIndex);
-    this.#isTorn ||= result === undefined && !this.#keepsIndex;
+    this.#areResultsTorn ||= result === undefined && this.#state === 'at-results';
     return this.#seen(result);
   }
 
@@ -291,14 +296,14 @@ export class NodeReadSession implements ReadSession {
 
   /** The index at which look-ups answer. Null: P. */
   get #pastIndex(): LogIndex | null {
-    return !this.#hasLeftIndex && this.#runIndex < this.#options.cache.appliedIndex ? this.#runIndex : null;
+    return !this.hasLeftIndex() && this.#runIndex < this.#options.cache.appliedIndex ? this.#runIndex : null;
   }
 
   async #fetch(missing: readonly CacheKey[], unanswered: readonly StoreQuery[]): Promise<void> {
     const { cache, fills, isLocal } = this.#options;
     const deadline = this.#deadline;
     if (this.#pastIndex !== null && missing.some((key) => this.#isOnlyKnownNow(key))) this.leaveIndex();
-    const keys = this.#missedInPast ? this.#unknownNow(missing) : missing;
+    const keys = this.#state === 'left-past' ? this.#unknownNow(missing) : missing;
     // The other values are known, but no longer what they were at the index of the results. So the results must be newer.
     const isTooOld = keys.length < missing.length;
     if (isTooOld) this.#askFrom = cache.appliedIndex;
@@ -346,26 +351,21 @@ export class NodeReadSession implements ReadSession {
     return index <= this.#options.progress.applied ? null : this.#waitFor(index);
   }
 
-  beginRun(): void {
+  beginRun({ retriesIndexes = false } = {}): void {
     this.#runIndex = this.#indexForRun();
-    // A miss at the index of older results must lead to newer ones.
-    this.#keepsIndex = this.#runIndex === this.#options.cache.appliedIndex;
+    this.#state = this.#runIndex === this.#options.cache.appliedIndex ? 'at-start' : 'at-results';
     this.#pinned.readAt(this.#runIndex);
-    this.#memoryQueries?.beginRun();
-    this.#hasLeftIndex = false;
-    this.#missedInPast = false;
+    this.#memoryQueries?.beginRun(retriesIndexes);
   }
 
   leaveIndex(): void {
-    if (this.#hasLeftIndex) return;
-    this.#missedInPast = this.#pastIndex !== null;
-    this.#hasLeftIndex = true;
-    this.#keepsIndex = false;
+    if (this.hasLeftIndex()) return;
+    this.#state = this.#pastIndex === null ? 'left' : 'left-past';
     this.#pinned.readAt(null);
   }
 
   hasLeftIndex(): boolean {
-    return this.#hasLeftIndex;
+    return this.#state === 'left' || this.#state === 'left-past';
   }
 
   willYield(): void {
@@ -373,7 +373,7 @@ export class NodeReadSession implements ReadSession {
   }
 
   endRun(): Promise<boolean> | boolean {
-    if (!this.#hasLeftIndex && this.#runIndex >= this.#floor) return true;
+    if (!this.hasLeftIndex() && this.#runIndex >= this.#floor) return true;
     const wanted = Math.max(this.#latestAsOfIndex, this.#floor) as LogIndex;
     return this.#waitFor(wanted).then(() => false);
   }
@@ -429,7 +429,7 @@ export class NodeReadSession implements ReadSession {
   #seen<Value>(value: Value | undefined): Value | undefined {
     if (value === undefined) {
       this.#misses += 1;
-      if (this.#keepsIndex) this.willYield();
+      if (this.#state === 'at-start') this.willYield();
       else this.leaveIndex();
     } else this.#hits += 1;
     return value;
@@ -462,8 +462,8 @@ export class NodeReadSession implements ReadSession {
   #toAskAgain(except: readonly StoreQuery[], isAll: boolean): readonly StoreQuery[] {
     const { appliedIndex } = this.#options.cache;
     const asked = new Set(except.map(queryJson));
-    const isWhole = isAll || this.#isTorn;
-    this.#isTorn = false;
+    const isWhole = isAll || this.#areResultsTorn;
+    this.#areResultsTorn = false;
     return [...(this.#results ?? [])].flatMap(([text, pinned]) => {
       if (asked.has(text)) return [];
       const isKept = (!isWhole || canRoll(pinned.query)) && this.#resultAt(pinned, appliedIndex) !== undefined;

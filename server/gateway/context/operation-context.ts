@@ -29,6 +29,7 @@ import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { formerSortForm, sortForm } from '#server/graph/query/property-indexes.ts';
 import type { FormOf } from '#server/graph/query/where.ts';
 import { schemaEntityId } from '#server/graph/stored-schema.ts';
+import { reuses, type Reuse } from './reuse.ts';
 
 /** An outcome that must be the same in every run. */
 export type Settled =
@@ -101,7 +102,6 @@ export class OperationContext {
   /** The fields that were marked with `markPartial`. Null: none. */
   #partial: Set<string> | null = null;
   #latestCommit = 0 as LogIndex;
-  #isForOneClient = false;
   #outdatedAtMs: number | undefined;
   #rights: OwnRights | undefined;
   /** The declarations with the rules that are in force. */
@@ -253,27 +253,26 @@ export class OperationContext {
 
   /** Who has sent the operation. That stays the same for a live query, which so needs no polling. */
   get client(): Pick<Actor, 'person' | 'subject'> {
-    const { session, subject = null } = this.#forThisClient.request;
+    const { session, subject = null } = this.#options.request;
+    this.#options.reader.limitReuse(reuses.ofCaller);
     return this.#actor ?? { subject, ...(session && { person: session.person }) };
   }
 
-  /** Whether the answer depends on who the client is. It is then not cached, since other clients may have the same cache scope. */
-  get isForOneClient(): boolean {
-    return this.#isForOneClient;
+  /** Who may get the answer of the last run from the cache. */
+  get reuse(): Reuse {
+    return this.hasPresentRules ? this.#options.reader.reuse : reuses.formerRules;
   }
 
-  get #forThisClient(): ContextOptions {
-    this.#isForOneClient = true;
-    this.#options.reader.dropPart();
-    return this.#options;
-  }
-
-  /** The time at which the present period of this length ends. The answer is not cached, and a live query is answered again then. */
+  /** The time at which the present period of this length ends. The answer is outdated then. */
   endOfPeriod(periodMs: number): number {
     const endMs = (Math.floor(Date.now() / periodMs) + 1) * periodMs;
-    this.#outdatedAtMs = Math.min(endMs, this.#outdatedAtMs ?? endMs);
-    this.#options.reader.dropPart();
+    this.outdateAt(endMs);
     return endMs;
+  }
+
+  /** At this time, the answer leaves the cache, and a live query is answered again. */
+  outdateAt(timeMs: number | undefined): void {
+    if (timeMs !== undefined) this.#outdatedAtMs = Math.min(timeMs, this.#outdatedAtMs ?? timeMs);
   }
 
   /** Undefined: the answer does not depend on the time. */
@@ -366,7 +365,8 @@ export class OperationContext {
 
   /** What the client may do. Clients with the same answers otherwise may have other rights. */
   get rights(): OwnRights {
-    const { reader } = this.#forThisClient;
+    const { reader } = this.#options;
+    reader.limitReuse(reuses.ofCaller);
     return (this.#rights ??= new OwnRights(reader, this.#inForce, this.#actor));
   }
 
@@ -380,6 +380,7 @@ export class OperationContext {
   /** Marks a field whose list may be incomplete, since finding all items would take too long. */
   markPartial(field: string): void {
     (this.#partial ??= new Set()).add(field);
+    this.#options.reader.limitReuse(reuses.cut);
   }
 
   get partial(): readonly string[] {

@@ -2,9 +2,7 @@ import type { ReadSession } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { andThen, orElse, withEnd, type MaybePromise } from './maybe-promise.ts';
 import { Reader } from './reader.ts';
-
-/** How often something is read before it fails with BUSY. */
-export const runsMax = 8;
+import { runsMax } from './run-policy.ts';
 
 /**
  * Reads outside of a query: calls `read` until one call has read everything at a single log index, which is then `session.index()`. Closes

@@ -9,12 +9,11 @@ import type { ReadSession } from '#server/cluster/node-service.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice } from './time-slices.ts';
+import { narrower, reuses, type Reuse } from './reuse.ts';
+import { policyOf } from './run-policy.ts';
 
 /** Look-ups in one run. Beyond this number the operation fails with LIMIT_EXCEEDED, since it would block the node for everyone else. */
 const lookupsPerRunMax = 100_000;
-
-/** A cold cache takes more look-ups than a warm one. So one of the first three runs that exceeds the limit while it loads values is repeated. */
-const excusedRunsMax = 3;
 
 type KeyOf<Kind> = Extract<CacheKey, { readonly kind: Kind }>;
 
@@ -58,6 +57,7 @@ export class Reader {
   #run = 0;
   /** Null: dependencies are not recorded (`noteDependencies`). */
   #dependencies: ReadDependencies | null = null;
+  #reuse: Reuse = reuses.unlimited;
   /** Null: no part of the answer is being read. */
   #part: Part | null = null;
   /** Null: no resolver has needed it. */
@@ -80,7 +80,7 @@ export class Reader {
     this.#work?.drop();
     this.#dependencies?.clear();
     this.#loader?.clearAll();
-    this.#session?.beginRun();
+    this.#session?.beginRun(policyOf(this.#run));
   }
 
   /** Counts the runs. Each sees the graph at its own log index. */
@@ -123,15 +123,15 @@ export class Reader {
   readPart<Value>(read: () => Value): ReadPart<Value> {
     const outer = this.#part;
     const whole = outer === null ? this.#dependencies : outer.whole;
-    const part: Part = { own: new ReadDependencies(), whole, isDropped: false };
+    const part: Part = { own: new ReadDependencies(), whole, reuse: reuses.unlimited };
     this.#enter(part);
     try {
-      return { value: read(), dependencies: part.isDropped ? null : part.own.all };
+      return { value: read(), dependencies: part.reuse.by === 'everybody' ? part.own.all : null };
     } finally {
       if (outer === null) this.#leave(part);
       else this.#enter(outer);
       this.noteRead(part.own.all);
-      if (part.isDropped) this.dropPart();
+      this.#limitPart(part.reuse);
     }
   }
 
@@ -151,9 +151,24 @@ export class Reader {
     }
   }
 
-  /** Keeps the present part from being cached. Clients share parts, so call this when you read something about the client. */
+  /** Who may reuse the answer, after all that the runs have read so far. */
+  get reuse(): Reuse {
+    return this.#dependencies?.all === null ? narrower(this.#reuse, reuses.untracked) : this.#reuse;
+  }
+
+  /** Applies to the answer, and to the part that is being read. */
+  limitReuse(reuse: Reuse): void {
+    this.#reuse = narrower(this.#reuse, reuse);
+    this.#limitPart(reuse);
+  }
+
+  /** Keeps the present part from being shared. Call this when you use a decision of the rules that the part does not record. */
   dropPart(): void {
-    if (this.#part !== null) this.#part.isDropped = true;
+    this.#limitPart(reuses.unrecordedDecision);
+  }
+
+  #limitPart(reuse: Reuse): void {
+    if (this.#part !== null) this.#part.reuse = narrower(this.#part.reuse, reuse);
   }
 
   #enter(part: Part): void {
@@ -173,6 +188,7 @@ export class Reader {
 
   /** Call this if the operation reads anything but the graph. No entry shows when that changes, so `dependencies` is null from then on. */
   readsMore(): void {
+    this.limitReuse(reuses.outsideGraph);
     this.#dependencies?.giveUp();
   }
 
@@ -296,7 +312,7 @@ export class Reader {
       'LIMIT_EXCEEDED',
       `the query needs more than ${lookupsPerRunMax} look-ups: ask for less at once`,
     );
-    if (this.#failure === null) this.#isExcused = this.hasMissed && this.#run <= excusedRunsMax;
+    if (this.#failure === null) this.#isExcused = this.hasMissed && policyOf(this.#run).excusesLookups;
     return (this.#failure ??= error);
   }
 
@@ -390,7 +406,7 @@ interface Part {
   readonly own: ReadDependencies;
   /** Those of the whole answer. */
   readonly whole: ReadDependencies | null;
-  isDropped: boolean;
+  reuse: Reuse;
 }
 
 /** The dependencies that one run of an operation has read. */

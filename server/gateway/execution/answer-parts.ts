@@ -8,8 +8,9 @@ import type { Reader } from '../context/reader.ts';
 import { unreadableOf } from '../rules/visible-entities.ts';
 import type { Decision } from '../rules/decisions.ts';
 import { RecordingGraph } from '../rules/recording-graph.ts';
-import { wholeAnswer, type CachedPart, type PartKey, type ResponseCache } from './response-cache.ts';
+import { CacheBenefit, wholeAnswer, type CachedPart, type PartKey, type ResponseCache } from './response-cache.ts';
 import type { CachedParts, Complete, ProgramRun } from './program-run.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 
 /** Data that is sent as JSON, and was written as such. */
 export class JsonText {
@@ -40,6 +41,8 @@ const firstMarks = Array.from({ length: 256 }, (_, position) => [mark, position]
 
 /** A part is replaced when so many clients in a row could not use it. So the cache has the one that most people see. */
 const disagreementsMax = 3;
+/** A selection whose parts can never be shared, as one with `isMe`, soon stops being recorded. */
+const benefitOf = oncePer((_selection: Complete) => new CacheBenefit(Infinity));
 const noDecisions: readonly Decision[] = [];
 
 interface AnswerPartsOptions {
@@ -69,7 +72,7 @@ export class AnswerParts implements CachedParts {
 
   complete(selection: number, entity: Entity, run: ProgramRun, complete: Complete): unknown {
     const { context } = this.#options;
-    if (!context.hasPresentRules) return complete(entity, run);
+    if (!context.hasPresentRules || !benefitOf(complete).admits()) return complete(entity, run);
     const key = { selection, id: entity.id, variant: context.seesAll ? null : unreadableOf(entity) };
     const cached = this.find(key);
     const agrees = cached !== null && this.agreesWith(cached.decisions, entity);
@@ -119,6 +122,7 @@ export class AnswerParts implements CachedParts {
     part.disagreements = 0;
     this.#isUsed = true;
     this.#options.reader.noteRead(part.dependencies);
+    this.#options.context.outdateAt(part.outdatedAtMs);
     this.#graph?.adopt(part.decisions);
     return part.data;
   }
@@ -141,6 +145,8 @@ export class AnswerParts implements CachedParts {
     try {
       // Errors, and fields that are completed later, have their paths in the whole answer.
       const { value, text } = this.make(key, read, (made) => (run.unfinished.length === unfinished ? made : null));
+      if (text !== null) benefitOf(complete).onHit();
+      else if (run.unfinished.length === unfinished) benefitOf(complete).onWasted();
       return text === null ? value : this.#mark(text, run);
     } finally {
       this.#isInEntity = false;
@@ -159,8 +165,7 @@ export class AnswerParts implements CachedParts {
     const decisions = recorded?.decisions ?? noDecisions;
     const data = dataOf(value);
     this.#hasUnfinished ||= data === null;
-    // The mark of a field that is cut is set once for the whole answer.
-    const isCacheable = context.partial.length === 0 && context.hasPresentRules && !session.hasLeftIndex();
+    const isCacheable = context.hasPresentRules && !session.hasLeftIndex();
     if (dependencies === null || data === null || !isCacheable) return { value, text: null };
     // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
     const text = Buffer.from(this.textOf(data)).toString();
@@ -172,6 +177,7 @@ export class AnswerParts implements CachedParts {
       // Copies have no spare capacity.
       dependencies: [...dependencies],
       decisions: decisions.length === 0 ? noDecisions : decisions.slice(),
+      outdatedAtMs: context.outdatedAtMs,
       madeAt: session.index(),
       trueSince: session.index(),
       disagreements: 0,

@@ -13,6 +13,7 @@ import { badRequest } from './client-errors.ts';
 import { LiveSharing, type Holders } from './live-sharing.ts';
 import { directiveValues, type LiveProgress, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
+import { reuses } from '../context/reuse.ts';
 
 /** Temporary errors. They end without an action of the client, for example when a new leader is elected. */
 const passing: ReadonlySet<unknown> = new Set<ErrorCode>([
@@ -122,7 +123,7 @@ class LiveQuery implements LiveProgress {
   /** Null: the client has this answer already, or a failure is likely to pass. */
   async #answer(): Promise<ExecutionResult | null> {
     this.#madeAtMs = performance.now();
-    this.#read = { dependencies: null, trueSince: 0 as LogIndex };
+    this.#read = { reuse: reuses.untracked, dependencies: null, trueSince: 0 as LogIndex };
     const result = await this.#options.execute(this.#sharing.nextRequest((read) => void (this.#read = read)));
     const hasFailed = result.errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
     this.#failures = hasFailed ? this.#failures + 1 : 0;

@@ -29,6 +29,8 @@ export class LiveSharing {
   readonly #pageKey: string | null;
   #view: View | null = null;
   #isFirst = true;
+  /** The last answer was not for other people, so verdicts would be of no use. */
+  #isPersonal = false;
   #hasLeft = false;
 
   constructor(request: OperationRequest, holders: Holders) {
@@ -52,7 +54,7 @@ export class LiveSharing {
   nextRequest(onRead: (read: WhatWasRead) => void): OperationRequest {
     const hasOwnKey = this.#isFirst || this.#isShared(this.#ownKey);
     this.#isFirst = false;
-    const hasOthers = this.#isShared(this.#pageKey);
+    const hasOthers = !this.#isPersonal && this.#isShared(this.#pageKey);
     if (hasOwnKey || !hasOthers) this.#setView(null);
     let ofLastRun: (() => Verdicts | null) | undefined;
     return {
@@ -60,8 +62,9 @@ export class LiveSharing {
       cacheKeyAt: (session) => (hasOwnKey ? this.#ownKey : this.#keyOfView(session)),
       onVerdicts: hasOthers ? (given) => void (ofLastRun = given) : undefined,
       onRead: (read) => {
-        if (ofLastRun === undefined) return onRead({ ...read, ...this.#withVerdicts(read) });
-        this.#setView(this.#viewOf(read.dependencies && ofLastRun(), read.trueSince));
+        this.#isPersonal = read.reuse.by !== 'everybody';
+        if (ofLastRun === undefined) return onRead({ ...read, dependencies: this.#withVerdicts(read) });
+        this.#setView(this.#viewOf(this.#isPersonal ? null : read.dependencies && ofLastRun(), read.trueSince));
         return onRead(read);
       },
     };
@@ -70,18 +73,18 @@ export class LiveSharing {
   /** Null: the verdicts may have changed. Or nobody else has them, so that the response would only displace others from the cache. */
   #keyOfView(session: ReadSession | null): ResponseCacheKey | null {
     const view = this.#view;
-    if (view === null || session === null || !this.#isShared(view.key)) return null;
+    if (view === null || session === null || this.#isPersonal || !this.#isShared(view.key)) return null;
     if (session.index() < view.trueSince || session.isTouched(view.dependencies, view.trueSince)) return null;
     view.trueSince = session.index();
     return view.key;
   }
 
   /** The response of somebody else does not depend on the rights of this client. */
-  #withVerdicts({ dependencies, trueSince }: WhatWasRead): WhatWasRead {
+  #withVerdicts({ dependencies }: WhatWasRead): WhatWasRead['dependencies'] {
     const view = this.#view;
-    if (view === null || dependencies === null) return { dependencies, trueSince };
+    if (view === null || dependencies === null) return dependencies;
     const others = dependencies.filter((each) => !view.verdicts.dependencies.has(each));
-    return { dependencies: view.dependencies.concat(others), trueSince };
+    return view.dependencies.concat(others);
   }
 
   #viewOf(verdicts: Verdicts | null, trueSince: LogIndex): View | null {

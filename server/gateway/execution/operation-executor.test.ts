@@ -5,7 +5,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { at, TestGateway, textAt } from '../testing/test-gateway.ts';
-import { runsMax } from '../context/read-at-one-index.ts';
+import { runsMax } from '../context/run-policy.ts';
 import { answerBytesMax, errorsMax } from './program-run.ts';
 
 /** A person whose friends have each posted statuses. */

@@ -9,7 +9,7 @@ import type { ModuleService } from '../context/module-services.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { andThen, isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
-import { runsMax } from '../context/read-at-one-index.ts';
+import { policyOf, runsMax } from '../context/run-policy.ts';
 import { Reader, type Need } from '../context/reader.ts';
 import { RulesInForce } from '../context/rules-in-force.ts';
 import { inSlice } from '../context/time-slices.ts';
@@ -226,8 +226,7 @@ export class OperationExecutor {
     const requested = failure === null && !responseCache.isOff ? cacheKeyFor(request, session) : null;
     const cached = requested === null ? null : this.#fromCache(requested, begun, session);
     if (cached !== null) return cached;
-    const isRepeated = requested !== null && responseCache.isRequestedAgain(requested);
-    const cacheKey = isRepeated && responseCache.benefitOf(operation).admits() ? requested : null;
+    const cacheKey = requested !== null && responseCache.wants(requested, operation) ? requested : null;
     const reader = new Reader(session);
     if (cacheKey !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
@@ -278,6 +277,8 @@ export class OperationExecutor {
     const answer = responseCache.find(cacheKey);
     if (answer === undefined || !responseCache.isTrueAt(cacheKey, answer, session)) return null;
     request.onRead?.({
+      reuse: answer.reuse,
+      outdatedAtMs: answer.outdatedAtMs,
       dependencies: this.#rules.isWaiting ? null : answer.dependencies,
       trueSince: session?.index() ?? none,
     });
@@ -350,7 +351,7 @@ export class OperationExecutor {
       if (isAtOneIndex && isFinal) return this.#finish(execution, result);
       if (request.signal.aborted)
         return this.#giveUp(execution, new GraphError('DEADLINE_EXCEEDED', 'the client no longer waits'));
-      if (execution.runs < runsMax) return reader.untilFilled().then(() => this.#run(execution));
+      if (!policyOf(execution.runs).isLast) return reader.untilFilled().then(() => this.#run(execution));
       return this.#giveUp(
         execution,
         new GraphError('BUSY', `the graph changed in each of ${runsMax} runs of this query; try again`),
@@ -387,6 +388,7 @@ export class OperationExecutor {
     const errorsLeftOut = isRefused ? 0 : result.errorsLeftOut + result.errors.length - errors.length;
     const { session, runs, startedMs, plan } = execution;
     execution.request.onRead?.({
+      reuse: execution.context.reuse,
       outdatedAtMs: execution.context.outdatedAtMs,
       // A rule that waits for a backfill changes without a change of what was read.
       dependencies: this.#rules.isWaiting ? null : dependencies && [...dependencies],
@@ -419,20 +421,18 @@ export class OperationExecutor {
     const eventCommit = request.operation.type === OperationTypeNode.SUBSCRIPTION ? plan.atLeast : none;
     const facts = { service, session, latestCommit, eventCommit, runs, partial, errorsLeftOut, totalMs, isRestricted };
     if (this.#slow.isSlow(totalMs))
-      this.#slow.write(request, withMisses(reportOf({ ...facts, isRestricted: false }), execution));
-    return request.role === 'operate' && !isRestricted ? withMisses(reportOf(facts), execution) : reportOf(facts);
+      this.#slow.write(request, forOperators(reportOf({ ...facts, isRestricted: false }), execution));
+    return request.role === 'operate' && !isRestricted ? forOperators(reportOf(facts), execution) : reportOf(facts);
   }
 
   #cache({ request, cacheKey: before, plan, session, reader, context, parts }: Execution, data: string): void {
     const { dependencies } = reader;
     const cacheKey = before !== null && request.cacheKeyAt !== undefined ? request.cacheKeyAt(session) : before;
-    if (cacheKey === null || dependencies === null || context.isForOneClient) return;
-    if (context.partial.length > 0 || !context.hasPresentRules || context.outdatedAtMs !== undefined) return;
-    // An answer of cached parts is made quickly, and takes the memory of many of them. So it must be asked for more often once memory is scarce.
+    if (cacheKey === null || dependencies === null) return;
     const { responseCache } = this.#options;
-    if (parts?.isUsed === true && responseCache.isCrowded && !responseCache.isRequestedAgain(`${cacheKey} of parts`))
-      return;
-    responseCache.set(cacheKey, {
+    const response = {
+      reuse: context.reuse,
+      outdatedAtMs: context.outdatedAtMs,
       readsGraph: request.operation.readsGraph,
       consistency: plan.consistency,
       cost: plan.cost,
@@ -441,7 +441,8 @@ export class OperationExecutor {
       data,
       dependencies,
       trueSince: session?.index() ?? none,
-    });
+    };
+    responseCache.offer(cacheKey, response, request, parts?.isUsed === true);
   }
 
   /** The result of an operation that was not executed. GraphQL over HTTP then requires another status. `reason`: one or several errors. */
@@ -466,7 +467,7 @@ function decodedText(answer: CachedResponse): JsonText {
 
 /** For a run that has waited. Its errors depend on the order in which values arrived, and it could not cache the parts that had to wait. */
 function needsWarmRun({ parts, runs }: Execution, { errors }: ProgramResult): boolean {
-  return errors.length > 0 || (runs === 1 && parts?.hasUnfinished === true);
+  return errors.length > 0 || (policyOf(runs).repeatsForParts && parts?.hasUnfinished === true);
 }
 
 function noteMiss(execution: Execution, need: Need): void {
@@ -474,9 +475,12 @@ function noteMiss(execution: Execution, need: Need): void {
   if (field !== undefined) (execution.misses ??= new FieldMisses()).note(field, need);
 }
 
-function withMisses(report: ResponseReport, { misses, request, session }: Execution): ResponseReport {
+function forOperators(report: ResponseReport, { context, misses, request, session }: Execution): ResponseReport {
   const listed = session && misses?.list(request.operation.document.node, session, report.role);
-  return listed?.length ? { ...report, misses: listed } : report;
+  const { reuse } = context;
+  const isLimited = reuse.by !== 'everybody' && request.operation.type === OperationTypeNode.QUERY;
+  if (!listed?.length && !isLimited) return report;
+  return { ...report, ...(listed?.length ? { misses: listed } : {}), ...(isLimited && { notShared: reuse.reason }) };
 }
 
 /** Whether a query exceeds a limit. It then gets this one error. A mutation still tells of its commits. */

@@ -11,6 +11,7 @@ import { checkCost } from '../documents/operation-cost.ts';
 import { checkRole } from '../rules/roles.ts';
 import { requestError } from './client-errors.ts';
 import type { CacheKeyAt, ResponseCacheKey } from './response-cache.ts';
+import type { Reuse } from '../context/reuse.ts';
 
 /** An operation counts once in the rate of its client, however many functions it calls. */
 const asyncFieldsMax = 8;
@@ -55,6 +56,7 @@ export interface LiveProgress {
 
 /** The dependencies that an answer was read from. The answer stays true until an entry after `trueSince` touches one of them. */
 export interface WhatWasRead {
+  readonly reuse: Reuse;
   /** When the answer changes without a commit, by the wall clock. Undefined: never. */
   readonly outdatedAtMs?: number | undefined;
   /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */

@@ -12,6 +12,7 @@ import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
 import type { Decision } from '../rules/decisions.ts';
+import type { Reuse } from '../context/reuse.ts';
 
 /** Responses to longer requests are not cached: making the key takes time even if the cache has nothing. */
 const requestBytesMax = 16_384;
@@ -45,8 +46,7 @@ export function cacheKeyOf(
 }
 
 /**
- * Decides which responses may be cached. Null: not that of this request. `OperationContext` decides what a response depends on, and
- * `ResponseCache` whether it is still true.
+ * Null: the response to this request is not cached.
  */
 export function cacheKeyFor(
   request: CacheScope & {
@@ -77,6 +77,12 @@ interface CachedText {
   readonly dependencies: readonly Dependency[];
   /** It is true from this index on, until an entry touches one of its dependencies. */
   trueSince: LogIndex;
+  /** When it changes without a commit, as the address of a private picture does. */
+  readonly outdatedAtMs?: number | undefined;
+}
+
+function hasExpired({ outdatedAtMs }: CachedText): boolean {
+  return outdatedAtMs !== undefined && Date.now() >= outdatedAtMs;
 }
 
 /** In its data, each character stands for one byte of the UTF-8 text, so it can be sent without encoding it again. */
@@ -88,9 +94,12 @@ export interface CachedResponse extends CachedText {
   readonly cost: number;
   /** Whether rules bind its clients. That follows from their role, which is a part of the cache key. */
   readonly isRestricted: boolean;
+  readonly reuse: Reuse;
   /** That of its operation. */
   readonly benefit: CacheBenefit;
 }
+
+type NewResponse = Omit<CachedResponse, 'dependencies'> & { readonly dependencies: ReadonlySet<Dependency> };
 
 /** In place of the id of a part that is a whole answer (`shared-answers.ts`). No entity has it. */
 export const wholeAnswer = 0 as EntityId;
@@ -187,15 +196,21 @@ export class ResponseCache {
     return this.#seen.ask(hashOfText(cacheKey)) || this.#entries?.has(cacheKey) === true;
   }
 
-  /** Whether more than half of the memory is taken. */
-  get isCrowded(): boolean {
-    return this.#entries === null || 2 * this.#entries.calculatedSize > this.#bytesAllowed;
+  /** Whether a response that is not cached is worth recording. */
+  wants(cacheKey: ResponseCacheKey, operation: CompiledOperation): boolean {
+    return this.isRequestedAgain(cacheKey) && this.benefitOf(operation).admits();
   }
 
-  set(
-    cacheKey: ResponseCacheKey,
-    answer: Omit<CachedResponse, 'dependencies'> & { readonly dependencies: ReadonlySet<Dependency> },
-  ): void {
+  /** Caches a response if all clients with its key may reuse it. `hasParts`: it was made of cached parts. */
+  offer(cacheKey: ResponseCacheKey, answer: NewResponse, { actor }: CacheScope, hasParts: boolean): void {
+    const { by } = answer.reuse;
+    if (by === 'nobody' || (by === 'caller' && !actor?.cacheScope)) return;
+    // An answer of cached parts is made quickly, and takes the memory of many of them. So it must be asked for more often once memory is scarce.
+    const isCrowded = 2 * (this.#entries?.calculatedSize ?? 0) > this.#bytesAllowed;
+    if (!hasParts || !isCrowded || this.isRequestedAgain(`${cacheKey} of parts`)) this.set(cacheKey, answer);
+  }
+
+  set(cacheKey: ResponseCacheKey, answer: NewResponse): void {
     const { data: text } = answer;
     const data = Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');
     this.#entries?.set(cacheKey, { ...answer, data, dependencies: [...answer.dependencies] });
@@ -217,14 +232,15 @@ export class ResponseCache {
 
   /** An answer that may still be true. */
   find(cacheKey: ResponseCacheKey): CachedResponse | undefined {
-    return this.#entries?.get(cacheKey) as CachedResponse | undefined;
+    const cached = this.#entries?.get(cacheKey);
+    return cached === undefined || 'decisions' in cached || hasExpired(cached) ? undefined : cached;
   }
 
   /** A part that is true in the present run of the session. */
   findPart(key: PartKey, session: ReadSession): CachedPart | null {
     const slot = hashOfPart(key);
     const part = this.#entries?.get(slot);
-    if (part === undefined || !('decisions' in part)) return null;
+    if (part === undefined || !('decisions' in part) || hasExpired(part)) return null;
     if (part.id !== key.id || part.selection !== key.selection || part.variant !== key.variant) return null;
     const index = session.index();
     return index >= part.madeAt && (index <= part.trueSince || this.#isUntouched(slot, part, session)) ? part : null;

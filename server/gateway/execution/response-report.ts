@@ -22,6 +22,8 @@ export interface ResponseReport {
   readonly runs: number;
   /** For operators: the fields that asked the leader or the database. Left out if there are none. */
   readonly misses?: readonly FieldMiss[];
+  /** For operators: why other clients cannot get the answer of this query from the cache. Left out if they can. */
+  readonly notShared?: string;
   /** Fields whose lists may be incomplete, since finding all items would take too long. Left out if there are none. */
   readonly partial?: readonly string[];
   /** How many errors the answer does not list, since there are too many. Left out if it lists all. */

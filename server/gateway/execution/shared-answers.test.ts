@@ -118,3 +118,15 @@ test('few answers are cached of a query whose answers nobody uses', async () => 
   expect(setPart.mock.calls.length).toBeGreaterThan(50);
   expect(setPart.mock.calls.length).toBeLessThan(100);
 });
+
+test('an answer that depends on who asks is cached for that person, and operators learn why it is not shared', async () => {
+  const { shared } = await forum();
+  shared.responseCache.isRequestedAgain = () => true;
+  const query = '{ people(where: { id: { isMe: true } }) { nodes { login } } }';
+  for (const login of ['ada', 'ada', 'bob'])
+    expect(await ask(shared, login, query)).toEqual({ people: { nodes: [{ login }] } });
+  expect(shared.responseCache.stats().hits).toBe(1);
+  expect(await shared.execute(query)).not.toHaveProperty('extensions.instaface.notShared');
+  shared.subject = undefined;
+  expect(await shared.execute(query)).toHaveProperty('extensions.instaface.notShared', 'it depends on who asks');
+});

@@ -10,6 +10,7 @@ import type { OperationRequest } from './operation-plan.ts';
 import { newSelection } from './operation-program.ts';
 import type { ProgramResult } from './program-run.ts';
 import { CacheBenefit, wholeAnswer, type PartKey } from './response-cache.ts';
+import { policyOf } from '../context/run-policy.ts';
 
 type Result = MaybePromise<ProgramResult>;
 
@@ -49,9 +50,9 @@ export class SharedAnswer {
     this.#benefit = benefit;
   }
 
-  /** The result of the nth run. Sharing reads more values, each of which may make a run fail. So from the third run on the answer is only the client's own. */
+  /** The result of the nth run. */
   result(nth: number, run: () => Result): Result {
-    if (nth > 2 || !this.#parts.isUnderRules) return run();
+    if (!policyOf(nth).sharesAnswer || !this.#parts.isUnderRules) return run();
     return nth === 1 ? this.#findOrMake(run) : this.#make(run);
   }
 

@@ -29,7 +29,10 @@ export class SlowOperations {
   }
 
   /** `report`: as an operator would get it. */
-  write({ operation, requestId }: OperationRequest, { ms, runs, cacheHits, misses = [] }: ResponseReport): void {
+  write(
+    { operation, requestId }: OperationRequest,
+    { ms, runs, cacheHits, misses = [], notShared }: ResponseReport,
+  ): void {
     const nowMs = performance.now();
     if (nowMs >= this.#minuteEndsAtMs) {
       this.#minuteEndsAtMs = nowMs + minuteMs;
@@ -40,7 +43,10 @@ export class SlowOperations {
     const fields = [...rootFields(definition.selectionSet, document.node)].map(({ name }) => name.value);
     const operationName = definition.name?.value.slice(0, nameCharactersMax);
     const named = { requestId, type, operationName, fields: [...new Set(fields)] };
-    this.#log.info({ ...named, ms, runs, cacheHits, misses, leftOut: this.#leftOut }, 'an operation was slow');
+    this.#log.info(
+      { ...named, ms, runs, cacheHits, misses, notShared, leftOut: this.#leftOut },
+      'an operation was slow',
+    );
     this.#leftOut = 0;
   }
 }

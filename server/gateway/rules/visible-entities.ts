@@ -5,15 +5,9 @@ import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import type { GuardedProperty, ListRules, ReadRights } from '#server/graph/rules/read-rights.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { runsMax } from '../context/read-at-one-index.ts';
+import { policyOf } from '../context/run-policy.ts';
 import { RunMemo, type MemoReader } from '../context/run-memo.ts';
 import type { Authorizer, VisibleEntity } from './read-authorizer.ts';
-
-/**
- * Whether a list spares an entity its own check depends on which is read first, and so on what is in memory. A run that cannot wait for values may
- * thus miss others than the run before. The last runs of an operation therefore check every entity.
- */
-const runsWithShortcuts = runsMax - 3;
 
 /** The same text for entities of a type of which the same properties are hidden. */
 export function unreadableOf({ unreadable }: VisibleEntity): string {
@@ -77,7 +71,7 @@ export class VisibleEntities {
   }
 
   #remember<Value>(shortcuts: RunMemo<EntityId, Value>, id: EntityId, value: Value): void {
-    if (this.#reader.run <= runsWithShortcuts) void shortcuts.set(id, value);
+    if (policyOf(this.#reader.run).skipsChecks) void shortcuts.set(id, value);
     // As the memo does, since this follows a decision about the client.
     else this.#reader.dropPart();
   }
