@@ -117,7 +117,7 @@ function atStart(grant: Clause, { associations, path }: Inheritance, heir: Claus
   const hasSeveralParts = Boolean(grant.provisos?.length) || (grant.steps !== null && grant.where.length > 0);
   if (hasSeveralParts && associations.some(({ single }) => !single))
     throw new NotInheritable(
-      'leads through a list, so it cannot inherit denials or a path with conditions: state the paths instead',
+      'leads through a list, so it cannot inherit a denial, a path with conditions, or paths of several types: state the paths instead',
     );
   const before = associations.map(({ type, single }) => ({ type, single }));
   const atEnd = (where: Conditions) =>
