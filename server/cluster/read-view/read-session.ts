@@ -264,6 +264,10 @@ export class NodeReadSession implements ReadSession {
     return this.#inMemory.answerIfIndexed(query, missRows, this.#pastIndex, note);
   }
 
+  cachedCount(from: EntityId, type: AssociationType): number | undefined {
+    return this.#options.indexes.isOff === true ? undefined : this.#pinned.count(from, type);
+  }
+
   reasonFor(query: StoreQuery): string | null {
     return this.#inMemory.reasonFor(query);
   }

@@ -62,6 +62,7 @@ export class Reader {
   #part: Part | null = null;
   /** Null: no resolver has needed it. */
   #work: LongWork | null = null;
+  #prepared: Map<object, Map<unknown, unknown>> | null = null;
 
   /** `session`: null if the operation does not read the graph. */
   constructor(session: ReadSession | null) {
@@ -76,6 +77,7 @@ export class Reader {
     this.#isFindingMore = isFindingMore;
     this.#lookups = 0;
     this.#hasLooked = false;
+    this.#prepared = null;
     this.#run++;
     this.#work?.drop();
     this.#dependencies?.clear();
@@ -94,6 +96,11 @@ export class Reader {
       onPause: () => this.#session?.willYield(),
       onTooLong: (error) => (this.#failure ??= error),
     }));
+  }
+
+  /** What `oncePerRun` keeps for the present run. */
+  get prepared(): Map<object, Map<unknown, unknown>> {
+    return (this.#prepared ??= new Map());
   }
 
   /** How many the present run has made. */
@@ -196,6 +203,7 @@ export class Reader {
   fail(error: GraphError): void {
     this.#failure = error;
     this.#isExcused = false;
+    this.#prepared = null;
     // Nothing may wait for the unfinished work of the last run.
     this.#run++;
     this.#work?.drop();
@@ -215,6 +223,11 @@ export class Reader {
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
     return this.#look(finders.count, { kind: 'count', from, type });
+  }
+
+  /** See `ReadSession`. It is no dependency. */
+  cachedCount(from: EntityId, type: AssociationType): number | undefined {
+    return this.#session?.cachedCount(from, type);
   }
 
   /** At least the newest `length` edges, or all. */

@@ -16,7 +16,8 @@ import type { OperationContext } from '../context/operation-context.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { edgeResolvers, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
 import { filterableOf, type SchemaOfList } from '../resolvers/filterable.ts';
-import { ofAnotherOrder, type ListArguments } from '../resolvers/filtered-list.ts';
+import { ofAnotherOrder } from '../resolvers/filtered-list.ts';
+import type { ListArguments } from '../resolvers/list-plan.ts';
 import type { Page } from '../resolvers/pages.ts';
 import type { TwoWayList } from '../resolvers/paging.ts';
 import type { FieldResolvers } from '../resolvers/resolver.ts';
@@ -96,7 +97,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   constructor(
     context: OperationContext,
     { field, start }: { readonly field: ThroughField; readonly start: Entity },
-    args: ConnectionArguments & ListArguments,
+    args: ListArguments,
     schema: SchemaOfList,
   ) {
     this.#context = context;

@@ -1,17 +1,30 @@
 /** Lets `where` name the caller with `isMe`. Their entity may have to be loaded, so it is put into the conditions before a resolver reads them. */
 import { IsCaller, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { oncePerRun } from '../context/once-per-run.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfCaller } from '../rules/id-of-caller.ts';
 import { withTraits, type Resolver } from './resolver.ts';
 
+interface Arguments {
+  readonly where?: Where | null;
+}
+
 /** For the resolver of a field with the argument `where`. */
 export function knowingCaller(resolver: Resolver): Resolver {
-  return withTraits(resolver, (parent, args: { readonly where?: Where | null }, context, info) => {
-    if (!args.where || !namesCaller(args.where)) return resolver(parent, args, context, info);
-    return andThen(withCaller(args.where, context), (where) => resolver(parent, { ...args, where }, context, info));
+  return withTraits(resolver, (parent, args: Arguments, context, info) => {
+    if (!args.where || !isAboutCaller(args.where, context)) return resolver(parent, args, context, info);
+    // Reading the client marks each row as personal.
+    return andThen(forClient(args, context, context.client), (own) => resolver(parent, own, context, info));
   });
 }
+
+const isAboutCaller = oncePerRun((where: Where): boolean => namesCaller(where));
+
+/** All rows get the same object, so that they share its plan. */
+const forClient = oncePerRun((args: Arguments, { unfiltered, declarations }, client: OperationContext['client']) =>
+  andThen(idOfCaller(client, unfiltered, declarations), (id) => ({ ...args, where: replaced(args.where ?? {}, id) })),
+);
 
 export function withCaller(where: Where, context: OperationContext): MaybePromise<Where> {
   return namesCaller(where)

@@ -83,8 +83,12 @@ export const connectionResolvers: FieldResolvers = {
     })),
 };
 
+export function cursorOfEdge(edge: Edge): string {
+  return edge.cursor?.() ?? encodeCursor(edge);
+}
+
 export const edgeResolvers: FieldResolvers = {
-  cursor: (edge: Edge) => edge.cursor?.() ?? encodeCursor(edge),
+  cursor: cursorOfEdge,
   node: ({ to }: Edge, _args, { reader }) => reader.entity(to),
 };
 

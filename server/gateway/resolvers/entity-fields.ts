@@ -23,13 +23,16 @@ import {
 } from '#server/graph/schema-names.ts';
 import { isTextReference, textIn, textReferences, withTexts, type TextReference } from '#server/graph/long-texts.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { oncePerRun } from '../context/once-per-run.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
-import { associationConnection, twoWayConnection, type ConnectionArguments } from './connections.ts';
-import { filteredAssociations, type ListArguments } from './filtered-list.ts';
-import type { FieldResolvers, Resolver } from './resolver.ts';
+import { declaredAssociation } from './arguments.ts';
+import { associationConnection, twoWayConnection } from './connections.ts';
+import { filteredAssociations } from './filtered-list.ts';
+import type { ListArguments } from './list-plan.ts';
+import type { FieldInfo, FieldResolvers, Resolver } from './resolver.ts';
 
 /** The resolvers that follow from the declaration of an entity type: for properties, associations, and the fields of every entity. */
 export function entityResolvers(
@@ -69,7 +72,7 @@ export function entityResolvers(
     };
   }
   for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
-    resolvers[name] = (start: Entity, args: ConnectionArguments & ListArguments, context, info) =>
+    resolvers[name] = (start: Entity, args: ListArguments, context, info) =>
       twoWayConnection(new ThroughList(context, { field, start }, args, info), args);
   for (const field of type.fields ?? []) {
     const holder = directiveText(directiveOf(field, 'propertiesOf'), 'association');
@@ -182,13 +185,13 @@ function undeclaredThen(holder: Holder, type: string, name: string): never {
 }
 
 function associationList(type: string): Resolver {
-  return (entity: Entity, args: ConnectionArguments & ListArguments, context, info) => {
-    const list = { from: entity.id, type };
-    const isFiltered = [args.where, args.orderBy, args.thenBy].some((each) => typeof each === 'object');
-    return (
-      (isFiltered ? filteredAssociations(context, list, args, info) : null) ??
-      associationConnection(context, list, args)
-    );
+  const plan = (args: ListArguments, context: OperationContext, info: FieldInfo) =>
+    filteredAssociations(context, declaredAssociation(context.declarations, type), args, info);
+  const planOnce = oncePerRun(plan);
+  return ({ id: from }: Entity, args: ListArguments, context, info) => {
+    if (!args.where && !args.orderBy && !args.thenBy) return associationConnection(context, { from, type }, args);
+    // While the order of texts may still change, each cached part must depend on that.
+    return (context.hasFormerTexts ? plan : planOnce)(args, context, info)(from);
   };
 }
 

@@ -4,59 +4,41 @@ import {
   comparePositions,
   decodeCursor,
   decodeIndexCursor,
-  encodeCursor,
   encodeIndexCursor,
   type IndexCursor,
 } from '#server/graph/opaque-text.ts';
-import type { Entity } from '#server/graph/entity.ts';
-import { assert, GraphError } from '#server/graph/errors.ts';
+import type { AssociationDeclaration } from '#server/graph/declarations.ts';
+import type { Entity, ListPosition } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
-import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
-import { compareValues } from '#server/graph/query/scan.ts';
-import { extended } from '#server/graph/payload/large-properties.ts';
-import { edgeTime, indexValue, listOrder, numberOf } from '#server/graph/query/property-indexes.ts';
-import { formsOf, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
-import { propertyName, valueIn } from '#server/graph/schema-names.ts';
-import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty } from '#server/graph/query/where.ts';
-import type { OrderBy, Where } from '#server/graph/query/where.ts';
+import { edgeTime, formsOf, indexValue, listOrder, numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
+import { propertyName } from '#server/graph/schema-names.ts';
+import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { rightsOf } from '#server/graph/rules/read-rights.ts';
-import { declaredAssociation, declaredEntity } from './arguments.ts';
+import { declaredEntity } from './arguments.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
-import type { Connection, Edge } from './connections.ts';
-import { filterableOf, indexedListOf, type SchemaOfList } from './filterable.ts';
+import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
+import { indexedListOf, type SchemaOfList } from './filterable.ts';
 import { withFormerCursors } from './former-cursors.ts';
 import { queryAnyLeader } from './former-leader.ts';
+import { compareSorted, ListLookups, type Match } from './list-lookups.ts';
+import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { PagingArguments, TwoWayList } from './paging.ts';
 
-export interface ListArguments extends PagingArguments {
-  readonly where?: Where | null;
-  readonly orderBy?: OrderBy | null;
-  readonly thenBy?: readonly OrderBy[] | null;
-}
-
-interface List {
-  readonly type: string;
-  readonly within: IndexedList | null;
-  readonly asked: Filterable;
-  /** The condition of `since` and `until`, if one of them is given. */
-  readonly inTime: Conditions;
-}
-
-/** What the database is asked for. */
-interface Wanted {
-  readonly where: Conditions;
-  readonly orders: readonly IndexOrder[];
-  readonly formOf: FormOf;
-}
-
 interface Answer {
   readonly result: StoreResult;
-  readonly wanted: Wanted;
+  readonly plan: ListPlan;
+}
+
+/** The list of one entity. */
+interface Within {
+  readonly list: IndexedList;
+  readonly lookups: ListLookups;
 }
 
 /** All entities of a type. */
@@ -66,77 +48,48 @@ export function listOfType(
   args: ListArguments,
   schema: SchemaOfList,
 ): Connection {
-  const declaration = declaredEntity(context.declarations, name);
-  const { type } = declaration;
-  const list = { type, within: null, asked: filterableOf(context, schema, { type, association: null }), inTime: [] };
-  return indexedList(context, args, list, edgeTo) ?? allOfType(context, type, args);
+  const { type } = declaredEntity(context.declarations, name);
+  const plan = planList(context, { type, association: null }, args, schema);
+  return plan.isPlain ? allOfType(context, type, args) : twoWayConnection(new FilteredList(context, plan, null), args);
 }
 
-/** A list of associations. Null: there are neither conditions nor an order. */
+/** Plans a list of associations. The returned function gives the list of one entity. */
 export function filteredAssociations(
   context: OperationContext,
-  source: { readonly from: EntityId; readonly type: string },
-  args: ListArguments & { readonly since?: number | null; readonly until?: number | null },
+  association: AssociationDeclaration,
+  args: ListArguments,
   schema: SchemaOfList,
-): Connection | null {
-  const { from, type: association } = source;
-  const declaration = declaredAssociation(context.declarations, association);
-  const { toType: type } = declaration;
-  const asked = filterableOf(context, schema, { type, association: declaration });
-  const { since = null, until = null } = args;
-  const inTime: Conditions = since === null && until === null ? [] : [{ kind: 'time', since, until }];
-  const list = { type, within: indexedListOf(context, from, declaration), asked, inTime };
-  return indexedList(context, args, list, ({ id }) => context.reader.association(from, association, id));
-}
-
-function wantedOf({ where, orderBy, thenBy }: ListArguments, { asked, inTime }: List, formOf: FormOf): Wanted {
-  return {
-    where: [...inTime, ...conditionsOf(asked, where ?? {}, formOf)],
-    orders: ordersIn(asked, [orderBy ?? {}, ...(thenBy ?? [])], formOf),
-    formOf,
+): (from: EntityId) => Connection {
+  const plan = planList(context, { type: association.toType, association }, args, schema);
+  if (plan.isPlain) return (from) => associationConnection(context, { from, type: association.type }, args);
+  const lookups = new ListLookups(context, plan);
+  return (from) => {
+    const list = indexedListOf(context, from, association);
+    const filtered = new FilteredList(context, plan, { list, lookups });
+    const connect = (paging: PagingArguments): Connection => twoWayConnection(filtered, paging);
+    return plan.orders.length > 0 ? connect(args) : withFormerCursors(context, list, args, connect);
   };
-}
-
-/** Null: the entity has left the list in the meantime. */
-type EdgeOf = (entity: Entity) => MaybePromise<Edge | null>;
-
-/** Null: there are neither conditions nor an order. */
-function indexedList(context: OperationContext, args: ListArguments, list: List, edgeOf: EdgeOf): Connection | null {
-  const sorted = wantedOf(args, list, context.sortForm);
-  if (sorted.where.length === list.inTime.length && sorted.orders.length === 0) return null;
-  const filtered = new FilteredList(context, args, list, { sorted, edgeOf });
-  const connect = (paging: PagingArguments): Connection => twoWayConnection(filtered, paging);
-  if (list.within === null || sorted.orders.length > 0) return connect(args);
-  return withFormerCursors(context, list.within, args, connect);
 }
 
 class FilteredList implements TwoWayList<Edge, IndexCursor> {
   readonly #context: OperationContext;
-  readonly #args: ListArguments;
-  readonly #list: List;
-  readonly #sorted: Wanted;
-  readonly #edgeOf: EdgeOf;
+  readonly #plan: ListPlan;
+  /** Null: it lists a whole type. */
+  readonly #within: Within | null;
 
-  constructor(
-    context: OperationContext,
-    args: ListArguments,
-    list: List,
-    { sorted, edgeOf }: { readonly sorted: Wanted; readonly edgeOf: EdgeOf },
-  ) {
+  constructor(context: OperationContext, plan: ListPlan, within: Within | null) {
     this.#context = context;
-    this.#args = args;
-    this.#list = list;
-    this.#sorted = sorted;
-    this.#edgeOf = edgeOf;
+    this.#plan = plan;
+    this.#within = within;
   }
 
-  readonly cursor = ({ cursor }: Edge): string => cursor?.() ?? '';
+  readonly cursor = cursorOfEdge;
 
   positionOf(cursor: string, argument: string): IndexCursor {
-    const { orders } = this.#sorted;
+    const { orders } = this.#plan;
     if (orders.length === 0) {
       const { time, to } = decodeCursor(cursor);
-      return { value: this.#list.within && indexValue(edgeTime, time), id: to };
+      return { value: this.#within && indexValue(edgeTime, time), id: to };
     }
     const position = inTextOrderOf(orders, decodeIndexCursor(cursor));
     const isOfThisOrder = position.order === undefined ? orders.length === 1 : position.order === orderKey(orders);
@@ -145,62 +98,68 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   }
 
   compare(edge: Edge, position: IndexCursor): number {
-    const { orders } = this.#sorted;
+    const { orders } = this.#plan;
     if (position.value === null) return position.id - edge.to;
-    if (orders.length === 0) return comparePositions(edge, { time: numberOf(String(position.value)), to: position.id });
+    if (orders.length === 0) return comparePositions(edge, inListOrder(position));
     const own = decodeIndexCursor(this.cursor(edge));
     if (own.order !== position.order) throw ofAnotherOrder('the end of the page');
-    const [values, others] = [[own.value].flat(), [position.value].flat()];
-    for (const [nth, { isDescending }] of orders.entries()) {
-      const order = compareValues(values[nth] ?? '', others[nth] ?? '');
-      if (order !== 0) return isDescending ? -order : order;
-    }
-    return hasAscendingIds({ order: orders }) ? own.id - position.id : position.id - own.id;
+    const sorted = ({ id, value }: IndexCursor) => ({ id, values: [value ?? []].flat() });
+    return compareSorted(orders, sorted(own), sorted(position));
   }
 
   forwards(length: number, after: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return this.#page(length, after, (wanted) => this.#query(wanted, after, length + 1));
+    return andThen(this.#lookedUp(length, after, false), (page) => page ?? this.#queried(length, after, false));
   }
 
   backwards(length: number, before: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return this.#page(length, before, (wanted) => reversed(this.#query(wanted, before, length + 1)));
+    return andThen(this.#lookedUp(length, before, true), (page) => page ?? this.#queried(length, before, true));
   }
 
-  readonly count = (): MaybePromise<number | null> => {
-    const { declarations, reader } = this.#context;
-    const { type, within } = this.#list;
-    const countedBy = (wanted: Wanted): Conditions =>
-      rightsOf(declarations).guardsOf(this.#query(wanted, null, 0)).length > 0 ? readable(wanted) : wanted.where;
-    if (countedBy(this.#sorted).length === 0 && within?.isIntact === true)
-      return reader.count(within.from, within.association);
-    const countOf = (wanted: Wanted): StoreQuery => {
-      const where = countedBy(wanted);
+  readonly count = (): MaybePromise<number | null> =>
+    andThen(this.#within?.lookups.count(this.#within.list), (count) => count ?? this.#queriedCount());
+
+  #queriedCount(): MaybePromise<number | null> {
+    const within = this.#within?.list ?? null;
+    const countOf = (plan: ListPlan): StoreQuery => {
+      const { type } = plan;
+      const where = plan.isGuarded ? readable(plan) : plan.where;
       return where.length === 0 && within === null
         ? { kind: 'count-of-type', type }
         : { kind: 'count-indexed', type, within, where };
     };
     return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
-  };
-
-  #query({ where, orders }: Wanted, start: IndexCursor | null, length: number): IndexedQuery {
-    const { type, within } = this.#list;
-    const order = orders.length > 1 ? orders : (orders[0] ?? (within && listOrder));
-    return {
-      kind: 'indexed',
-      type,
-      within,
-      where,
-      order,
-      after: start && { value: start.value, id: start.id },
-      length,
-    };
   }
 
-  #page(length: number, start: IndexCursor | null, queryOf: (wanted: Wanted) => StoreQuery): MaybePromise<Page<Edge>> {
-    return andThen(this.#ask(queryOf, start), ({ result, wanted }) => {
-      if (result.kind === 'too-many') throw tooMany(result.checked, wanted.where);
+  /** Null: the page needs a query. */
+  #lookedUp(first: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge> | null> {
+    const isSorted = this.#plan.orders.length > 0;
+    // The cursor of a sorted list may belong to a former order.
+    if (this.#within === null || (isSorted && start !== null)) return null;
+    const { list, lookups } = this.#within;
+    const after = start && inListOrder(start);
+    const ofOthers = isSorted ? null : lookups.pageOfOthers(list, { first, after }, isBackwards);
+    if (ofOthers !== null) return ofOthers;
+    return andThen(lookups.matches(list), (matches) => {
+      if (matches === null) return null;
+      const isAfter = ({ edge }: Match) => after === null || (isBackwards ? -1 : 1) * comparePositions(edge, after) > 0;
+      const rest = (isBackwards ? matches.toReversed() : matches).filter(isAfter);
+      const edges = rest.slice(0, first).map(({ edge, entity }) => listedEdge(this.#plan, entity, edge));
+      return { edges, hasNextPage: rest.length > first, hasPreviousPage: after !== null };
+    });
+  }
+
+  #queried(length: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge>> {
+    const within = this.#within?.list ?? null;
+    const after = start && { value: start.value, id: start.id };
+    const queryOf = ({ type, where, orders }: ListPlan): IndexedQuery => {
+      const order = orders.length > 1 ? orders : (orders[0] ?? (within && listOrder));
+      const query: IndexedQuery = { kind: 'indexed', type, within, where, order, after, length: length + 1 };
+      return isBackwards ? reversed(query) : query;
+    };
+    return andThen(this.#ask(queryOf, start), ({ result, plan }) => {
+      if (result.kind === 'too-many') throw tooMany(result.checked, plan.where);
       return andThen(entitiesOf(this.#context, idsIn(result)), (entities) =>
-        andThen(this.#edgesOf(entities.slice(0, length), wanted), (edges) => ({
+        andThen(this.#edgesOf(entities.slice(0, length), plan), (edges) => ({
           edges,
           hasNextPage: entities.length > length || isPartial(result),
           hasPreviousPage: start !== null,
@@ -213,63 +172,76 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
    * For stored data of 0.1.0: it sorts texts and enums by their values. So does this list while the index of their order is not built, and for a
    * cursor from before that.
    */
-  #ask(queryOf: (wanted: Wanted) => StoreQuery, start: IndexCursor | null): MaybePromise<Answer> {
-    const sorted = this.#sorted;
-    const byValue = (): Wanted => wantedOf(this.#args, this.#list, valueForm);
-    const ask = (wanted: Wanted): MaybePromise<Answer> =>
-      andThen(queryAnyLeader(this.#context.reader, queryOf(wanted)), (result) =>
-        result.kind === 'index-missing' && wanted === sorted && start?.order === undefined
+  #ask(queryOf: (plan: ListPlan) => StoreQuery, start: IndexCursor | null): MaybePromise<Answer> {
+    const sorted = this.#plan;
+    const byValue = (): ListPlan => sorted.withForm(valueForm);
+    const ask = (plan: ListPlan): MaybePromise<Answer> =>
+      andThen(queryAnyLeader(this.#context.reader, queryOf(plan)), (result) =>
+        result.kind === 'index-missing' && plan === sorted && start?.order === undefined
           ? ask(byValue())
-          : { result: available(result, this.#list.asked), wanted },
+          : { result: available(result, plan.asked), plan },
       );
     const isByValue =
       start !== null && start.order === undefined && orderKey(byValue().orders) !== orderKey(sorted.orders);
     return ask(isByValue ? byValue() : sorted);
   }
 
-  #edgesOf(entities: readonly (Entity | null)[], wanted: Wanted): MaybePromise<readonly Edge[]> {
-    const { asked } = this.#list;
-    let cursorAt: ReturnType<typeof cursorsOf> | undefined;
-    const withCursor = (entity: Entity): MaybePromise<Edge | null> =>
-      andThen(
-        this.#edgeOf(entity),
-        (edge) => edge && extended(edge, { cursor: () => (cursorAt ??= cursorsOf(asked, wanted))(entity, edge) }),
+  /** Without the entities that have left the list in the meantime. */
+  #edgesOf(entities: readonly (Entity | null)[], plan: ListPlan): MaybePromise<readonly Edge[]> {
+    const list = this.#within?.list;
+    const edgeOf = (entity: Entity): MaybePromise<Edge | null> =>
+      andThen<Edge | null, Edge | null>(
+        list ? this.#context.reader.association(list.from, list.association, entity.id) : edgeTo(entity),
+        (edge) => edge && listedEdge(plan, entity, edge),
       );
-    const edges = allOf(entities.map((entity) => entity && withCursor(entity)));
+    const edges = allOf(entities.map((entity) => entity && edgeOf(entity)));
     return andThen(edges, (all) => all.filter((edge) => edge !== null));
   }
 }
 
+function inListOrder({ value, id }: IndexCursor): ListPosition {
+  return { time: numberOf(String(value)), to: id };
+}
+
 /** A sorted list lacks entities whose value the client may not read. These conditions hold for all others. */
-function readable({ where, orders }: Wanted): Conditions {
+function readable({ where, orders }: ListPlan): Conditions {
   const conditions = orders.map(({ property, isOfAssociation = false }): Condition => {
     return { property, isOfAssociation, operator: '>=', values: [''] };
   });
   return [...where, ...conditions];
 }
 
-/** Returns the cursor of an entity in the list. */
-function cursorsOf(asked: Filterable, { orders, formOf }: Wanted): (entity: Entity, edge: Edge) => string {
-  if (orders.length === 0) return (_, edge) => encodeCursor(edge);
-  const valuesOf = orders.map(({ property: key, isOfAssociation = false }) => {
-    const found = [...asked.properties.values()].find(
-      (each) => formOf(each.property).key === key && each.isOfAssociation === isOfAssociation,
-    );
-    assert(found !== undefined, `the list is sorted by ${key}, which is one of its properties`);
-    const { property } = found;
-    const { valueOf } = formOf(property);
-    return {
-      isChanging: key !== property.name,
-      valueOf: (entity: Entity, edge: Edge) =>
-        valueOf(isOfAssociation ? valueIn(property, edge.properties) : valueOfEntity(property, entity)),
-    };
-  });
-  const [only] = valuesOf;
-  const separate = valuesOf.length > 1 || only?.isChanging === true ? { order: orderKey(orders) } : {};
-  return (entity, edge) => {
-    const [value = '', ...others] = valuesOf.map(({ valueOf }) => valueOf(entity, edge));
-    return encodeIndexCursor({ value: others.length === 0 ? value : [value, ...others], id: entity.id, ...separate });
-  };
+function listedEdge(plan: ListPlan, entity: Entity, edge: Edge): Edge {
+  return plan.orders.length === 0 ? edge : new SortedEdge(plan, entity, edge);
+}
+
+/** An edge whose cursor holds the values by which its list is sorted. */
+class SortedEdge implements Edge {
+  readonly time: number;
+  readonly to: EntityId;
+  readonly #plan: ListPlan;
+  readonly #entity: Entity;
+  readonly #edge: Edge;
+
+  constructor(plan: ListPlan, entity: Entity, edge: Edge) {
+    this.time = edge.time;
+    this.to = edge.to;
+    this.#plan = plan;
+    this.#entity = entity;
+    this.#edge = edge;
+  }
+
+  /** Large properties are parsed only when they are read. */
+  get properties(): Edge['properties'] {
+    return this.#edge.properties;
+  }
+
+  cursor(): string {
+    const { columns, orders } = this.#plan;
+    const [value = '', ...others] = columns.map(({ valueOf }) => valueOf(this.#entity, this.#edge));
+    const order = others.length > 0 || columns[0]?.isChanging === true ? orderKey(orders) : undefined;
+    return encodeIndexCursor({ value: others.length === 0 ? value : [value, ...others], id: this.to, order });
+  }
 }
 
 function orderKey(orders: readonly IndexOrder[]): string {

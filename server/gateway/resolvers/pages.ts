@@ -23,7 +23,7 @@ export const prefixLengthMax = 2_000;
 /** By what factor a longer prefix is requested if the page begins at an unknown distance after the end of the prefix. */
 const growth = 4;
 
-interface PageRequest {
+export interface PageRequest {
   readonly from: EntityId;
   readonly type: AssociationType;
   readonly first: number;
@@ -45,7 +45,7 @@ export function readPage(reader: GraphReader, request: PageRequest): MaybePromis
   const start = startOf(request);
   const needed = request.first + 1;
   const length = start === null ? needed : Math.min(growth * needed, Math.max(needed, prefixLengthMax));
-  return pageWithin(reader, { ...request, start }, length);
+  return pageWithin(reader, request, start, length);
 }
 
 /** Reads a page of the reversed list: `after` leaves the newer edges. The cached prefix answers if it can reach down to where the page begins. */
@@ -61,17 +61,20 @@ export function readPageBackwards(reader: GraphReader, request: PageRequest): Ma
   return andThen(within(first + 1), (result) => pageIn(result, first, after !== null));
 }
 
-type StartedRequest = PageRequest & { readonly start: ListPosition | null };
-
 /** Reads the page from the newest `length` edges, or from more if these do not cover it: the prefix grows while a client pages on. */
-function pageWithin(reader: GraphReader, request: StartedRequest, length: number): MaybePromise<Page<Association>> {
-  const { from, type, first, start } = request;
+function pageWithin(
+  reader: GraphReader,
+  request: PageRequest,
+  start: ListPosition | null,
+  length: number,
+): MaybePromise<Page<Association>> {
+  const { from, type, first } = request;
   return andThen(reader.list(from, type, length), (prefix) => {
     const offset = start === null ? 0 : edgesUpTo(prefix.edges, start);
     if (isCovered(prefix, offset, request)) return cut(prefix, offset, request);
     const longer = isReached(prefix, offset, start) ? offset + first + 1 : Math.min(growth * length, prefixLengthMax);
-    if (longer <= length || longer > prefixLengthMax) return pageOfStore(reader, request);
-    return pageWithin(reader, request, longer);
+    if (longer <= length || longer > prefixLengthMax) return pageOfStore(reader, request, start);
+    return pageWithin(reader, request, start, longer);
   });
 }
 
@@ -117,8 +120,12 @@ function cut(prefix: ListPrefix, offset: number, { first, since = null }: PageRe
   return { edges: inTime.slice(0, first), hasNextPage: inTime.length > first, hasPreviousPage: offset > 0 };
 }
 
-function pageOfStore(reader: GraphReader, request: StartedRequest): MaybePromise<Page<Association>> {
-  const { from, type, first, after, since = null, until = null, start } = request;
+function pageOfStore(
+  reader: GraphReader,
+  request: PageRequest,
+  start: ListPosition | null,
+): MaybePromise<Page<Association>> {
+  const { from, type, first, after, since = null, until = null } = request;
   const found = reader.query({ kind: 'page', from, type, after, since, until, length: first + 1 });
   return andThen(found, (result) => pageIn(result, first, start !== null));
 }

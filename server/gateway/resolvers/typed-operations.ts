@@ -31,7 +31,8 @@ import type { InputIds, TypedInput, TypedOperations } from './input-operations.t
 import { entityByKey } from './queries.ts';
 import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
 import { aggregateResolvers } from './aggregates.ts';
-import { listOfType, type ListArguments } from './filtered-list.ts';
+import { listOfType } from './filtered-list.ts';
+import type { ListArguments } from './list-plan.ts';
 
 export function typedResolvers(known: KnownDefinitions): ResolverMap {
   const merged = new Map<string, FieldResolvers>();

@@ -69,6 +69,10 @@ export class MemoryReadSession implements ReadSession {
     return this.#look(`list ${from} ${type}`, length, () => this.#state.graph.list(from, type, length));
   }
 
+  cachedCount(): undefined {
+    return undefined;
+  }
+
   queryIfIndexed(): undefined {
     return undefined;
   }

@@ -24,12 +24,6 @@ export function withProperties<Made extends Holder>(made: Made, text: string): M
   return Object.defineProperty(made, 'properties', { enumerable: true, get: () => parseLarge(text) });
 }
 
-/** A copy with more fields. Unlike `...`, this does not parse large properties. */
-export function extended<Held extends Holder, More extends object>(holder: Held, more: More): Held & More {
-  const text = texts.get(holder);
-  return text === undefined ? { ...holder, ...more } : withProperties({ ...withoutProperties(holder), ...more }, text);
-}
-
 /** A copy whose properties are empty. Those of the original are not parsed for it. */
 export function withoutProperties<Held extends Holder>(holder: Held): Held {
   const fields = Object.keys(holder).map((name) => [

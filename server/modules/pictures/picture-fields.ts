@@ -4,6 +4,7 @@ import { builtInName, presentName } from '#server/declarations/later-files.ts';
 import { isEntityType, itemOf, namedType } from '#server/declarations/type-nodes.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
+import { oncePerRun } from '#server/gateway/context/once-per-run.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { entityResolvers } from '#server/gateway/resolvers/entity-fields.ts';
 import { joined, type Resolver, type ResolverMap } from '#server/gateway/resolvers/resolver.ts';
@@ -20,6 +21,8 @@ interface Details {
   readonly holder: Entity['id'];
   readonly url: string;
   readonly size: PictureSize | null;
+  /** Undefined: they have not been read. */
+  dimensions: MaybePromise<Dimensions | null> | undefined;
 }
 
 function pictureProperties(known: KnownDefinitions) {
@@ -75,7 +78,7 @@ export const detailsResolvers: ResolverMap = {
 function eachPicture(type: ObjectTypeDefinitionNode, name: string, show: (details: Details) => unknown): Resolver {
   const usual = oncePer((declarations: Declarations) => {
     const declaration = typeNamed(declarations.entities, type.name.value);
-    return declaration ? entityResolvers(type, declaration, declarations) : {};
+    return declaration ? entityResolvers(type, declaration, declarations)[name] : undefined;
   });
   return (entity: Entity, args: { readonly size?: string | null }, context, info) => {
     const asked = args.size?.toLowerCase() ?? '';
@@ -85,24 +88,31 @@ function eachPicture(type: ObjectTypeDefinitionNode, name: string, show: (detail
       if (key === null) return null;
       return andThen(addressOf(key, entity, context), (address) => {
         const url = size === null ? address : `${address}${address.includes('?') ? '&' : '?'}size=${size}`;
-        return show({ key, holder: entity.id, size, url });
+        return show({ key, holder: entity.id, size, url, dimensions: undefined });
       });
     };
-    return andThen(usual(context.declarations)[name]?.(entity, {}, context, info), (value) =>
+    return andThen(usual(context.declarations)?.(entity, {}, context, info), (value) =>
       Array.isArray(value) ? allOf(value.map(one)) : one(value),
     );
   };
 }
 
+/** A secret never changes, so a cached part need not depend on it. */
+const secretOfRun = oncePerRun((_: null, { unfiltered }) => readSecret(unfiltered));
+
 function addressOf(key: string, { id: holder }: Entity, context: OperationContext): MaybePromise<string> {
   if (!isPrivateKey(key)) return pictureAddress(key);
   const untilMs = context.endOfPeriod(addressPeriodMs) + addressPeriodMs;
-  return andThen(readSecret(context.unfiltered), (secret) =>
+  return andThen(secretOfRun(null, context), (secret) =>
     secret === null ? pictureAddress(key) : signedAddress({ key, holder, untilMs }, secret),
   );
 }
 
-function dimensionsOf(
+function dimensionsOf(details: Details, context: OperationContext): MaybePromise<Dimensions | null> {
+  return (details.dimensions ??= readDimensions(details, context));
+}
+
+function readDimensions(
   { key, holder, size }: Details,
   { unfiltered }: OperationContext,
 ): MaybePromise<Dimensions | null> {

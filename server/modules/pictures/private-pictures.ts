@@ -2,10 +2,11 @@
  * What an entity stores of a private picture is no secret, and gives no right. Reading the file needs a signed address, which only the field of a property
  * makes. Putting it into a property needs proof that one has the file: the lease of a picture names who has sent it.
  */
-import { createHmac, hash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { Hmac } from './hmac.ts';
 import { pictureAddress, picturesIn, signingKey } from './stored-pictures.ts';
 
 /** Addresses stay the same for this long, so that browsers can cache the files. They are valid for one more period. */
@@ -53,8 +54,12 @@ export function isGranted(reader: Reader, grant: SignedGrant): MaybePromise<bool
   });
 }
 
+/** With the secret that was used last. A cluster has only one. */
+let hmac: Hmac | undefined;
+
 function signatureOf({ key, holder, untilMs }: Grant, secret: string): string {
-  return createHmac('sha256', secret).update(`${key} ${holder} ${untilMs}`).digest('base64url');
+  if (hmac?.secret !== secret) hmac = new Hmac(secret);
+  return hmac.of(`${key} ${holder} ${untilMs}`);
 }
 
 /** How a lease names a client that rules bind. The id of a person counts first, since their name can pass to somebody else. */
