@@ -2,8 +2,9 @@
 // Method: the mutation `run` evaluates the expression that it is given.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { typesCommand } from '#server/command-line/check-command.ts';
+import { Mailbox } from '#server/functions/mailbox.ts';
 import { appWith, change, codeOf, inTime } from './testing/app-with-functions.ts';
 
 const schema = `
@@ -164,4 +165,23 @@ test('a long list is counted if its owner decides, and a large deletion counts a
   const after = `graph.deleteClub({ id: club });
     [me.clubs.count, codeOf(() => graph.deleteNote({ id: ${secret} })), ...[me, bob].map((id) => codeOf(() => graph.updatePerson({ id, email: null })))]`;
   expect(await ada(after)).toEqual([0, 'NOT_FOUND', 'done', 'FORBIDDEN']);
+});
+
+test('reads that are answered ahead keep the rights of each request, and follow changes', async () => {
+  const { bob } = await chessClub();
+  const sent = vi.spyOn(Mailbox.prototype, 'send');
+  onTestFinished(() => sent.mockRestore());
+  const messagesFor = async (code: string, result: unknown): Promise<number> => {
+    sent.mockClear();
+    expect(await bob(code)).toEqual(result);
+    return sent.mock.calls.length;
+  };
+  const banned = 'club(club).banned.has(eve)';
+  const unguessed = await messagesFor(`operator.${banned}`, true);
+  await vi.waitFor(async () => expect(await messagesFor(`operator.${banned}`, true)).toBe(unguessed - 2), {
+    timeout: 20_000,
+  });
+  expect(await bob(`graph.${banned}`)).toBe(false);
+  expect(await bob('[me.notes.count, me.notes.count]')).toEqual([0, 0]);
+  expect(await bob('[me.notes.count, graph.createNote({ club, author: me }) && me.notes.count]')).toEqual([0, 1]);
 });

@@ -4,12 +4,17 @@ import { entityTypes } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { scalars } from '#server/gateway/execution/scalars.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { describe } from './given-values.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
 /** The members of every entity beside its id that `{ ...tool }` copies. They are no mistake of the author. */
 const copiedMembers: ReadonlySet<string> = new Set(['type', 'createdAt', 'updatedAt']);
+
+const typesByName = oncePer(
+  (fields: readonly InputValueDefinitionNode[]) => new Map(fields.map(({ name, type }) => [name.value, type])),
+);
 
 /**
  * Unlike a client, a function may give an object with an id for an id, an id for an input that needs nothing else, and a number for a time.
@@ -42,21 +47,22 @@ export class FunctionInputs {
   }
 
   #object(given: unknown, fields: readonly InputValueDefinitionNode[], path: string): Values {
-    const hasId = fields.some(({ name }) => name.value === 'id');
+    const types = typesByName(fields);
+    const hasId = types.has('id');
     const value = hasId && typeof given === 'string' ? { id: given } : given;
     if (!isObject(value)) throw new GraphError('BAD_INPUT', `${path} must be an object, not ${describe(value)}`);
     if (hasId && (value['id'] ?? null) === null) throw new GraphError('BAD_INPUT', `${path}.id is required`);
-    const members = Object.entries(value).flatMap(([name, member]) => {
-      const field = fields.find((each) => each.name.value === name);
-      if (field !== undefined) return [[name, this.#value(member, field.type, `${path}.${name}`)] as const];
-      if (hasId && (copiedMembers.has(name) || this.#isCopiedProperty(value, name))) return [];
-      const names = fields.map((each) => each.name.value).join(', ');
-      throw new GraphError(
-        'BAD_INPUT',
-        `${path} has no field ${JSON.stringify(name.slice(0, 100))}; there are ${names}`,
-      );
-    });
-    return Object.fromEntries(members);
+    const members: Record<string, unknown> = {};
+    for (const name of Object.keys(value)) {
+      const type = types.get(name);
+      if (type !== undefined) members[name] = this.#value(value[name], type, `${path}.${name}`);
+      else if (!hasId || !(copiedMembers.has(name) || this.#isCopiedProperty(value, name)))
+        throw new GraphError(
+          'BAD_INPUT',
+          `${path} has no field ${JSON.stringify(name.slice(0, 100))}; there are ${[...types.keys()].join(', ')}`,
+        );
+    }
+    return members;
   }
 
   /** A copy of an entity may stand where only its id is needed, as in `{ ...user, role }` for a membership. */

@@ -11,6 +11,7 @@ import { loadFile } from './functions-file.ts';
 import { GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values.ts';
 import { GraphObjects } from './graph-objects.ts';
 import { Mailbox, type MailboxEnd } from './mailbox.ts';
+import { requestText, type EarlyAnswer, type RequestWithRights } from './messages.ts';
 import type { AskedJob, FromFunction, FunctionCall, Moment, SentChange, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
 
@@ -30,22 +31,39 @@ const jobCharactersMax = 4_000_000;
 const { mailbox, file: appFile, outline } = workerData as FunctionThreadStart;
 const leader = new Mailbox<FromFunction, ToFunction>(mailbox);
 let requests = 0;
+/** The answers that came with the last message of the leader, and how many of them the function has used. */
+let ahead: { readonly early: readonly EarlyAnswer[]; used: number } = { early: [], used: 0 };
 
 const askAs =
   (isOperator: boolean): Ask =>
-  (request) => {
-    const number = ++requests;
-    leader.send({ kind: 'request', request, number, isOperator });
-    for (;;) {
-      const answer = leader.receive(Infinity);
-      // An earlier answer is left over if the stack of the function overflowed before it was read.
-      if (answer === null || !('to' in answer) || answer.to !== number) continue;
-      if (answer.kind === 'unknown') throw new ValueUnknown();
-      if (answer.kind === 'refused') throw Object.assign(new GraphRefusal(answer.code, answer.message), answer.details);
-      // The leader answers each kind of request as `Answers` says.
-      return answer.value as never;
-    }
-  };
+  // The leader answers each kind of request as `Answers` says.
+  (request) =>
+    valueFor({ request, isOperator }) as never;
+
+function valueFor(asked: RequestWithRights): unknown {
+  const next = ahead.early[ahead.used];
+  if (next === undefined || next[0] !== requestText(asked)) return askLeader(asked);
+  ahead.used += 1;
+  return JSON.parse(next[1]);
+}
+
+function askLeader({ request, isOperator }: RequestWithRights): unknown {
+  const { used } = ahead;
+  // The request may change the graph.
+  ahead = { early: [], used: 0 };
+  const number = ++requests;
+  leader.send({ kind: 'request', request, isOperator, number, used });
+  for (;;) {
+    const message = leader.receive(Infinity);
+    // An earlier answer is left over if the stack of the function overflowed before it was read.
+    if (message === null || !('to' in message) || message.to !== number) continue;
+    const { answer, early } = message;
+    ahead = { early, used: 0 };
+    if (answer.kind === 'unknown') throw new ValueUnknown();
+    if (answer.kind === 'refused') throw Object.assign(new GraphRefusal(answer.code, answer.message), answer.details);
+    return answer.value;
+  }
+}
 
 const { app, loaded } = await loadFile(appFile);
 
@@ -172,5 +190,8 @@ process.exit = () => {
 parentPort?.postMessage({ loadedFile: loaded }, []);
 for (;;) {
   const message = leader.receive(Infinity);
-  if (message?.kind === 'call' || message?.kind === 'trigger') leader.send(answerTo(message));
+  if (message === null || !('call' in message)) continue;
+  leader.beginExchange();
+  ahead = { early: message.early, used: 0 };
+  leader.send(answerTo(message.call));
 }

@@ -1,6 +1,7 @@
 import { on } from 'node:events';
 import { basename, extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { LRUCache } from 'lru-cache';
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { WrongResult } from '#server/gateway/resolvers/function-results.ts';
@@ -26,11 +27,12 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionThreadStart } from './function-thread.ts';
-import { answerOf, entitiesPerMessageMax, sentEntity, type Writes } from './graph-answers.ts';
+import { answerOf, earlyAnswerOf, entitiesPerMessageMax, sentEntity, type Writes } from './graph-answers.ts';
 import { LateRuns, pauseMs } from './late-runs.ts';
 import { Mailbox, mailboxEnds } from './mailbox.ts';
 import type { Answer, AskedJob, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
+import { ReadAhead, type Step } from './read-ahead.ts';
 import { functionMsMax, TimeLimit } from './time-limit.ts';
 
 const loadMsMax = 20_000;
@@ -38,6 +40,8 @@ const loadMsMax = 20_000;
 const heapMbMax = 256;
 /** How many missing values one run collects. The next run finds the others. */
 const missingMax = 10_000;
+/** Triggers that run together count as one function, so there can be many. */
+const rememberedFunctionsMax = 1_000;
 const threadFile = new URL(`function-thread${extname(import.meta.url)}`, import.meta.url);
 
 export interface FunctionsOptions {
@@ -70,6 +74,8 @@ export class FunctionsOfApp implements AppFunctions {
   readonly #names: ReadonlySet<string>;
   /** By the names of functions, so there are few. */
   readonly #lateRuns = new Map<string, LateRuns>();
+  /** What each function has read in its last runs. */
+  readonly #steps = new LRUCache<string, Step[]>({ max: rememberedFunctionsMax, memoMethod: () => [] });
   /** By the command. */
   readonly #limits = new WeakMap<FunctionContext, TimeLimit>();
   #thread: Thread;
@@ -176,18 +182,25 @@ export class FunctionsOfApp implements AppFunctions {
     const { mailbox } = this.#thread;
     const writes = call.kind === 'call' ? this.#options.writes : null;
     const voided = new VoidedRun();
-    mailbox.send(call);
+    const accessOf = (isOperator: boolean) => ({
+      context,
+      writes,
+      caller: call.kind === 'trigger' || isOperator ? null : context.caller,
+    });
+    const ahead = new ReadAhead(this.#steps.memo(name), call, ({ request, isOperator }) =>
+      earlyAnswerOf(request, accessOf(isOperator)),
+    );
+    mailbox.beginExchange();
+    mailbox.send({ call, early: ahead.guess() });
     // The time is checked before each message, since a function may send them without end.
     for (let untilMs = limit.untilMs(); untilMs !== null; untilMs = limit.untilMs()) {
       const message = mailbox.receive(untilMs);
       if (message === null) continue;
       if (message.kind === 'log') this.#options.log.info({ function: name }, message.text);
       else if (message.kind === 'request') {
-        const caller = call.kind === 'trigger' || message.isOperator ? null : context.caller;
-        mailbox.send({
-          ...voided.answer(() => answerOf(message.request, { context, writes, caller })),
-          to: message.number,
-        });
+        const answer = voided.answer(() => answerOf(message.request, accessOf(message.isOperator)));
+        if (!voided.isVoid) ahead.learn(message, answer.kind === 'answer' ? answer.value : null, message.used);
+        mailbox.send({ answer, to: message.number, early: voided.isVoid ? [] : ahead.guess() });
       } else {
         voided.throwReason();
         return message;
@@ -278,6 +291,10 @@ export class FunctionsOfApp implements AppFunctions {
 class VoidedRun {
   readonly #missing: CacheKey[] = [];
   #reason: { readonly error: unknown } | null = null;
+
+  get isVoid(): boolean {
+    return this.#reason !== null || this.#missing.length > 0;
+  }
 
   answer(find: () => Extract<Answer, { kind: 'answer' }>['value']): Answer {
     if (this.#reason !== null || this.#missing.length >= missingMax) return { kind: 'unknown' };

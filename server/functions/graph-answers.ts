@@ -18,7 +18,7 @@ import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { FunctionInputs } from './function-inputs.ts';
 import { rightsHint } from './given-values.ts';
-import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
+import type { Answers, AnswerValue, ListName, GraphRequest, SentEntity } from './messages.ts';
 
 /** How many entities one message holds. The leader checks the time between messages, and an entity may have 16 kB. */
 export const entitiesPerMessageMax = 100;
@@ -46,7 +46,7 @@ interface Access {
 }
 
 /** Throws Refusal, GraphError and KeysMissing. */
-export function answerOf(request: GraphRequest, access: Access): Answers[GraphRequest['kind']] {
+export function answerOf(request: GraphRequest, access: Access): AnswerValue {
   try {
     return findAnswer(request, access);
   } catch (error) {
@@ -58,7 +58,20 @@ export function answerOf(request: GraphRequest, access: Access): Answers[GraphRe
   }
 }
 
-function findAnswer(request: GraphRequest, access: Access): Answers[GraphRequest['kind']] {
+/** The answer to a read that the function may never make, so it leaves no trace. Undefined: the function has to ask. */
+export function earlyAnswerOf(request: GraphRequest, access: Access): AnswerValue | undefined {
+  const { draft, progress } = access.context.now;
+  // During a large deletion, a read can begin a walk or make the command wait.
+  if (draft.deletions.length > 0 || progress.leader?.isDeleting === true) return undefined;
+  try {
+    return findAnswer(request, access);
+  } catch {
+    // If the function makes this read, it gets the error then.
+    return undefined;
+  }
+}
+
+function findAnswer(request: GraphRequest, access: Access): AnswerValue {
   const { context, writes } = access;
   switch (request.kind) {
     case 'entity':

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 
 /** One end of a connection between two threads. It can be passed to a thread, with its port in the transfer list. */
@@ -18,8 +19,11 @@ export function mailboxEnds(): readonly [MailboxEnd, MailboxEnd] {
   ];
 }
 
-/** A thread wakes faster if it polls for the next message a little while before it sleeps. */
-const pollsMax = 2_000;
+/**
+ * A thread gets the next message sooner if it polls a little while before it sleeps. But if both threads share a core, polling only holds up the
+ * other one, and a request costs four times as much. So they poll only in a long exchange, which could otherwise run out of time.
+ */
+const longExchange = { messages: 16, polls: availableParallelism() > 1 ? 2_000 : 0 };
 
 /**
  * Messages between two threads that block while they wait for each other. Only the port tells whether there is a message. The end of
@@ -27,12 +31,18 @@ const pollsMax = 2_000;
  */
 export class Mailbox<Sent, Received> {
   readonly #end: MailboxEnd;
+  #sentInExchange = 0;
 
   constructor(end: MailboxEnd) {
     this.#end = end;
   }
 
+  beginExchange(): void {
+    this.#sentInExchange = 0;
+  }
+
   send(message: Sent): void {
+    this.#sentInExchange += 1;
     const { counts, own, port } = this.#end;
     port.postMessage(message);
     Atomics.add(counts, own, 1);
@@ -43,6 +53,7 @@ export class Mailbox<Sent, Received> {
   receive(untilMs: number): Received | null {
     const { counts, own, port } = this.#end;
     const other = 1 - own;
+    const pollsMax = this.#sentInExchange > longExchange.messages ? longExchange.polls : 0;
     for (;;) {
       // Read before the port, so that a message that arrives in between ends the wait.
       const count = Atomics.load(counts, other);

@@ -43,13 +43,19 @@ export type FunctionCall = Moment &
   );
 
 export type Answer =
-  | { readonly kind: 'answer'; readonly value: Answers[GraphRequest['kind']] }
+  | { readonly kind: 'answer'; readonly value: AnswerValue }
   /** The run does not count, usually because a value must be loaded first. */
   | { readonly kind: 'unknown' }
   | { readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string; readonly details: RefusalDetails };
 
-/** `to`: the number of the request. */
-export type ToFunction = FunctionCall | (Answer & { readonly to: number });
+/** The answer to a read that the function is likely to make (`read-ahead.ts`). As JSON, so that two answers share no object. */
+export type EarlyAnswer = readonly [requestText: string, json: string];
+
+/** `to`: the number of the request. `early`: for the next reads, in their order. */
+export type ToFunction = { readonly early: readonly EarlyAnswer[] } & (
+  | { readonly call: FunctionCall }
+  | { readonly answer: Answer; readonly to: number }
+);
 
 export interface ListName {
   readonly id: string;
@@ -69,6 +75,19 @@ export type GraphRequest =
   | { readonly kind: 'text'; readonly reference: TextReference }
   /** `input`: as JSON. */
   | { readonly kind: 'mutate'; readonly name: string; readonly input: string };
+
+export interface RequestWithRights {
+  readonly request: GraphRequest;
+  /** It comes from `graph.operator`, or from an object that this has returned. */
+  readonly isOperator: boolean;
+}
+
+/** Requests with the same text have the same answer, until the graph changes. */
+export function requestText({ request, isOperator }: RequestWithRights): string {
+  return JSON.stringify([isOperator, ...Object.values(request)]);
+}
+
+export type AnswerValue = Answers[GraphRequest['kind']];
 
 /** The answer to each kind of request. */
 export interface Answers {
@@ -91,8 +110,8 @@ export interface AskedJob {
 }
 
 export type FromFunction =
-  /** `isOperator`: it comes from `graph.operator`, or from an object that this has returned. */
-  | { readonly kind: 'request'; readonly request: GraphRequest; readonly number: number; readonly isOperator: boolean }
+  /** `used`: how many of the last early answers the function has used. */
+  | (RequestWithRights & { readonly kind: 'request'; readonly number: number; readonly used: number })
   | { readonly kind: 'log'; readonly text: string }
   /** `result`: the ids of entities, or any other value as JSON. */
   | { readonly kind: 'done'; readonly result: readonly string[] | string; readonly jobs: readonly AskedJob[] }
