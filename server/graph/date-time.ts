@@ -4,9 +4,10 @@ const daysOfMonth = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /** Whether a text is a date and time in RFC 3339 format, on a day that exists. Leap seconds are refused: most clients cannot read them. */
 export function isDateTime(text: string): boolean {
-  const match = pattern.exec(text);
-  if (match === null) return false;
-  const [year, month, day] = match.slice(1, 4).map(Number) as [number, number, number];
+  if (!pattern.test(text)) return false;
+  const day = Number(text.slice(8, 10));
+  if (day <= 28) return true;
+  const [year, month] = [Number(text.slice(0, 4)), Number(text.slice(5, 7))];
   const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   return day <= (daysOfMonth[month - 1] ?? 0) + (month === 2 && isLeapYear ? 1 : 0);
 }

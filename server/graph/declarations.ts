@@ -181,7 +181,7 @@ export function joinTypes(types: Iterable<EntityType>): string {
 }
 
 export function typesIn(types: string): readonly EntityType[] {
-  return types.split(separator);
+  return types.includes(separator) ? types.split(separator) : [types];
 }
 
 /** Whether an entity of this type can be at an end with these types. */

@@ -193,7 +193,7 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
   const lists = Map.groupBy(edges.toSorted(comparePositions), ({ from, type }) => `${from} ${type}`);
   const listOf = (from: EntityId, type: string) => lists.get(`${from} ${type}`) ?? [];
   const byId = new Map(entities.map((entity) => [entity.id, entity]));
-  const resultsOf = oncePer((_condition: Condition) => new Map<string, boolean | undefined>());
+  const resultsOf = oncePer((_condition: Condition) => new Map<EntityId | string, boolean | undefined>());
   const graph: ScannedGraph = {
     once: (condition, part, search) =>
       resultsOf(condition).get(part) ?? resultsOf(condition).set(part, search()).get(part),

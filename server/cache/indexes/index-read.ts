@@ -104,7 +104,7 @@ export class IndexRead implements ScannedGraph {
   /** `edge`: by which the entity is listed, if a condition is about that. */
   meets(id: EntityId, where: Conditions, edge: Association | null = null): Truth {
     if (where.length === 0) return true;
-    this.#scan ??= new Scan(this.graph.declarations, this);
+    this.#scan ??= new Scan(this.graph.declarations, this, { isFrozen: true });
     if (!this.charge(this.#weight / 4)) return undefined;
     if (edge === null) return this.#scan.holdsFor(id, where);
     const entity = this.entity(id);

@@ -7,7 +7,7 @@ import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
-import { sortKey, wordKey } from './sort-keys.ts';
+import { idValue, sortKey, wordKey } from './sort-keys.ts';
 
 export type IndexedValues = readonly (JsonValue | undefined)[];
 
@@ -48,36 +48,66 @@ export function columnOf(
   return declaredIndex(declarations, { type: isOfAssociation ? association : type, property, isOfAssociation });
 }
 
-/** One row for each entity, sorted by its group and then by the orders. */
+/**
+ * One row for each entity, sorted by its group and then by the orders. `carried`: ascending columns that are compared without reading the entity. In
+ * the key they follow the id, so they leave the order as it is.
+ */
 export function sortedShape(
   holders: Holders,
   groups: readonly IndexOrder[],
   sorted: Pick<IndexedQuery, 'order' | 'isOldestFirst'>,
+  carried: readonly IndexOrder[] = [],
 ): IndexShape {
-  const orders = ordersOf(sorted);
+  const sign = hasAscendingIds(sorted) ? 1 : -1;
   let name = sorted.isOldestFirst === true ? `${holders.type} oldest` : holders.type;
-  const columns = [...groups, ...orders].map((order, nth) => {
-    const { isDescending, isOfAssociation = false } = order;
-    const column = columnOf(holders, order);
-    assert(column !== undefined, 'each column has a declared index');
-    name += ` ${nth < groups.length ? '=' : isDescending ? '-' : '+'}${isOfAssociation ? '>' : ''}${order.property}`;
-    return { property: column.property, form: column.form, isDescending, isOfAssociation };
-  });
+  const columns: Column[] = [];
+  const add = (order: IndexOrder, mark: string): void => {
+    name += ` ${mark}${order.isOfAssociation ? '>' : ''}${order.property}`;
+    columns.push(propertyColumn(holders, order));
+  };
+  for (const group of groups) add(group, '=');
+  for (const order of ordersOf(sorted)) add(order, order.isDescending ? '-' : '+');
+  if (carried.length > 0) columns.push(idColumn(sign));
+  for (const each of carried) add(each, '?');
   return {
     name,
     type: holders.type,
     groupedBy: groups.length,
-    sign: hasAscendingIds(sorted) ? 1 : -1,
+    sign,
     needsEdge: columns.some(({ isOfAssociation }) => isOfAssociation),
-    valuesOf: (entity, edge) =>
-      columns.map(({ property, isOfAssociation }) => {
-        if (!isOfAssociation) return valueOfEntity(property, entity);
-        return property === edgeTime ? edge?.time : valueIn(property, edge?.properties ?? {});
-      }),
+    valuesOf: (entity, edge) => columns.map(({ read }) => read(entity, edge)),
     keysOf: (values) => {
-      const stored = columns.map(({ form }, nth) => form.valueOf(values[nth]));
+      const stored = columns.map(({ encode }, nth) => encode(values[nth]));
       return [sortKey(stored, columns)];
     },
+  };
+}
+
+interface Column {
+  readonly isDescending: boolean;
+  readonly isOfAssociation: boolean;
+  readonly read: (entity: Entity, edge: Association | null) => JsonValue | undefined;
+  readonly encode: (value: JsonValue | undefined) => string;
+}
+
+function propertyColumn(holders: Holders, order: IndexOrder): Column {
+  const { isDescending, isOfAssociation = false } = order;
+  const declared = columnOf(holders, order);
+  assert(declared !== undefined, 'each column has a declared index');
+  const { property, form } = declared;
+  const read: Column['read'] = (entity, edge) => {
+    if (!isOfAssociation) return valueOfEntity(property, entity);
+    return property === edgeTime ? edge?.time : valueIn(property, edge?.properties ?? {});
+  };
+  return { isDescending, isOfAssociation, read, encode: form.valueOf };
+}
+
+function idColumn(sign: 1 | -1): Column {
+  return {
+    isDescending: false,
+    isOfAssociation: false,
+    read: ({ id }) => id,
+    encode: (id) => idValue(Number(id), sign),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Answers sorted and filtered lists, and their counts. It must agree with `server/store/index-branches.ts`. */
 import { bound } from '#server/graph/bound.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { ordersOf } from '#server/graph/query/indexed-query.ts';
+import { isAboutEdge, ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
 import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { Truth } from '#server/graph/query/scan.ts';
@@ -32,6 +32,7 @@ interface Start {
 interface Candidates {
   readonly sources: readonly Source[];
   readonly mayOverlap: boolean;
+  readonly accepts: SortedRanges['accepts'];
   /** What is still to be checked. */
   readonly where: Conditions;
 }
@@ -47,7 +48,7 @@ export function countOfList(read: IndexRead, counted: IndexedCountQuery, plan: P
   const query: IndexedQuery = { ...counted, kind: 'indexed', order, after: null, length: Infinity };
   const candidates = candidatesOf(read, query, plan);
   const count = candidates.sources.reduce((sum, source) => sum + source.count(), 0);
-  if (candidates.where.length === 0 && !candidates.mayOverlap) return count;
+  if (candidates.where.length === 0 && candidates.accepts === null && !candidates.mayOverlap) return count;
   const steps = candidates.where.length === 0 ? count / rowsPerStep : count;
   return read.affords(steps) ? matching(read, query, candidates).length : 0;
 }
@@ -56,7 +57,7 @@ export function countOfList(read: IndexRead, counted: IndexedCountQuery, plan: P
 function matching(
   read: IndexRead,
   { within, length }: IndexedQuery,
-  { sources, where }: Candidates,
+  { sources, accepts, where }: Candidates,
 ): readonly EntityId[] {
   const ids: EntityId[] = [];
   if (!read.isAnswered || length === 0) return ids;
@@ -68,6 +69,7 @@ function matching(
   const all = sources.map((source) => source.rows());
   for (const row of (all.length === 1 ? all[0] : undefined) ?? merged(all)) {
     if (!read.charge(1 / rowsPerStep)) break;
+    if (accepts?.(row) === false) continue;
     if (meets(idOf(row)) !== false && ids.push(idOf(row)) === length) break;
   }
   return ids;
@@ -80,17 +82,18 @@ function candidatesOf(read: IndexRead, query: IndexedQuery, plan: Plan): Candida
 }
 
 function candidatesFrom(read: IndexRead, query: IndexedQuery, start: Start | null): Candidates {
-  if (!read.isAnswered) return { sources: [], mayOverlap: false, where: [] };
+  if (!read.isAnswered) return { sources: [], mayOverlap: false, accepts: null, where: [] };
   const ranges = new SortedRanges(read, query);
   if (start === null) {
     const sources = query.within === null ? ranges.ofType() : ranges.ofList(query.within);
-    return { sources, mayOverlap: false, where: ranges.rest };
+    return { sources, mayOverlap: false, accepts: ranges.accepts, where: ranges.rest };
   }
   const { lists, ids, met } = start;
   const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
   return {
     sources: [...ranges.ofIds(ids), ...lists.flatMap((list) => ranges.ofList(list))],
     mayOverlap: !hasOneOwner && lists.length + Math.sign(ids.length) > 1,
+    accepts: ranges.accepts,
     where: ranges.rest.filter((condition) => condition !== met),
   };
 }
@@ -149,22 +152,4 @@ function isRange(condition: Condition): boolean {
 
 function isSingle({ graph }: IndexRead, association: string): boolean {
   return graph.declarations.associations?.get(association)?.single === true && !graph.wasList(association);
-}
-
-/** Whether a condition needs the association by which the entity is listed. */
-function isAboutEdge(condition: Condition): boolean {
-  switch (condition.kind) {
-    case undefined:
-      return condition.isOfAssociation === true;
-    case 'time':
-      return true;
-    case 'any':
-      return condition.of.some((where) => where.some(isAboutEdge));
-    case 'not':
-      return condition.where.some(isAboutEdge);
-    case 'ids':
-    case 'type':
-    case 'associated':
-      return false;
-  }
 }

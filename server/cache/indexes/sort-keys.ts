@@ -43,3 +43,30 @@ export function rangeOfPrefix(prefix: string): Range {
 export function wordKey(word: string): string {
   return /^[ -~]{0,12}$/.test(word) ? word : Buffer.from(word).toString('latin1');
 }
+
+/** Digits to the base 128, which are enough for the 53 bits of an id. */
+const idDigits = Array.from({ length: 8 }, () => 0);
+
+/** A value that sorts as the ids do if they are multiplied by `sign`. */
+export function idValue(id: number, sign: 1 | -1): string {
+  for (let nth = idDigits.length - 1, rest = id; nth >= 0; nth--, rest = Math.floor(rest / 128))
+    idDigits[nth] = sign > 0 ? rest % 128 : 127 - (rest % 128);
+  return String.fromCharCode(...idDigits);
+}
+
+/**
+ * Compares one of the last values of a key with the key of one value. `later`: how many values follow it. These, the value itself and the one before
+ * it must be ascending.
+ */
+export function compareFromEnd(key: string, later: number, other: string): number {
+  let start = key.length;
+  for (let nth = 0; nth <= later; nth++) {
+    do start--;
+    while (start > 0 && key.charCodeAt(start - 1) !== 0);
+  }
+  for (let at = 0; at < other.length; at++) {
+    const difference = key.charCodeAt(start + at) - other.charCodeAt(at);
+    if (difference !== 0) return difference;
+  }
+  return 0;
+}

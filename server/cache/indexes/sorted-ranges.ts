@@ -8,7 +8,7 @@ import type { IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query
 import { reasons, type IndexRead } from './index-read.ts';
 import { columnOf, keysIn, sortedShape, type IndexShape } from './index-shapes.ts';
 import { defineIndex, type OrderedIndex } from './ordered-index.ts';
-import { rangeOfPrefix, sortKey } from './sort-keys.ts';
+import { compareFromEnd, idValue, rangeOfPrefix, sortKey } from './sort-keys.ts';
 import { compareRows, isWithin, narrowed, type Range, type Row } from './sorted-rows.ts';
 
 /** A list with at most so many edges is sorted when it is read, and gets no index. */
@@ -18,6 +18,8 @@ const headLength = bound(500, { small: 6 });
 /** The most groups that one query reads, by `in`. */
 const groupsMax = 128;
 const groupedByMax = 3;
+/** The most compared properties whose values the rows carry. */
+const carriedMax = 2;
 
 /** The rows of one range. */
 export interface Source {
@@ -33,7 +35,9 @@ interface Group {
 }
 
 export class SortedRanges {
-  /** The conditions that the ranges do not decide. */
+  /** Whether a row of the ranges meets the comparisons of the values that it carries. Null: there are none. */
+  readonly accepts: ((row: Row) => boolean) | null;
+  /** The conditions that neither the ranges nor `accepts` decide. */
   readonly rest: Conditions;
   readonly #read: IndexRead;
   readonly #query: IndexedQuery;
@@ -46,8 +50,13 @@ export class SortedRanges {
     const orders = ordersOf(query);
     const equalities = groupingOf(where.filter(isEquality).filter((each) => columnOf(holders, each) !== undefined));
     const bounds = where.filter(isComparison).filter((each) => isAbout(each, orders[0]));
-    const shape = sortedShape(holders, equalities.map(ascending), query);
-    const decided = new Set<Condition>([...equalities, ...bounds]);
+    const others = where.filter(isComparison).filter((each) => !bounds.includes(each) && columnOf(holders, each));
+    const carried = carriedFor(others);
+    const compared = others.filter((each) => carried.some((column) => isAbout(each, column)));
+    const shape = sortedShape(holders, equalities.map(ascending), query, carried);
+    const decided = new Set<Condition>([...equalities, ...bounds, ...compared]);
+    const tests = compared.map((each) => testOfKey(each, carried));
+    this.accepts = tests.length === 0 ? null : ({ key }) => tests.every((test) => test(key));
     this.rest = where.filter((condition) => !decided.has(condition));
     this.#read = read;
     this.#query = query;
@@ -58,7 +67,11 @@ export class SortedRanges {
       for (const each of bounds) range = narrowed(range, boundOf(each, prefix, orders));
       if (after !== null) {
         const key = prefix + sortKey([after.value ?? []].flat(), orders);
-        range = narrowed(range, { from: { key, id: shape.sign * after.id } });
+        const from =
+          carried.length === 0
+            ? { key, id: shape.sign * after.id }
+            : rangeOfPrefix(key + sortKey([idValue(after.id, shape.sign)])).to;
+        range = narrowed(range, { from });
       }
       return { prefix, where: chosen, range };
     });
@@ -141,7 +154,7 @@ export function isEquality(condition: Condition): condition is IndexCondition {
 }
 
 export function isComparison(condition: Condition): condition is IndexCondition {
-  return condition.kind === undefined && /^[<>]/.test(condition.operator);
+  return condition.kind === undefined && condition.operator !== '=' && condition.operator !== 'contains';
 }
 
 export function isAbout({ property, isOfAssociation = false }: IndexCondition, order: IndexOrder | undefined): boolean {
@@ -152,11 +165,32 @@ export function ascending({ property, isOfAssociation = false }: IndexCondition)
   return { property, isOfAssociation, isDescending: false };
 }
 
+/** The columns for these comparisons. They are sorted as the equalities are. */
+function carriedFor(comparisons: readonly IndexCondition[]): readonly IndexOrder[] {
+  const columns: IndexOrder[] = [];
+  for (const each of comparisons.toSorted(byProperty))
+    if (columns.length < carriedMax && !columns.some((column) => isAbout(each, column))) columns.push(ascending(each));
+  return columns;
+}
+
+function testOfKey(comparison: IndexCondition, carried: readonly IndexOrder[]): (key: string) => boolean {
+  const { operator, values } = comparison;
+  const later = carried.length - 1 - carried.findIndex((column) => isAbout(comparison, column));
+  const limit = sortKey([values[0] ?? '']);
+  const sign = operator === '>' || operator === '>=' ? 1 : -1;
+  const least = operator === '<=' || operator === '>=' ? 0 : 1;
+  return (key) => sign * compareFromEnd(key, later, limit) >= least;
+}
+
+function byProperty(one: IndexCondition, other: IndexCondition): number {
+  return one.property < other.property ? -1 : 1;
+}
+
 /** The equalities that become the first columns. They are sorted, so that queries share an index however they are written. */
 function groupingOf(equalities: readonly IndexCondition[]): readonly IndexCondition[] {
   const taken: IndexCondition[] = [];
   let groups = 1;
-  for (const each of equalities.toSorted((one, other) => (one.property < other.property ? -1 : 1))) {
+  for (const each of equalities.toSorted(byProperty)) {
     if (taken.length === groupedByMax || groups * each.values.length > groupsMax) continue;
     groups *= each.values.length;
     taken.push(each);

@@ -268,6 +268,10 @@ export class NodeReadSession implements ReadSession {
     return this.#options.indexes.isOff === true ? undefined : this.#pinned.count(from, type);
   }
 
+  holdsAll(type: EntityType): boolean {
+    return this.#options.indexes.isWhole(type);
+  }
+
   reasonFor(query: StoreQuery): string | null {
     return this.#inMemory.reasonFor(query);
   }

@@ -243,6 +243,11 @@ export class Reader {
     return found === undefined ? this.#load(session, find, { query }) : found;
   }
 
+  /** See `ReadSession`. */
+  holdsAll(type: EntityType): boolean {
+    return this.#session?.holdsAll(type) === true;
+  }
+
   /** Undefined: no index in memory has the result now. The database is not asked. See `ReadSession`. */
   queryIfIndexed(query: StoreQuery, missRows: number): StoreResult | undefined {
     if (this.#failure !== null) throw this.#failure;

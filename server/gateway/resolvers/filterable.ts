@@ -7,6 +7,7 @@ import type { IndexedList } from '#server/graph/query/indexed-query.ts';
 import type { Filterable } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfType } from './arguments.ts';
+import { isIntact } from '../rules/schema-history.ts';
 
 export type SchemaOfList = Pick<GraphQLResolveInfo, 'schema'>;
 
@@ -32,8 +33,7 @@ export function filterableOf(
 export function indexedListOf(
   context: Pick<OperationContext, 'isPaired' | 'storedSchema'>,
   from: EntityId,
-  { type, inverse, toType }: AssociationDeclaration,
+  declaration: AssociationDeclaration,
 ): IndexedList {
-  const hadOtherTypes = (context.storedSchema()?.associations.get(type)?.toType ?? toType) !== toType;
-  return { from, association: type, isIntact: inverse !== null && context.isPaired(type) && !hadOtherTypes };
+  return { from, association: declaration.type, isIntact: isIntact(context, declaration) };
 }

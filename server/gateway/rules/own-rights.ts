@@ -16,8 +16,9 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Actor } from './actors.ts';
-import { ReadAuthorizer, unknownHistory } from './read-authorizer.ts';
+import { ReadAuthorizer } from './read-authorizer.ts';
 import type { UnfilteredReader } from './scanned-reader.ts';
+import { unknownHistory } from './schema-history.ts';
 
 export class OwnRights {
   readonly #declarations: Declarations;

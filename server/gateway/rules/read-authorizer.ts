@@ -1,21 +1,20 @@
-import { bound } from '#server/graph/bound.ts';
-import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { isForAll, isOpen, nobody, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '#server/graph/rules/callers.ts';
-import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
+import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { changesDuringDeletion, deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
-import { oncePer } from '#server/graph/once-per.ts';
-import { namedIds, not } from '#server/graph/rules/logic.ts';
+import { splitAtOwner } from '#server/graph/rules/split-at-owner.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { allOf, andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { allOf, andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
 import { falseIfUnknown } from './past-reader.ts';
 import { ScannedReader, type RuleReader, type UnfilteredReader } from './scanned-reader.ts';
-import { rightsOf, type EdgeRule, type ReadRights } from '#server/graph/rules/read-rights.ts';
+import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
+import { ClientRules } from './client-rules.ts';
+import type { SchemaHistory } from './schema-history.ts';
 
 /** An entity as a client sees it. */
 export interface VisibleEntity extends Entity {
@@ -30,20 +29,13 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly history: SchemaHistory;
 }
 
-/** What earlier schemas have left in the graph. It decides whether an association can be read from its other end. */
-export type SchemaHistory = Pick<NodeService, 'isPaired' | 'wasList'>;
-
-/** With this, every path is followed from its start. */
-export const unknownHistory: SchemaHistory = { isPaired: () => false, wasList: () => true };
-
-/** The most associations by which a denial is decided from the end of the client. */
-const ownEdgesMax = bound(200, { small: 1 });
-
 /**
  * Which entities of a list the client may read, as far as its owner shows. With `some`, each must be checked against its whole rule. With
  * `unless-denied`, the denials in `ListRules.pastOwner` are enough.
  */
 export type Share = 'all' | 'unless-denied' | 'some' | 'none';
+
+type ShareOf = (owner: EntityId) => MaybePromise<Share>;
 
 export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;
 
@@ -52,48 +44,41 @@ export class ReadAuthorizer {
   readonly #options: AuthorizerOptions<RuleReader>;
   readonly #rights: ReadRights;
   readonly #scanned: ScannedReader;
-  readonly #conditions: RunMemo<null, RuleConditions>;
-  readonly #inForce: RunMemo<Rule, Rule>;
-  readonly #ofRules: RunMemo<Rule, Conditions>;
+  readonly #client: RunMemo<null, ClientRules>;
+  readonly #shares: RunMemo<AssociationType, ShareOf>;
 
   constructor(options: AuthorizerOptions<RuleReader>) {
     const { reader, declarations } = options;
     this.#options = options;
     this.#rights = rightsOf(declarations);
     this.#scanned = new ScannedReader(reader, declarations);
-    this.#conditions = new RunMemo(reader);
-    this.#inForce = new RunMemo(reader);
-    this.#ofRules = new RunMemo(reader);
+    this.#client = new RunMemo(reader);
+    this.#shares = new RunMemo(reader);
   }
 
   /** Whether the rule at an entity gives the client its right. */
   allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
-    return isOpen(rule) || andThen(this.#conditionsOf(rule), (where) => this.#scanned.holdsFor(id, where));
+    if (isOpen(rule)) return true;
+    const rules = this.#rules();
+    return isPromise(rules) ? andThen(rules, (ready) => ready.allows(rule, id)) : rules.allows(rule, id);
   }
 
   /** The only entities at which the rule can give the client its right. Null: it does not name them. */
   namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
-    return rule.grants === null ? null : andThen(this.#conditionsOf(rule), namedIds);
-  }
-
-  /** Met by the entities at which the rule gives the client its right. */
-  #conditionsOf(stated: Rule): MaybePromise<Conditions> {
-    return this.#ofRules.known(stated) ?? this.#ofRules.set(stated, perform(this.#translate(stated)));
-  }
-
-  *#translate(stated: Rule): Waiting<Conditions> {
-    const rule = yield* waitFor(this.inForce(stated));
-    return (yield* waitFor(this.conditions())).ofRule(rule);
+    return rule.grants === null ? null : andThen(this.#rules(), (rules) => rules.namedBy(rule));
   }
 
   /** Whether the client may read all entities of these types. */
   seesAll(types: string): MaybePromise<boolean> {
-    return this.#rights.isOpen(types) || andThen(this.inForce(this.#rights.ruleOf(types)), isOpen);
+    return this.#rights.isOpen(types) || andThen(this.#variantOf(this.#rights.ruleOf(types)), isOpen);
   }
 
   /** Whether the rule allows the client all entities that it grants to everybody. A denial or a deletion under way may hide some. */
   seesPublic(stated: Rule): MaybePromise<boolean> {
-    return andThen(this.inForce(stated), ({ grants, denials }) => grants === stated.grants && denials.length === 0);
+    return andThen(
+      this.#variantOf(stated),
+      ({ isAdapted, denials }) => isAdapted === stated.isAdapted && denials.length === 0,
+    );
   }
 
   /** False: the client may read no entity of the type, so none needs to be checked. */
@@ -106,21 +91,29 @@ export class ReadAuthorizer {
   }
 
   shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
-    return perform(this.#shareOf(from, type));
+    const shareOf = this.#shares.known(type) ?? this.#shares.set(type, this.#planShares(type));
+    return isPromise(shareOf) ? andThen(shareOf, (ready) => ready(from)) : shareOf(from);
   }
 
-  *#shareOf(from: EntityId, type: AssociationType): Waiting<Share> {
+  /** Decides what is the same for all lists of the type. */
+  #planShares(type: AssociationType): MaybePromise<ShareOf> {
     const { toType, ofOwner, pastOwner, ofAny } = this.#rights.listOf(type);
-    const rule = yield* waitFor(this.inForce(this.#rights.ruleOf(toType)));
-    if (isOpen(rule)) return 'all';
-    // During a deletion, the owner does not show which of its entities will go.
-    if (ofOwner !== null && rule.isAdapted !== true && this.#leadsBack(type)) {
-      const others = rule.denials.length === 0 ? noRule : yield* waitFor(this.inForce(pastOwner));
-      if (yield* waitFor(this.allows(ofOwner, from))) return isOpen(others) ? 'all' : 'unless-denied';
-    }
-    if (!(yield* waitFor(this.maySeeSome(toType)))) return 'none';
+    const leadsBack = this.#leadsBack(type);
     // The owner may hide every entry, as somebody who has blocked the client hides their posts.
-    return !this.#leadsBack(type) || (yield* waitFor(this.allows(ofAny, from))) ? 'some' : 'none';
+    const someOrNone: ShareOf = (owner) => {
+      const mayHaveSome = andThen(this.maySeeSome(toType), (may) => may && (!leadsBack || this.allows(ofAny, owner)));
+      return andThen(mayHaveSome, (may) => (may ? 'some' : 'none'));
+    };
+    return andThen(this.#variantOf(this.#rights.ruleOf(toType)), (rule): MaybePromise<ShareOf> => {
+      if (isOpen(rule)) return () => 'all';
+      // During a deletion, the owner does not show which of its entities will go.
+      if (ofOwner === null || rule.isAdapted === true || !leadsBack) return someOrNone;
+      return andThen(rule.denials.length === 0 ? noRule : this.#variantOf(pastOwner), (others): ShareOf => {
+        const granted = isOpen(others) ? 'all' : 'unless-denied';
+        return (owner) =>
+          andThen(this.allows(ofOwner, owner), (isAllowed) => (isAllowed ? granted : someOrNone(owner)));
+      });
+    });
   }
 
   /** Whether the inverse leads from each entity of such a list back to its owner. */
@@ -132,51 +125,21 @@ export class ReadAuthorizer {
 
   /** What the rule of a list's associations asks of each listed entity, when the part about the owner of the list is decided. */
   ofListed(from: EntityId, type: AssociationType): MaybePromise<Rule> {
-    return andThen(this.conditions(), (conditions) => {
-      const rule = conditions.edgeRuleOf(type);
-      return ofAnyOwner(rule) ?? perform(this.#decidedAt(from, rule, conditions));
+    return andThen(this.#rules(), (rules) => {
+      const { ofAnyOwner, atOwner, ofListed } = splitAtOwner(rules.conditions.edgeRuleOf(type));
+      return ofAnyOwner ?? andThen(allOf(atOwner.map((rule) => rules.allows(rule, from))), ofListed);
     });
   }
 
-  /** A grant is kept if it is known to hold at the owner. A denial is kept unless it is known to fail there. */
-  *#decidedAt(owner: EntityId, rule: EdgeRule, conditions: RuleConditions): Waiting<Rule> {
-    const holding = (rule.grants ?? []).map(({ from }) => this.#scanned.holdsFor(owner, conditions.ofClause(from)));
-    const failing = rule.denials.map(({ from }) => this.#scanned.holdsFor(owner, not(conditions.ofClause(from))));
-    const [holds = [], fails = []] = yield* waitFor(allOf([allOf(holding), allOf(failing)]));
-    return leftToListed(rule, holds, fails);
-  }
-
-  /**
-   * The rule as it applies to this client. Most people are blocked by nobody, or by a few. So the last step of a denial is read once from the end of
-   * the client, and a denial that leads to it from nowhere is left out.
-   */
+  /** The rule as it applies to this client (`shortenedRule`). */
   inForce(stated: Rule): MaybePromise<Rule> {
+    return isOpen(stated) ? stated : andThen(this.#rules(), (rules) => rules.shortened(stated));
+  }
+
+  /** Shows which of its own denials the rule has for this client, and whether it is adapted to a deletion. */
+  #variantOf(stated: Rule): MaybePromise<Rule> {
     if (stated.denials.length === 0 && !changesDuringDeletion(this.#options.declarations, stated)) return stated;
-    return this.#inForce.known(stated) ?? this.#inForce.set(stated, perform(this.#adapt(stated)));
-  }
-
-  *#adapt(stated: Rule): Waiting<Rule> {
-    const conditions = yield* waitFor(this.conditions());
-    const rule = conditions.inForce(stated);
-    const concerning = rule.denials.filter((each) => conditions.concernsClient(each));
-    const denials = yield* waitFor(allOf(concerning.map((each) => this.#shortened(each, conditions.subject))));
-    return { ...rule, denials: denials.filter((each) => each !== null) };
-  }
-
-  #shortened(denial: Clause, subject: EntityId | null): MaybePromise<Clause | null> {
-    const { reader, declarations, history } = this.#options;
-    const { steps } = denial;
-    if (steps === null) return denial;
-    if (subject === null) return null;
-    const { type = '', inverse = null, fromType = '' } = declarations.associations.get(steps.at(-1)?.type ?? '') ?? {};
-    // The way back must find all entities that lead to the client, and none of other types.
-    const isMirrored =
-      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
-    if (!isMirrored || !declarations.entities.has(fromType)) return denial;
-    return andThen(reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {
-      if (edges.length > ownEdgesMax) return denial;
-      return edges.length === 0 ? null : { ...denial, steps: steps.slice(0, -1), ends: edges.map(({ to }) => to) };
-    });
+    return andThen(this.#rules(), (rules) => andThen(rules.compiled(stated), ({ rule }) => rule));
   }
 
   /** The conditions of the client, as they hold in the graph that it sees. */
@@ -186,27 +149,35 @@ export class ReadAuthorizer {
 
   /** What the rules mean for this client. */
   conditions(): MaybePromise<RuleConditions> {
-    return this.#conditions.known(null) ?? this.#conditions.set(null, perform(this.#findConditions()));
+    return andThen(this.#rules(), ({ conditions }) => conditions);
   }
 
-  *#findConditions(): Waiting<RuleConditions> {
+  #rules(): MaybePromise<ClientRules> {
+    return this.#client.known(null) ?? this.#client.set(null, this.#findClient());
+  }
+
+  #findClient(): MaybePromise<ClientRules> {
     const { declarations, history, reader } = this.#options;
     const deletion = watchesDeletions(declarations) ? reader.unique(deletionUnderWay.type, deletionUnderWay.key) : null;
-    const [subject = null, deleted] = yield* waitFor(allOf([this.#findSubject(), deletion]));
-    const isDeleting = deleted !== null;
-    const callers = yield* this.#callersMetBy(subject, isDeleting);
     const isPaired = (type: AssociationType): boolean => history.isPaired(type);
-    return new RuleConditions(declarations, { subject, callers, isDeleting, isPaired });
+    return andThen(allOf([this.#findSubject(), deletion]), ([subject = null, deleted]) => {
+      const isDeleting = deleted !== null;
+      return andThen(
+        this.#callersMetBy(subject, isDeleting),
+        (callers) => new ClientRules(this.#options, { subject, callers, isDeleting, isPaired }),
+      );
+    });
   }
 
-  *#callersMetBy(subject: EntityId | null, isDeleting: boolean): Waiting<MetCallers> {
+  #callersMetBy(subject: EntityId | null, isDeleting: boolean): MaybePromise<MetCallers> {
     const { declarations, reader } = this.#options;
     if (subject === null || callersOf(declarations).length === 0) return noCallers;
     // One that is unknown must not hide what other rules decide.
     const isProven = (proof: Conditions) => orElse(() => this.#scanned.holdsFor(subject, proof), falseIfUnknown);
-    const person = yield* waitFor(reader.entity(subject));
-    const areProven = yield* waitFor(allOf(proofsFor(declarations, person, isDeleting).map(isProven)));
-    return metCallers(declarations, areProven);
+    const proven = andThen(reader.entity(subject), (person) =>
+      allOf(proofsFor(declarations, person, isDeleting).map(isProven)),
+    );
+    return andThen(proven, (areProven) => metCallers(declarations, areProven));
   }
 
   /** The entity that the client acts as; null: there is none. */
@@ -221,17 +192,3 @@ export class ReadAuthorizer {
     return this.#scanned.personOf(actor, property);
   }
 }
-
-/** `holds`: for each grant, whether it holds at the owner of the list. `fails`: for each denial, whether it fails there. */
-function leftToListed({ grants, denials }: EdgeRule, holds: readonly boolean[], fails: readonly boolean[]): Rule {
-  const granted = grants?.filter((_, position) => holds[position]).map(({ to }) => to);
-  const denied = denials.filter((_, position) => !fails[position]).map(({ to }) => to);
-  if (denied.some(isForAll)) return nobody;
-  return { grants: granted === undefined || granted.some(isForAll) ? null : granted, denials: denied, isAdapted: true };
-}
-
-/** What a rule asks of the listed entities. Null: that depends on the owner of the list. */
-const ofAnyOwner = oncePer((rule: EdgeRule): Rule | null => {
-  const holds = [...(rule.grants ?? []), ...rule.denials].map(({ from }) => isForAll(from));
-  return holds.includes(false) ? null : leftToListed(rule, holds, []);
-});

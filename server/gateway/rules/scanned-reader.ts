@@ -11,37 +11,56 @@ import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-p
 import type { GraphReader, Reader } from '../context/reader.ts';
 import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
+import { boundConditions, type IdParameters } from '#server/graph/query/id-parameters.ts';
 
 /** Reads the whole graph, including hidden entities. */
-export type UnfilteredReader = GraphReader & MemoReader & Pick<Reader, 'work' | 'charge' | 'queryIfIndexed'>;
+export type UnfilteredReader = GraphReader &
+  MemoReader &
+  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll'>;
 
 /** The part of it by which rules are decided. */
-export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed'>;
+export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed' | 'holdsAll'>;
+
+/** Null as a result: it depends on `lostProperties`. */
+type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;
+
+interface KnownInRun {
+  readonly run: number;
+  readonly scan: Scan;
+  searched: Map<AssociatedCondition, Searches> | null;
+}
 
 /** Lets `Scan` decide conditions in a query. It works on the values that are in memory, and begins again when the missing ones are loaded. */
 export class ScannedReader implements ScannedGraph {
   readonly #reader: RuleReader;
-  readonly #scan: Scan;
-  /** Null as a result: it depends on `lostProperties`. */
-  #searched: Map<AssociatedCondition, Map<string, MaybePromise<boolean | null>>> | null = null;
-  #searchedInRun = -1;
+  readonly #declarations: Declarations;
+  readonly #parameters: IdParameters | undefined;
+  #known: KnownInRun | null = null;
   /** Of the present attempt at a decision. */
   #loading: Promise<unknown>[] | null = null;
   #lookups = 0;
 
-  constructor(reader: RuleReader, declarations: Declarations) {
+  constructor(reader: RuleReader, declarations: Declarations, parameters?: IdParameters) {
     this.#reader = reader;
-    this.#scan = new Scan(declarations, this);
+    this.#declarations = declarations;
+    this.#parameters = parameters;
+  }
+
+  get #inRun(): KnownInRun {
+    const { run } = this.#reader;
+    if (this.#known?.run === run) return this.#known;
+    const scan = new Scan(this.#declarations, this, { isFrozen: true, parameters: this.#parameters });
+    return (this.#known = { run, scan, searched: null });
   }
 
   /** Whether an entity is known to meet the conditions. */
   holdsFor(id: EntityId, where: Conditions): MaybePromise<boolean> {
-    return where.length === 0 || this.decide(() => this.#scan.holdsFor(id, where), false);
+    return where.length === 0 || this.decide(() => this.#inRun.scan.holdsFor(id, where), false);
   }
 
   /** The same for an entity that is loaded already. */
   meets(entity: Entity, where: Conditions): MaybePromise<boolean> {
-    return where.length === 0 || this.decide(() => this.#scan.meets({ entity, edge: null }, where), false);
+    return where.length === 0 || this.decide(() => this.#inRun.scan.meets({ entity, edge: null }, where), false);
   }
 
   /** The entity that a client acts as. Null: it has none. */
@@ -53,7 +72,8 @@ export class ScannedReader implements ScannedGraph {
   decide<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
     return this.#reader.work.step(() => {
       // The search of a list is an attempt within another one.
-      const [outerLoading, outerLookups] = [this.#loading, this.#lookups];
+      const outerLoading = this.#loading;
+      const outerLookups = this.#lookups;
       this.#loading = null;
       this.#lookups = 0;
       try {
@@ -89,11 +109,10 @@ export class ScannedReader implements ScannedGraph {
     return this.#lookedUp(this.#reader.list(from, type, length));
   }
 
-  once(condition: AssociatedCondition, part: string, search: () => Truth): Truth {
-    if (this.#searched === null || this.#searchedInRun !== this.#reader.run) this.#searched = new Map();
-    this.#searchedInRun = this.#reader.run;
-    const results = this.#searched.get(condition) ?? new Map<string, MaybePromise<boolean | null>>();
-    this.#searched.set(condition, results);
+  once(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth {
+    const searched = (this.#inRun.searched ??= new Map<AssociatedCondition, Searches>());
+    const results: Searches = searched.get(condition) ?? new Map();
+    searched.set(condition, results);
     let result = results.get(part);
     if (result === undefined) {
       result = andThen(this.decide(search, null), (value) => {
@@ -109,7 +128,7 @@ export class ScannedReader implements ScannedGraph {
   askDatabase(from: EntityId, condition: AssociatedCondition): Truth {
     const entity = this.entity(from);
     if (!entity) return entity === null ? false : undefined;
-    const where: Conditions = [{ kind: 'ids', ids: [from] }, condition];
+    const where = boundConditions([{ kind: 'ids', ids: [from] }, condition], this.#parameters);
     const result = this.#lookedUp(
       this.#reader.query({ kind: 'count-indexed', type: entity.type, within: null, where }),
     );

@@ -11,8 +11,9 @@ import { allOf } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { Actor } from './actors.ts';
 import { falseIfUnknown, PastReader } from './past-reader.ts';
-import { ReadAuthorizer, unknownHistory, type AuthorizerOptions } from './read-authorizer.ts';
+import { ReadAuthorizer, type AuthorizerOptions } from './read-authorizer.ts';
 import { VisibleGraph } from './visible-graph.ts';
+import { unknownHistory } from './schema-history.ts';
 
 export interface ChangeToCheck {
   /** An entity or an association. */

@@ -14,7 +14,8 @@ import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
-import { leafConditions } from '#server/graph/rules/logic.ts';
+import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { typesIn } from '#server/graph/declarations.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
@@ -30,6 +31,7 @@ import {
 import type { UnfilteredReader } from './scanned-reader.ts';
 import { VisibleEntities } from './visible-entities.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries } from './visible-queries.ts';
+import { isIntact } from './schema-history.ts';
 
 /** For a page, so many times its length is read without rules. That is enough unless most entities are hidden. */
 const headFactor = 4;
@@ -45,6 +47,7 @@ const emptyPrefix: ListPrefix = { edges: [], complete: true };
 /** A list without any edges, visible or hidden. It is the same for all clients, so a cached part needs no decision about it. */
 export const emptyForAll: ListPrefix = { edges: [], complete: true };
 
+type EntityCheck = (id: EntityId) => MaybePromise<boolean>;
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
 type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
 
@@ -62,18 +65,22 @@ interface List extends IndexedList {
   readonly named: readonly EntityId[] | null;
 }
 
+/** What is known about the lists of one type, by their owners. Many entities of an answer may lead to the same list. */
+interface KnownLists {
+  readonly shares: RunMemo<EntityId, Share>;
+  readonly counts: RunMemo<EntityId, number>;
+  /** Whether a list is counted in memory. All runs of the operation must choose alike, or each would miss other values. */
+  areCountedHere: Map<EntityId, boolean> | null;
+}
+
 export class VisibleGraph implements GraphReader {
   readonly #reader: UnfilteredReader;
   readonly #rights: ReadRights;
   readonly #authorizer: Authorizer;
   readonly #queries: VisibleQueries;
   readonly #entities: VisibleEntities;
-  /** Many entities of an answer may lead to the same list. */
-  readonly #counts: RunMemo<string, number>;
-  /** By the type and the owner of a list. */
-  readonly #shares = new Map<AssociationType, RunMemo<EntityId, Share>>();
-  /** Whether a list is counted in memory. All runs of the operation must choose alike, or each would miss other values. */
-  readonly #areCountedHere = new Map<string, boolean>();
+  readonly #options: AuthorizerOptions;
+  readonly #lists = new Map<AssociationType, KnownLists>();
   #countingLookups = 0;
 
   constructor(options: AuthorizerOptions, authorizer: Authorizer = new ReadAuthorizer(options)) {
@@ -83,7 +90,7 @@ export class VisibleGraph implements GraphReader {
     this.#authorizer = authorizer;
     this.#queries = new VisibleQueries(reader, declarations, this.#authorizer);
     this.#entities = new VisibleEntities(reader, this.#rights, authorizer);
-    this.#counts = new RunMemo(reader);
+    this.#options = options;
   }
 
   entity(id: EntityId): MaybePromise<VisibleEntity | null> {
@@ -109,12 +116,15 @@ export class VisibleGraph implements GraphReader {
   /** Whether the client may read an association and both of its ends. It must exist. */
   sees(edge: Pick<Association, 'from' | 'type' | 'to'>): MaybePromise<boolean> {
     const { from, type, to } = edge;
-    const { fromType, toType } = this.#rights.listOf(type);
-    const seesEnd = andThen(this.#shareOf(from, type), (share) => {
-      if (share === 'all') this.#entities.allow(to, toType);
-      return share === 'all' || (share !== 'none' && this.#seesListed({ association: type, share }, to));
-    });
-    const [seesOwner, seesEdge] = [this.isVisible(from, fromType), this.allowsEdge(edge)];
+    const { fromType, toType, isToOpen } = this.#rights.listOf(type);
+    const seesEnd =
+      isToOpen ||
+      andThen(this.#shareOf(from, type), (share) => {
+        if (share === 'all') this.#entities.allow(to, toType);
+        return share === 'all' || (share !== 'none' && this.#seesListed({ association: type, share }, to));
+      });
+    const seesOwner = this.isVisible(from, fromType);
+    const seesEdge = this.allowsEdge(edge);
     if (seesOwner === true && seesEdge === true) return seesEnd;
     return andThen(allOf([seesOwner, seesEnd, seesEdge]), (results) => results.every(Boolean));
   }
@@ -137,30 +147,26 @@ export class VisibleGraph implements GraphReader {
   }
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
-    return this.#isOpenList(from, type) ? this.#reader.count(from, type) : perform(this.#count(from, type));
-  }
-
-  *#count(from: EntityId, type: AssociationType): Waiting<number> {
-    const list = yield* this.#visibleList(from, type);
-    if (list === null) return 0;
-    if (list.isWhole) return yield* waitFor(this.#reader.count(from, type));
-    if (list.named !== null) return (yield* this.#edgesTo(list, list.named)).edges.length;
-    return yield* waitFor(this.#counts.get(`${from} ${type}`, () => perform(this.#countOf(list))));
+    if (this.#isOpenList(from, type)) return this.#reader.count(from, type);
+    return andThen(this.#visibleList(from, type), (list) => {
+      if (list === null) return 0;
+      if (list.isWhole) return this.#reader.count(from, type);
+      if (list.named !== null) return andThen(this.#edgesTo(list, list.named), ({ edges }) => edges.length);
+      const { counts } = this.#knownOf(type);
+      return counts.known(from) ?? counts.set(from, this.#countOf(list));
+    });
   }
 
   /** An incomplete list has fewer than `length` edges only if `checkedMax` edges were checked. */
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     if (this.#isOpenList(from, type)) return this.#reader.list(from, type, length);
-    return perform(this.#list(from, type, length));
-  }
-
-  *#list(from: EntityId, type: AssociationType, length: number): Waiting<ListPrefix> {
-    const list = yield* this.#visibleList(from, type);
-    if (list === null) return emptyPrefix;
-    if (list.named !== null) return yield* this.#edgesTo(list, list.named);
-    const read = (wanted: number): MaybePromise<ListPrefix> => this.#reader.list(from, type, wanted);
-    if (list.isWhole) return this.#allowed(yield* waitFor(read(length)), list, length);
-    return yield* this.#firstEdges(list, length, read, (edges) => edges);
+    return andThen(this.#visibleList(from, type), (list) => {
+      if (list === null) return emptyPrefix;
+      if (list.named !== null) return this.#edgesTo(list, list.named);
+      const read = (wanted: number): MaybePromise<ListPrefix> => this.#reader.list(from, type, wanted);
+      if (list.isWhole) return andThen(read(length), (prefix) => this.#allowed(prefix, list, length));
+      return perform(this.#firstEdges(list, length, read, (edges) => edges));
+    });
   }
 
   query(query: StoreQuery): MaybePromise<StoreResult> {
@@ -215,22 +221,37 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** What the rules leave of a list. Null if its owner is hidden, or all of its entries are. */
-  *#visibleList(from: EntityId, association: AssociationType): Waiting<List | null> {
+  #visibleList(from: EntityId, association: AssociationType): MaybePromise<List | null> {
     const { fromType, ofEdges: stated } = this.#rights.listOf(association);
-    if (!(yield* waitFor(this.isVisible(from, fromType)))) return null;
-    const ofEdges = stated === null ? noRule : yield* waitFor(this.#authorizer.ofListed(from, association));
+    return andThen(this.isVisible(from, fromType), (seesOwner) => {
+      if (!seesOwner) return null;
+      if (stated === null) return this.#listUnder(noRule, from, association);
+      return andThen(this.#authorizer.ofListed(from, association), (rule) => this.#listUnder(rule, from, association));
+    });
+  }
+
+  #listUnder(ofEdges: Rule, from: EntityId, association: AssociationType): MaybePromise<List | null> {
     if (ofEdges.grants?.length === 0) return null;
-    const share = yield* waitFor(this.#shareOf(from, association));
-    if (share === 'none') return null;
-    const named = ofEdges.grants && (yield* waitFor(this.#authorizer.namedBy(ofEdges)));
-    return { from, association, ofEdges, share, isWhole: share === 'all' && isOpen(ofEdges), named };
+    return andThen(this.#shareOf(from, association), (share) => {
+      if (share === 'none') return null;
+      const isWhole = share === 'all' && isOpen(ofEdges);
+      const ends = ofEdges.grants && this.#authorizer.namedBy(ofEdges);
+      return andThen(ends, (named) => ({ from, association, ofEdges, share, isWhole, named }));
+    });
   }
 
   #shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
     if (this.#rights.listOf(type).isToOpen) return 'all';
-    let shares = this.#shares.get(type);
-    if (shares === undefined) this.#shares.set(type, (shares = new RunMemo(this.#reader)));
+    const { shares } = this.#knownOf(type);
     return shares.known(from) ?? shares.set(from, this.#authorizer.shareOf(from, type));
+  }
+
+  #knownOf(type: AssociationType): KnownLists {
+    let known = this.#lists.get(type);
+    if (known !== undefined) return known;
+    known = { shares: new RunMemo(this.#reader), counts: new RunMemo(this.#reader), areCountedHere: null };
+    this.#lists.set(type, known);
+    return known;
   }
 
   /** Remembers that the client may read the listed entities, so that they are not checked again. */
@@ -241,51 +262,81 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** The visible edges to these entities. */
-  *#edgesTo(list: List, ends: readonly EntityId[]): Waiting<ListPrefix> {
+  #edgesTo(list: List, ends: readonly EntityId[]): MaybePromise<ListPrefix> {
     if (ends.length === 0) return emptyPrefix;
-    const { edges, complete } = yield* waitFor(this.#reader.list(list.from, list.association, shortList));
-    if (complete && edges.length === 0) return emptyForAll;
-    const found = complete ? edges.filter(({ to }) => ends.includes(to)) : yield* this.#lookedUp(list, ends);
-    return found.length === 0 ? emptyPrefix : { edges: yield* waitFor(this.#edgesOf(list, found)), complete: true };
+    return andThen(this.#reader.list(list.from, list.association, shortList), (head) => {
+      if (head.complete && head.edges.length === 0) return emptyForAll;
+      const found = head.complete ? head.edges.filter(({ to }) => ends.includes(to)) : this.#lookedUp(list, ends);
+      return andThen(found, (all) =>
+        all.length === 0 ? emptyPrefix : andThen(this.#edgesOf(list, all), (edges) => ({ edges, complete: true })),
+      );
+    });
   }
 
   /** The edges to these entities, hidden ones too, in the order of the list. */
-  *#lookedUp({ from, association }: List, ends: readonly EntityId[]): Waiting<readonly Association[]> {
-    const edges = yield* waitFor(this.#reader.work.map(ends, (to) => this.#reader.association(from, association, to)));
-    return edges.filter((edge) => edge !== null).sort(comparePositions);
+  #lookedUp({ from, association }: List, ends: readonly EntityId[]): MaybePromise<readonly Association[]> {
+    const found = this.#reader.work.map(ends, (to) => this.#reader.association(from, association, to));
+    return andThen(found, (edges) => edges.filter((edge) => edge !== null).sort(comparePositions));
   }
 
-  *#countOf(list: List): Waiting<number> {
-    const { from, association, ofEdges } = list;
-    const count = yield* waitFor(this.#reader.count(from, association));
-    if (count === 0) return 0;
-    if (count <= longList && (yield* this.#isCountedHere(list, count))) {
-      const { edges } = yield* waitFor(this.#reader.list(from, association, count + 1));
-      return (yield* waitFor(this.#edgesOf(list, edges))).length;
-    }
+  #countOf(list: List): MaybePromise<number> {
+    const { from, association } = list;
+    return andThen(this.#reader.count(from, association), (count) => {
+      if (count === 0) return 0;
+      return andThen(this.#isCountedHere(list, count), (isHere) =>
+        isHere ? this.#countHere(list, count) : perform(this.#countByQuery(list)),
+      );
+    });
+  }
+
+  #countHere(list: List, count: number): MaybePromise<number> {
+    const all = this.#reader.list(list.from, list.association, count + 1);
+    const visible = andThen(all, ({ edges }) => this.#edgesOf(list, edges, this.#checkOfCounted(list)));
+    return andThen(visible, ({ length }) => length);
+  }
+
+  *#countByQuery(list: List): Waiting<number> {
     const { type, within } = this.#allOfList(list);
-    const result = answered(yield* this.#queries.answer({ kind: 'count-indexed', type, within, where: [] }, ofEdges));
+    const query = { kind: 'count-indexed', type, within, where: [] } as const;
+    const result = answered(yield* this.#queries.answer(query, list.ofEdges));
     return result.kind === 'number' ? result.value : 0;
   }
 
-  *#isCountedHere({ from, association, ofEdges }: List, count: number): Waiting<boolean> {
-    const conditions = yield* waitFor(this.#authorizer.conditions());
-    const key = `${from} ${association}`;
-    const chosen = this.#areCountedHere.get(key);
-    if (chosen !== undefined) return chosen;
-    const where = [...conditions.ofRule(ofEdges), ...conditions.ofTypes(this.#rights.listOf(association).toType)];
-    const lookups = this.#countingLookups + count * (1 + lookupsFor(where));
-    const fits = lookups <= countingLookupsMax;
-    if (fits) this.#countingLookups = lookups;
-    this.#areCountedHere.set(key, fits);
-    return fits;
+  /** A count does not read the entities if the list shows that they exist, and which rule they have. Undefined: it does not. */
+  #checkOfCounted({ association: type, share }: List): EntityCheck | undefined {
+    const { declarations, history } = this.#options;
+    const { toType, inverse, pastOwner } = this.#rights.listOf(type);
+    if (!declarations.entities.has(toType) || !isIntact(history, { type, inverse, toType })) return undefined;
+    const rule = share === 'all' ? noRule : share === 'unless-denied' ? pastOwner : this.#rights.ruleOf(toType);
+    return (id) => this.#authorizer.allows(rule, id);
+  }
+
+  #isCountedHere({ from, association, ofEdges }: List, count: number): MaybePromise<boolean> {
+    if (count > checkedMax) return false;
+    return andThen(this.#authorizer.conditions(), ({ isDeleting }) => {
+      const choices = (this.#knownOf(association).areCountedHere ??= new Map<EntityId, boolean>());
+      const chosen = choices.get(from);
+      if (chosen !== undefined) return chosen;
+      const { toType } = this.#rights.listOf(association);
+      const rules = [ofEdges, ...typesIn(toType).map((type) => this.#rights.ruleOf(type))];
+      const each = rules.reduce(
+        (sum, rule) => sum + variantsOf(this.#options.declarations, rule, isDeleting).lookups,
+        1,
+      );
+      const lookups = this.#countingLookups + count * each;
+      // It is not worth loading the entries of a long list.
+      const fits = lookups <= countingLookupsMax && (count <= longList || this.#reader.holdsAll(toType));
+      if (fits) this.#countingLookups = lookups;
+      choices.set(from, fits);
+      return fits;
+    });
   }
 
   *#pageOfEdges(query: QueryOf<'page'>): Waiting<StoreResult> {
-    const list = yield* this.#visibleList(query.from, query.type);
+    const list = yield* waitFor(this.#visibleList(query.from, query.type));
     if (list === null) return nothingFor(query);
     if (list.isWhole) return yield* waitFor(this.#reader.query(query));
-    if (list.named !== null) return pageOfList((yield* this.#edgesTo(list, list.named)).edges, query);
+    if (list.named !== null) return pageOfList((yield* waitFor(this.#edgesTo(list, list.named))).edges, query);
     const read = (length: number): MaybePromise<ListPrefix> =>
       andThen(this.#reader.query({ ...query, length }), (result) => (result.kind === 'page' ? result : emptyPrefix));
     const partOf = (all: readonly Association[]) => pageOfList(all, { ...query, length: checkedMax }).edges;
@@ -313,18 +364,18 @@ export class VisibleGraph implements GraphReader {
   *#allEdges(list: List): Waiting<readonly Association[] | null> {
     const count = yield* waitFor(this.#reader.count(list.from, list.association));
     const ids = count > longList ? yield* this.#allIds(this.#allOfList(list), list.ofEdges) : null;
-    return ids && (yield* this.#lookedUp(list, ids));
+    return ids && (yield* waitFor(this.#lookedUp(list, ids)));
   }
 
   *#within({ from, association }: IndexedList, query: AnyIndexedQuery): Waiting<StoreResult> {
-    const list = yield* this.#visibleList(from, association);
+    const list = yield* waitFor(this.#visibleList(from, association));
     if (list === null) return nothingFor(query);
     if (query.kind === 'groups' || !isOpen(list.ofEdges)) return yield* this.#queries.answer(query, list.ofEdges);
-    const needsNoRule = list.isWhole && (yield* this.#queries.isPlain(query));
+    const needsNoRule = list.isWhole && (yield* waitFor(this.#queries.isPlain(query)));
     if (!needsNoRule) return yield* this.#indexed(query, list);
     const result = yield* waitFor(this.#reader.query(query));
-    const { toType } = this.#rights.listOf(association);
-    for (const id of idsIn(result)) this.#entities.allow(id, toType);
+    const { toType, isToOpen } = this.#rights.listOf(association);
+    if (!isToOpen) for (const id of idsIn(result)) this.#entities.allow(id, toType);
     return result;
   }
 
@@ -359,7 +410,7 @@ export class VisibleGraph implements GraphReader {
 
   *#planOf(query: IndexedQuery | FindQuery): Waiting<PagePlan> {
     const seesAll = yield* waitFor(this.#authorizer.seesAll(query.type));
-    const isPlain = yield* this.#queries.isPlain(query);
+    const isPlain = yield* waitFor(this.#queries.isPlain(query));
     if (seesAll && isPlain) return 'unchecked';
     const maySeeSome = yield* waitFor(this.#authorizer.maySeeSome(query.type));
     // The order of a search for several words would depend on hidden entities.
@@ -429,12 +480,16 @@ export class VisibleGraph implements GraphReader {
     );
   }
 
-  #edgesOf(list: List, edges: readonly Association[]): MaybePromise<readonly Association[]> {
+  #edgesOf(
+    list: List,
+    edges: readonly Association[],
+    sees: EntityCheck = (id) => this.#seesListed(list, id),
+  ): MaybePromise<readonly Association[]> {
     const { ofEdges } = list;
     this.#reader.charge(Math.floor(edges.length / edgesPerLookup));
-    if (isOpen(ofEdges)) return this.#kept(edges, ({ to }) => this.#seesListed(list, to));
+    if (isOpen(ofEdges)) return this.#kept(edges, ({ to }) => sees(to));
     return this.#kept(edges, ({ to }) =>
-      andThen(this.#authorizer.allows(ofEdges, to), (isAllowed) => isAllowed && this.#seesListed(list, to)),
+      andThen(this.#authorizer.allows(ofEdges, to), (isAllowed) => isAllowed && sees(to)),
     );
   }
 
@@ -470,14 +525,6 @@ export class VisibleGraph implements GraphReader {
 
 function exists(entity: Entity | null): boolean {
   return entity !== null;
-}
-
-/** About how many look-ups it takes to decide conditions for one entity. A list that is searched counts as ten entries. */
-function lookupsFor(where: Conditions): number {
-  return leafConditions(where).reduce((sum, condition) => {
-    if (condition.kind !== 'associated') return sum + (condition.kind === 'ids' ? 0 : 1);
-    return sum + 1 + (condition.newest === 1 ? 1 : 10) * lookupsFor(condition.where);
-  }, 0);
 }
 
 /** Finds one more entity than is ever checked. */

@@ -8,9 +8,9 @@ import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { isNever, never, not } from '#server/graph/rules/logic.ts';
+import { followsAssociation, isNever, never, not } from '#server/graph/rules/logic.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
-import { allOf, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { Authorizer } from './read-authorizer.ts';
 import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
 
@@ -53,11 +53,10 @@ export class VisibleQueries {
   }
 
   /** Whether the conditions and orders of a query are about nothing that rules may hide. */
-  *isPlain(query: QueryWithConditions): Waiting<boolean> {
+  isPlain(query: QueryWithConditions): MaybePromise<boolean> {
     const { where = [] } = query;
     if (this.#rights.guardsOf(query).length > 0) return false;
-    const isAboutOwnValues = where.every(({ kind }) => kind === undefined);
-    return isAboutOwnValues || isSame(yield* waitFor(this.#authorizer.asSeen(where)), where);
+    return !followsAssociation(where) || andThen(this.#authorizer.asSeen(where), (seen) => isSame(seen, where));
   }
 
   *#restriction(query: QueryWithConditions, ofEdges: Rule): Waiting<Restriction> {

@@ -73,6 +73,10 @@ export class MemoryReadSession implements ReadSession {
     return undefined;
   }
 
+  holdsAll(): boolean {
+    return false;
+  }
+
   queryIfIndexed(): undefined {
     return undefined;
   }

@@ -152,3 +152,21 @@ export function reversed(query: IndexedQuery): IndexedQuery {
   if (first === undefined) return { ...query, isOldestFirst: query.isOldestFirst !== true };
   return { ...query, order: others.length === 0 ? first : [first, ...others] };
 }
+
+/** Whether a condition needs the association by which the entity is listed. */
+export function isAboutEdge(condition: Condition): boolean {
+  switch (condition.kind) {
+    case undefined:
+      return condition.isOfAssociation === true;
+    case 'time':
+      return true;
+    case 'any':
+      return condition.of.some((where) => where.some(isAboutEdge));
+    case 'not':
+      return condition.where.some(isAboutEdge);
+    case 'ids':
+    case 'type':
+    case 'associated':
+      return false;
+  }
+}

@@ -4,10 +4,12 @@ import type { ListPrefix } from '../cache-key.ts';
 import type { Association, Entity, Properties } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import { deletingType } from './indexed-query.ts';
+import { boundIds, type IdParameters } from './id-parameters.ts';
+import { withJoinedSteps } from './joined-steps.ts';
+import { deletingType, isAboutEdge } from './indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition, TimeCondition } from './indexed-query.ts';
 import { declaredIndex, valueOfEntity } from './property-indexes.ts';
-import type { IndexForm, IndexDeclarations } from './property-indexes.ts';
+import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 
 /** Whether something holds. Undefined: that depends on values that are not known. */
@@ -20,7 +22,7 @@ export interface ScannedGraph {
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   /** Runs the search of a list, or of a part of one, unless its result is known. Many entities lead to the same list, as tasks to their team's members. */
-  once?(condition: AssociatedCondition, part: string, search: () => Truth): Truth;
+  once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
   askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
 }
@@ -43,23 +45,28 @@ const headLength = bound(16, { small: 1 });
 /** How many arrays of conditions one `Scan` keeps compiled. */
 const checksMax = 256;
 
+type AskedValue = Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>;
+
 /** The value of an entity, or of its association, in an index; for `contains`, all of it. Undefined: the schema declares no such index. */
 export function indexedValue(
   declarations: IndexDeclarations,
   { entity, edge }: Scanned,
-  {
-    property,
-    isOfAssociation = false,
-    operator,
-  }: Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>,
+  asked: AskedValue,
 ): string | undefined {
+  const { property, isOfAssociation = false } = asked;
   const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
   const index = declaredIndex(declarations, { type, property, isOfAssociation });
-  if (index === undefined) return undefined;
-  return comparedForm(
-    index.form,
-    operator,
-  )(isOfAssociation ? valueIn(index.property, edge?.properties ?? {}) : valueOfEntity(index.property, entity));
+  return index && valueInIndex(index, entity, edge, asked);
+}
+
+function valueInIndex(
+  { form, property }: IndexedProperty,
+  entity: Entity,
+  edge: Association | null,
+  asked: AskedValue,
+): string {
+  const value = asked.isOfAssociation ? valueIn(property, edge?.properties ?? {}) : valueOfEntity(property, entity);
+  return comparedForm(form, asked.operator)(value);
 }
 
 /** Whether an entity of the type meets the condition if it has no value of the property. */
@@ -86,13 +93,22 @@ interface Candidate {
 
 interface KnownValue {
   readonly key: string;
-  readonly value: string | undefined;
+  readonly value: string;
   readonly earlier: KnownValue | null;
 }
 
 interface Source {
   readonly declarations: IndexDeclarations;
   readonly graph: ScannedGraph;
+  readonly parameters: IdParameters | undefined;
+  /** What is known about the entities to which single associations have led. Null: the graph may change. */
+  readonly decided: Map<ListSearch, Map<EntityId, boolean>> | null;
+}
+
+interface ScanOptions {
+  /** The graph does not change while the scan is used. Conditions about an author are then decided once for all their posts. */
+  readonly isFrozen?: boolean;
+  readonly parameters?: IdParameters | undefined;
 }
 
 /** Compiled conditions. */
@@ -106,8 +122,8 @@ export class Scan {
   readonly #source: Source;
   readonly #checks = new Map<Conditions, Check>();
 
-  constructor(declarations: IndexDeclarations, graph: ScannedGraph) {
-    this.#source = { declarations, graph };
+  constructor(declarations: IndexDeclarations, graph: ScannedGraph, { isFrozen, parameters }: ScanOptions = {}) {
+    this.#source = { declarations, graph, parameters, decided: isFrozen ? new Map() : null };
   }
 
   meets({ entity, edge }: Scanned, where: Conditions): Truth {
@@ -123,14 +139,15 @@ export class Scan {
     let check = this.#checks.get(where);
     if (check !== undefined) return check;
     if (this.#checks.size === checksMax) this.#checks.clear();
-    this.#checks.set(where, (check = checkOfAll(where)));
+    check = precompiledChecks.get(where) ?? checkOfAll(this.#source.decided ? withJoinedSteps(where) : where);
+    this.#checks.set(where, check);
     return check;
   }
 }
 
 const precompiledChecks = new WeakMap<Conditions, Check>();
 
-/** For conditions that many others will contain, which then need not compile them again. Returns them. */
+/** For conditions that many scans will decide, which then need not compile them again. Returns them. */
 export function precompiled(where: Conditions): Conditions {
   precompiledChecks.set(where, checkOfAll(where));
   return where;
@@ -158,7 +175,7 @@ function checkOf(condition: Condition): Check {
   switch (condition.kind) {
     case 'ids': {
       const { ids } = condition;
-      return ({ id }) => ids.includes(id);
+      return ({ id }, { parameters }) => boundIds(ids, parameters).includes(id);
     }
     case 'time':
       return ({ edge }) => isInTime(edge, condition);
@@ -188,14 +205,19 @@ function checkOfType(type: string): Check {
 function checkOfValue(condition: IndexCondition): Check {
   const { isOfAssociation = false, operator, property } = condition;
   const key = `${operator === 'contains'} ${isOfAssociation} ${property}`;
+  let last: { declarations: IndexDeclarations; type: string; index: IndexedProperty | undefined } | undefined;
   return (candidate, { declarations, graph }) => {
     const { id, edge, values: earlier } = candidate;
     const entity = (candidate.entity ??= graph.entity(id));
     if (!entity) return entity === null ? false : undefined;
     if ((isOfAssociation ? edge : entity)?.properties === lostProperties) return undefined;
+    const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
+    if (last?.type !== type || last.declarations !== declarations)
+      last = { declarations, type, index: declaredIndex(declarations, { type, property, isOfAssociation }) };
+    if (last.index === undefined) return false;
     let known = earlier;
     while (known !== null && known.key !== key) known = known.earlier;
-    known ??= candidate.values = { key, value: indexedValue(declarations, { entity, edge }, condition), earlier };
+    known ??= candidate.values = { key, value: valueInIndex(last.index, entity, edge, condition), earlier };
     return isInRange(known.value, condition);
   };
 }
@@ -212,17 +234,35 @@ class ListSearch {
 
   check(): Check {
     const { association, where, newest } = this.#condition;
-    if (newest === 1)
+    if (newest === 1) {
+      const isRemembered = !where.some(isAboutEdge) && where.some(({ kind }) => kind !== 'ids');
       return ({ id }, source) => {
         const prefix = source.graph.list(id, association, 1);
-        return prefix && this.#isMatch(prefix.edges[0] ?? null, source);
+        const edge = prefix && (prefix.edges[0] ?? null);
+        return edge && isRemembered ? this.#isMatchOnce(edge, source) : this.#isMatch(edge, source);
       };
-    const ids = newest === undefined ? where.find((each) => each.kind === 'ids')?.ids : undefined;
-    // The list may be long, so the edges themselves are looked up.
-    if (ids !== undefined && ids.length <= headLength)
-      return ({ id }, source) =>
-        some(ids, (to) => this.#isMatch(source.graph.association(id, association, to), source));
-    return ({ id }, source) => this.#once(`${id}`, source, () => this.#search(id, newest ?? headLength, source));
+    }
+    const named = newest === undefined ? where.find((each) => each.kind === 'ids')?.ids : undefined;
+    return ({ id }, source) => {
+      const ids = named && boundIds(named, source.parameters);
+      // The list may be long, so the edges themselves are looked up.
+      if (ids !== undefined && ids.length <= headLength) return this.#leadsToOneOf(id, ids, source);
+      return this.#once(id, source, () => this.#search(id, newest ?? headLength, source));
+    };
+  }
+
+  #leadsToOneOf(from: EntityId, ids: readonly EntityId[], source: Source): Truth {
+    return some(ids, (to) => this.#isMatch(source.graph.association(from, this.#condition.association, to), source));
+  }
+
+  #isMatchOnce(edge: Association, source: Source): Truth {
+    let decided = source.decided?.get(this);
+    if (decided === undefined) source.decided?.set(this, (decided = new Map()));
+    let isMet = decided?.get(edge.to);
+    if (isMet !== undefined) return isMet;
+    isMet = this.#isMatch(edge, source);
+    if (isMet !== undefined) decided?.set(edge.to, isMet);
+    return isMet;
   }
 
   /** Looks for a match among the first `length` edges, and then among the rest. */
@@ -250,7 +290,7 @@ class ListSearch {
     return some(starts, (start) => this.#once(`${from} ${start}`, source, () => isInPart(start)));
   }
 
-  #once(part: string, { graph }: Source, search: () => Truth): Truth {
+  #once(part: EntityId | string, { graph }: Source, search: () => Truth): Truth {
     return graph.once ? graph.once(this.#condition, part, search) : search();
   }
 
@@ -294,7 +334,7 @@ function isInTime(edge: Association | null, { since, until }: TimeCondition): bo
 
 function isInRange(value: string | undefined, { operator, values }: IndexCondition): boolean {
   if (value === undefined) return false;
-  const [bound = ''] = values;
+  const bound = values[0] ?? '';
   switch (operator) {
     case '=':
       return values.includes(value);

@@ -49,3 +49,11 @@ export function mapAssociated(where: Conditions, replace: (condition: Associated
     return condition.kind === 'associated' ? replace({ ...condition, where: mapped(condition.where) }) : [condition];
   });
 }
+
+/** Whether a condition is about other entities. */
+export function followsAssociation(where: Conditions): boolean {
+  return where.some((condition) => {
+    if (condition.kind === 'any') return condition.of.some(followsAssociation);
+    return condition.kind === 'not' ? followsAssociation(condition.where) : condition.kind === 'associated';
+  });
+}

@@ -11,7 +11,7 @@ import { anyOf, isNever, never, not } from './logic.ts';
 import { rightsOf, type EdgeClause, type EdgeRule, type ReadRights } from './read-rights.ts';
 
 /** What the meaning of rules depends on, beside the schema. */
-interface Situation {
+export interface Situation {
   /** The entity of the client; null: it has none. */
   readonly subject: EntityId | null;
   readonly callers: MetCallers;
@@ -24,9 +24,12 @@ interface Situation {
 /** What a clause of an association asks of its two ends. It holds if both meet their conditions. */
 type AtEnds = Readonly<Record<'from' | 'to', Conditions>>;
 
+const noEdgeRule: EdgeRule = { grants: null, denials: [] };
+
 export class RuleConditions {
   readonly subject: EntityId | null;
   readonly callers: MetCallers;
+  readonly isDeleting: boolean;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
   readonly #situation: Situation;
@@ -36,6 +39,7 @@ export class RuleConditions {
   constructor(declarations: Declarations, situation: Situation) {
     this.subject = situation.subject;
     this.callers = situation.callers;
+    this.isDeleting = situation.isDeleting;
     this.#declarations = declarations;
     this.#rights = rightsOf(declarations);
     this.#situation = situation;
@@ -43,13 +47,13 @@ export class RuleConditions {
 
   /** The rule as it holds now. */
   inForce(rule: Rule): Rule {
-    return this.#situation.isDeleting ? duringDeletion(this.#declarations, rule) : rule;
+    return this.isDeleting ? duringDeletion(this.#declarations, rule) : rule;
   }
 
   /** The same for reading the associations of a type. */
   edgeRuleOf(type: AssociationType): EdgeRule {
     const { ofEdges, ofEdgesDuringDeletion } = this.#rights.listOf(type);
-    return (this.#situation.isDeleting ? ofEdgesDuringDeletion : ofEdges) ?? { grants: null, denials: [] };
+    return (this.isDeleting ? ofEdgesDuringDeletion : ofEdges) ?? noEdgeRule;
   }
 
   /** Met by the entities of these types that the client may read. */

@@ -1,0 +1,90 @@
+import { bound } from '#server/graph/bound.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { boundIds } from '#server/graph/query/id-parameters.ts';
+import type { Rule } from '#server/graph/rules/access-rules.ts';
+import { clientParameter, shortenedRule, variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import type { CompiledRule, LastStep, LeadingToClient } from '#server/graph/rules/compiled-rules.ts';
+import { RuleConditions, type Situation } from '#server/graph/rules/rule-conditions.ts';
+import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import { ScannedReader, type RuleReader } from './scanned-reader.ts';
+import type { SchemaHistory } from './schema-history.ts';
+
+/** The most associations by which a denial is decided from the end of the client. */
+const ownEdgesMax = bound(200, { small: 1 });
+
+interface ClientRulesOptions {
+  readonly reader: RuleReader;
+  readonly declarations: Declarations;
+  readonly history: SchemaHistory;
+}
+
+/** The compiled rules for one client in one run. It chooses their variants, and gives their parameters values. */
+export class ClientRules {
+  readonly conditions: RuleConditions;
+  readonly #options: ClientRulesOptions;
+  readonly #situation: Situation;
+  readonly #scanned: ScannedReader;
+  readonly #parameters = new Map<EntityId, readonly EntityId[]>();
+  readonly #compiled = new Map<Rule, MaybePromise<CompiledRule>>();
+  readonly #ends = new Map<AssociationType, readonly EntityId[] | null>();
+  readonly #leading: LeadingToClient = (type) => this.#ends.get(type) ?? null;
+
+  constructor(options: ClientRulesOptions, situation: Situation) {
+    this.conditions = new RuleConditions(options.declarations, situation);
+    this.#options = options;
+    this.#situation = situation;
+    this.#scanned = new ScannedReader(options.reader, options.declarations, this.#parameters);
+    if (situation.subject !== null) this.#parameters.set(clientParameter, [situation.subject]);
+  }
+
+  allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    const compiled = this.compiled(rule);
+    if (!isPromise(compiled)) return this.#scanned.holdsFor(id, compiled.where);
+    return andThen(compiled, ({ where }) => this.#scanned.holdsFor(id, where));
+  }
+
+  namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
+    return andThen(this.compiled(rule), ({ named }) => {
+      if (named === null || named.length <= 1) return named && boundIds(named, this.#parameters);
+      return [...new Set(named.flatMap((id) => boundIds([id], this.#parameters)))];
+    });
+  }
+
+  /** See `shortenedRule`. It has no parameters. */
+  shortened(rule: Rule): MaybePromise<Rule> {
+    return andThen(this.compiled(rule), () => shortenedRule(rule, this.conditions, this.#leading));
+  }
+
+  compiled(rule: Rule): MaybePromise<CompiledRule> {
+    return this.#compiled.get(rule) ?? this.#choose(rule);
+  }
+
+  #choose(rule: Rule): MaybePromise<CompiledRule> {
+    const variants = variantsOf(this.#options.declarations, rule, this.#situation.isDeleting);
+    const chosen = andThen(allOf(variants.lastSteps.map((step) => this.#readEnds(step))), () => {
+      const variant = variants.variantFor(this.#situation, this.#leading);
+      this.#compiled.set(rule, variant);
+      return variant;
+    });
+    if (isPromise(chosen)) this.#compiled.set(rule, chosen);
+    return chosen;
+  }
+
+  /** Finds the entities that lead to the client, if its own list shows them all and they are few. */
+  #readEnds({ denial, type, parameter }: LastStep): MaybePromise<void> {
+    const { reader, declarations, history } = this.#options;
+    const { subject } = this.#situation;
+    if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(denial)) return;
+    const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
+    // The way back must find all entities that lead to the client, and none of other types.
+    const isMirrored =
+      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
+    if (!isMirrored || !declarations.entities.has(fromType)) return;
+    return andThen(reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {
+      const ends = edges.length > ownEdgesMax ? null : edges.map(({ to }) => to);
+      this.#ends.set(type, ends);
+      if (ends !== null) this.#parameters.set(parameter, ends);
+    });
+  }
+}
