@@ -358,10 +358,10 @@ export class GraphCache implements GraphView {
 
   /** From the edge's own record, or from its list: an edge in the prefix exists, and one that a complete prefix lacks does not. */
   #association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
-    const record = this.#records.associationRecord(from, type, to);
-    if (this.#reached(record)) return this.#records.associationAt(record);
     const list = this.#records.listRecord(from, type);
     if (this.#reached(list) && this.#records.isComplete(list)) return this.#records.edgeAt(list, to);
+    const record = this.#records.associationRecord(from, type, to);
+    if (this.#reached(record)) return this.#records.associationAt(record);
     if (record < 0 && this.coverage.coversEdges(from, type)) return null;
     return list < 0 || this.#records.has(list, marks.ahead) ? undefined : (this.#records.edgeAt(list, to) ?? undefined);
   }

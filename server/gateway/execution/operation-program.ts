@@ -4,18 +4,17 @@
  * same result, errors included. A selection set is compiled for an object type when the first object of that type is read.
  */
 import {
-  getArgumentValues,
   getDirectiveValues,
   getNamedType,
   GraphQLError,
   GraphQLIncludeDirective,
+  GraphQLInt,
   GraphQLSkipDirective,
   isAbstractType,
   isCompositeType,
   isLeafType,
   isListType,
   isNonNullType,
-  isObjectType,
   isSpecifiedScalarType,
   isUnionType,
   Kind,
@@ -258,7 +257,7 @@ class Compiler {
   readonly #document: DocumentNode;
   readonly #variables: Inputs;
   /** By type and selection sets. Without it, an interface within an interface would be compiled for each pair of types. */
-  readonly #objects = new Map<string, Complete>();
+  readonly #objects = new Map<string, Selected>();
   readonly #numbers = new Map<SelectionSetNode, number>();
   #slots = 0;
 
@@ -349,39 +348,39 @@ class Compiler {
     const resolve = field.resolve as Resolver | undefined;
     if (resolve === undefined) return (source, { context }) => memberOf(source, name, context);
     if (field.args.length === 0) return (source, { context }) => resolve(source, nothing, context, info);
+    const readArguments = compileArguments(field, node);
     if (!(node.arguments ?? []).some(({ value }) => holdsVariable(value))) {
       let args: Inputs | undefined;
-      return (source, { context }) => resolve(source, (args ??= getArgumentValues(field, node, {})), context, info);
+      return (source, { context }) => resolve(source, (args ??= readArguments(nothing)), context, info);
     }
     const slot = this.#slots++;
-    const readArguments = compileArguments(field, node);
-    return (source, { args, context, variables }) =>
-      resolve(source, (args[slot] ??= readArguments(variables)), context, { ...info, variableValues: variables });
+    return (source, { args, context, variables }) => {
+      const given = (args[slot] ??= { values: readArguments(variables), info: { ...info, variableValues: variables } });
+      return resolve(source, given.values, context, given.info);
+    };
   }
 
-  #complete(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], site: FieldSite): Complete {
-    if (isNonNullType(type)) {
-      const complete = this.#present(type.ofType, selectionSets, site);
-      return (value, run) => {
-        if (value === null || value === undefined)
-          throw new Error(`Cannot return null for non-nullable field ${site.type.name}.${site.name}.`);
-        return complete(value, run);
-      };
-    }
-    const complete = this.#present(type, selectionSets, site);
-    return (value, run) => (value === null || value === undefined ? null : complete(value, run));
-  }
-
-  /** Completes a value that is not null. */
-  #present(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], site: FieldSite): Complete {
+  #complete(stated: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], site: FieldSite): Complete {
+    const type = isNonNullType(stated) ? stated.ofType : stated;
+    const absent: Absent = (value) => {
+      if (value instanceof Error) throw value;
+      if (type === stated) return null;
+      throw new Error(`Cannot return null for non-nullable field ${site.type.name}.${site.name}.`);
+    };
+    if (isLeafType(type)) return leaf(type, absent);
     if (isListType(type)) {
       const item = this.#item(type.ofType, selectionSets, this.#complete(type.ofType, selectionSets, site));
       const slot = { complete: item, isRequired: isNonNullType(type.ofType), nodes: site.nodes };
-      return checked(listCompleter(slot, Math.min(1, selectionSets.length)));
+      const complete = listCompleter(slot, Math.min(1, selectionSets.length));
+      return (value, run) => (isAbsent(value) ? absent(value) : complete(value, run));
     }
-    if (isLeafType(type)) return leaf(type);
-    if (isObjectType(type)) return checked(this.#object(type, selectionSets));
-    return checked(this.#abstract(type, selectionSets));
+    if (isAbstractType(type)) {
+      const selectedOf = this.#abstract(type, selectionSets);
+      return (value, run) => (isAbsent(value) ? absent(value) : answerOf(selectedOf(value, run), value, run));
+    }
+    let selected: Selected | undefined;
+    return (value, run) =>
+      isAbsent(value) ? absent(value) : answerOf((selected ??= this.#object(type, selectionSets)), value, run);
   }
 
   /** Entities with lists of their own are parts of many answers (`answer-parts.ts`). */
@@ -417,15 +416,11 @@ class Compiler {
     return hasLists ? [...variables] : null;
   }
 
-  #object(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[]): Complete {
+  #object(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[]): Selected {
     const name = `${type.name} ${selectionSets.map((set) => this.#numberOf(set)).join()}`;
-    let complete = this.#objects.get(name);
-    if (complete === undefined) {
-      let selected: Selected | undefined;
-      complete = (source, run) => answerOf((selected ??= this.select(type, selectionSets)), source, run);
-      this.#objects.set(name, complete);
-    }
-    return complete;
+    let selected = this.#objects.get(name);
+    if (selected === undefined) this.#objects.set(name, (selected = this.select(type, selectionSets)));
+    return selected;
   }
 
   #numberOf(set: SelectionSetNode): number {
@@ -434,18 +429,17 @@ class Compiler {
     return known;
   }
 
-  #abstract(type: GraphQLAbstractType, selectionSets: readonly SelectionSetNode[]): Complete {
-    const objects = new Map<unknown, Complete>();
-    return (value, run) => {
+  #abstract(type: GraphQLAbstractType, selectionSets: readonly SelectionSetNode[]) {
+    const objects = new Map<unknown, Selected>();
+    return (value: unknown, run: ProgramRun): Selected => {
       const name = type.resolveType?.(value, run.context, noInfo, type);
-      let complete = objects.get(name);
-      if (complete === undefined) {
+      let selected = objects.get(name);
+      if (selected === undefined) {
         const possible = this.#schema.getPossibleTypes(type).find((each) => each.name === name);
         if (possible === undefined) throw new Error(`a value of ${type.name} has none of its types`);
-        complete = this.#object(possible, selectionSets);
-        objects.set(name, complete);
+        objects.set(name, (selected = this.#object(possible, selectionSets)));
       }
-      return complete(value, run);
+      return selected;
     };
   }
 }
@@ -480,12 +474,11 @@ function holdsVariable(value: NonNullable<FieldNode['arguments']>[number]['value
   }
 }
 
-/** For values that may be errors. */
-function checked(complete: Complete): Complete {
-  return (value, run) => {
-    if (value instanceof Error) throw value;
-    return complete(value, run);
-  };
+/** Completes null or an error. It throws unless the answer is null. */
+type Absent = (value: unknown) => null;
+
+function isAbsent(value: unknown): boolean {
+  return value === null || value === undefined || value instanceof Error;
 }
 
 /** `weight`: that of an item, as of a `Step`. */
@@ -517,15 +510,18 @@ function constant(value: unknown): () => unknown {
   return () => value;
 }
 
-function leaf(type: GraphQLLeafType): Complete {
-  const serialize = checked((value, run) => {
+function leaf(type: GraphQLLeafType, absent: Absent): Complete {
+  const serialize: Complete = (value, run) => {
+    if (isAbsent(value)) return absent(value);
     const written: unknown = type.serialize(value);
     if (written === null || written === undefined) throw new Error(`${type.name} cannot hold ${String(value)}`);
     if (typeof written === 'string') run.bytes += written.length;
     // The schema's scalars write nothing but JSON.
     else if (typeof written === 'object') run.bytes += heapBytes(written as JsonValue);
     return written;
-  });
+  };
+  if (type === GraphQLInt)
+    return (value, run) => (typeof value === 'number' && (value | 0) === value ? value : serialize(value, run));
   const isText = isSpecifiedScalarType(type) && ['String', 'ID'].includes(type.name);
   // Nearly every leaf is a string, which needs no conversion.
   if (!isText) return serialize;

@@ -6,6 +6,7 @@ import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from '../context/time-slices.ts';
 import type { Entity } from '#server/graph/entity.ts';
+import type { FieldInfo } from '../resolvers/resolver.ts';
 import type { Inputs } from './compiled-inputs.ts';
 
 /** Errors in one answer. Of the others, only the first of each code is listed. */
@@ -70,7 +71,7 @@ export interface RunParts {
   readonly context: OperationContext;
   readonly variables: Inputs;
   /** Arguments with variables are evaluated once for all objects on which a field is read. */
-  readonly args: (Inputs | undefined)[];
+  readonly args: ({ readonly values: Inputs; readonly info: FieldInfo } | undefined)[];
   /** Null: the answer is not sent as JSON, or reads no graph. */
   readonly parts: CachedParts | null;
 }
@@ -92,7 +93,7 @@ export interface Readable {
 export class ProgramRun {
   readonly context: OperationContext;
   readonly variables: Inputs;
-  readonly args: (Inputs | undefined)[];
+  readonly args: RunParts['args'];
   readonly parts: CachedParts | null;
   readonly unfinished: Unfinished[] = [];
   /** An estimate of the memory that the data takes. */

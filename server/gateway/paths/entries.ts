@@ -74,6 +74,17 @@ export function* distinct(entries: readonly Entry[], repeats: boolean): Steps<En
   return [...byKey.values()];
 }
 
+/** One entry for each association, of entries in the order of `compareEntries`. */
+export function distinctSorted(entries: readonly Entry[]): Entry[] {
+  const kept: Entry[] = [];
+  for (const entry of entries) {
+    const last = kept.at(-1);
+    if (last?.to === entry.to && compareEntries(last, entry) === 0) kept[kept.length - 1] = joined(last, entry);
+    else kept.push(entry);
+  }
+  return kept;
+}
+
 /** The first `count` items in this order, without sorting the others. */
 export function* firstOf<Item>(
   items: readonly Item[],

@@ -12,7 +12,16 @@ import { comparePositions } from '#server/graph/opaque-text.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { prefixLengthMax, readPage } from '../resolvers/pages.ts';
-import { compareEntries, distinct, entryOf, firstOf, type Entry, type List, type Position } from './entries.ts';
+import {
+  compareEntries,
+  distinct,
+  distinctSorted,
+  entryOf,
+  firstOf,
+  type Entry,
+  type List,
+  type Position,
+} from './entries.ts';
 import { growth, type Ends, type Walk } from './walk.ts';
 
 /** After so many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
@@ -31,6 +40,8 @@ export interface Range {
 
 interface Progress {
   readonly list: List;
+  /** Its head is known to come before the end of the page, so what follows the head is needed too. */
+  readonly needsMore: boolean;
   /** How many edges were last asked for. */
   length: number;
   /** The last edge that was read. */
@@ -70,7 +81,7 @@ export class Merge {
 
   /** The next entries: about `count`, or fewer if some are hidden or their ends occur again. Null: there are no more. */
   *next(count: number): Waiting<readonly Entry[] | null> {
-    const { work, field } = this.#walk;
+    const { work } = this.#walk;
     yield* this.#beginMore(count);
     let limit: ListPosition | undefined;
     const isOpen = ({ last, isDone }: Progress): boolean =>
@@ -79,7 +90,10 @@ export class Merge {
     for (let open = this.#begun, first: Entry[] = [], ranked = 0; ;) {
       if (this.#waiting.length >= count) {
         const candidates = first.concat(this.#waiting.slice(ranked));
-        first = yield* waitFor(work.finish(firstOf(candidates, count, comparePositions)));
+        const recent = candidates.filter(({ time }) => time >= this.#begunSince);
+        first = yield* waitFor(
+          work.finish(firstOf(recent.length < count ? candidates : recent, count, comparePositions)),
+        );
         [limit, ranked] = [first[count - 1], this.#waiting.length];
       }
       open = open.filter(isOpen);
@@ -92,8 +106,8 @@ export class Merge {
     if (due.length === 0) return null;
     const onHidden = ({ from }: Entry): void => void this.#hidden.set(from, (this.#hidden.get(from) ?? 0) + 1);
     const visible = yield* waitFor(this.#walk.visible(due.sort(compareEntries), onHidden));
-    const entries = yield* waitFor(work.finish(distinct(visible, field.repeats)));
-    return this.mayOverlap ? yield* this.#unseen(entries) : entries;
+    if (!this.mayOverlap) return distinctSorted(visible);
+    return yield* this.#unseen(yield* waitFor(work.finish(distinct(visible, false))));
   }
 
   /** Begins further lists, until `count` of their heads are in the range. The other lists have only older entries than these. */
@@ -111,12 +125,12 @@ export class Merge {
     this.#begunSince = since;
     lists.forEach((list, index) => {
       const time = times[index] ?? noHead;
-      if (time >= since && time < before) this.#begin(list);
+      if (time >= since && time < before) this.#begin(list, time > since);
     });
   }
 
-  #begin(list: List): void {
-    this.#begun.push({ list, length: 0, last: null, isDone: false });
+  #begin(list: List, needsMore = false): void {
+    this.#begun.push({ list, needsMore, length: 0, last: null, isDone: false });
   }
 
   #headTime({ from, step }: List): MaybePromise<number> {
@@ -141,9 +155,12 @@ export class Merge {
     return andThen(prefix, (known) => this.#take(progress, known));
   }
 
-  #nextLength({ length, last }: Progress, count: number): number {
+  #nextLength({ length, last, needsMore }: Progress, count: number): number {
     const { start, since } = this.#range;
-    if (length === 0) return Math.min(Math.ceil(count / this.#lists.length), since === null ? count : recentEdges);
+    if (length === 0) {
+      const share = Math.max(Math.ceil(count / this.#lists.length), needsMore ? growth : 1);
+      return Math.min(share, since === null ? count : recentEdges);
+    }
     // Within the range, no list can have more than `count` of the next entries.
     const isInRange = last !== null && (start === null || last.time < start.time);
     return isInRange ? Math.min(growth * length, length + Math.max(count, length >> 1)) : growth * length;

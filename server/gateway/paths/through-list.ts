@@ -53,6 +53,16 @@ interface Source {
   next(count: number): Waiting<readonly Sorted<Entry>[] | null>;
 }
 
+/** How far the entries of a source have been checked. */
+interface Search {
+  readonly source: Source;
+  readonly found: readonly Sorted<Entry>[];
+  /** The last entry that was checked. */
+  readonly last: Sorted<Entry> | null;
+  /** How many more may be checked. Negative: `checkedMax` has ended the search. */
+  readonly left: number;
+}
+
 interface SortedProgress {
   /** -1: the list is read backwards. */
   readonly sign: 1 | -1;
@@ -91,6 +101,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #orders: readonly IndexOrder[] = [];
   /** Null: no condition or order is about the entities. */
   readonly #asked: Filterable | null = null;
+  /** The search from the start of the list, which its page and its counts share. Null: there is none, or it is in use. */
+  #fromStart: Search | null = null;
+  #scanned: ScannedReader | undefined;
   #properties: readonly string[] | undefined;
   #sorted: MaybePromise<readonly Sorted<Entry>[]> | undefined;
 
@@ -115,22 +128,24 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly cursor = ({ cursor }: ThroughEdge): string => cursor?.() ?? '';
 
   readonly count = (): MaybePromise<number | null> =>
-    andThen(perform(this.#find(countMax + 1, this.#after(null))), ({ found, stoppedAt }) =>
-      found.length > countMax || stoppedAt !== null ? null : found.length,
+    andThen(perform(this.#findFromStart(countMax + 1)), ({ found, left }) =>
+      found.length > countMax || left < 0 ? null : found.length,
     );
 
   forwards(length: number, after: Sorted<Position> | null): MaybePromise<Page<ThroughEdge>> {
-    return this.#page(length, this.#after(after), after !== null || typeof this.#args.until === 'number');
+    const search = after === null ? this.#findFromStart(length + 1) : this.#find(length + 1, this.#after(after));
+    return this.#page(length, search, after !== null || typeof this.#args.until === 'number');
   }
 
   backwards(length: number, before: Sorted<Position> | null): MaybePromise<Page<ThroughEdge>> {
     const source = this.#orders.length === 0 ? this.#oldestFirst(before) : this.#inOrder(before, -1);
-    return this.#page(length, source, before !== null);
+    return this.#page(length, this.#find(length + 1, source), before !== null);
   }
 
-  #page(first: number, source: Waiting<Source>, hasPreviousPage: boolean): MaybePromise<Page<ThroughEdge>> {
+  #page(first: number, search: Waiting<Search>, hasPreviousPage: boolean): MaybePromise<Page<ThroughEdge>> {
     const walk = this.#walk;
-    return andThen(perform(this.#find(first + 1, source)), ({ found, stoppedAt, mayOverlap }) => {
+    return andThen(perform(search), ({ source: { mayOverlap }, found, last, left }) => {
+      const stoppedAt = left < 0 ? last : null;
       const edgeOf = (entry: Sorted<Entry>): ThroughEdge => {
         const { time, to, from, type, properties, values = [] } = entry;
         const path = walk.field.paths[entry.path]?.text ?? '';
@@ -149,28 +164,36 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     });
   }
 
-  /** At least `wanted` entries of the list, or all. `stoppedAt`: the last one that was checked, if `checkedMax` has ended the search. */
-  *#find(wanted: number, opening: Waiting<Source>) {
-    const source = yield* opening;
-    const scanned = new ScannedReader(this.#context.unfiltered, this.#context.declarations);
+  *#findFromStart(wanted: number): Waiting<Search> {
+    const earlier = this.#fromStart;
+    this.#fromStart = null;
+    return (this.#fromStart = yield* earlier ? this.#findMore(wanted, earlier) : this.#find(wanted, this.#after(null)));
+  }
+
+  *#find(wanted: number, opening: Waiting<Source>): Waiting<Search> {
+    return yield* this.#findMore(wanted, { source: yield* opening, found: [], last: null, left: checkedMax });
+  }
+
+  /** Goes on until at least `wanted` entries of the list are found, or all. */
+  *#findMore(wanted: number, earlier: Search): Waiting<Search> {
+    const { unfiltered, declarations } = this.#context;
     const where = this.#where.length === 0 ? [] : yield* waitFor(this.#context.asSeen(this.#where));
-    const meets = (entity: Entity): MaybePromise<boolean> => scanned.meets(entity, where);
-    const { mayOverlap } = source;
-    const found: Sorted<Entry>[] = [];
-    let last: Sorted<Entry> | null = null;
-    for (let round = 0, left = checkedMax; found.length < wanted; round++) {
+    const meets = (entity: Entity): MaybePromise<boolean> =>
+      where.length === 0 || (this.#scanned ??= new ScannedReader(unfiltered, declarations)).meets(entity, where);
+    const { source } = earlier;
+    let { found, last, left } = earlier;
+    for (let round = 0; found.length < wanted && left >= 0; round++) {
       // Further entries probably match as often as the first ones did.
       const perMatch = found.length === 0 ? Infinity : Math.ceil((checkedMax - left) / found.length);
       const factor = Math.min(growth ** round, Math.max(2 ** round, perMatch));
       const entries = yield* source.next(Math.min(factor * (wanted - found.length), checkedMax));
       if (entries === null) break;
       const checked = entries.slice(0, left);
-      found.push(...(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), meets)));
+      found = found.concat(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), meets));
       last = checked.at(-1) ?? last;
       left -= entries.length;
-      if (left < 0) return { found, stoppedAt: last, mayOverlap };
     }
-    return { found, stoppedAt: null, mayOverlap };
+    return { source, found, last, left };
   }
 
   /** As in other lists, an entity is left out if the client may not read a value by which it would be found or sorted. */
@@ -210,7 +233,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
 
   /** Null: the lists must be read. They also take over if the indexes fail later. */
   *#fromIndexes(after: Sorted<Position> | null): Waiting<Source | null> {
-    if (this.#orders.some(edgeFieldOf)) return null;
+    if (this.#asked === null || this.#orders.some(edgeFieldOf)) return null;
     const { since = null, until = null } = this.#args;
     const wanted = { where: this.#where, orders: this.#orders, since, until };
     const indexed = yield* IndexedEntries.of(this.#walk, this.#context.unfiltered, wanted);
@@ -277,14 +300,16 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   #withValues(entries: readonly Entry[], reader: GraphReader): MaybePromise<readonly Sorted<Entry>[]> {
     if (this.#orders.length === 0) return entries;
     const fields = this.#orders.map(edgeFieldOf);
-    const withValues = (entry: Entry, entity: Entity | null): Sorted<Entry> => ({
-      ...entry,
-      values: this.#orders.map((order, index) => {
+    const withValues = (entry: Entry, entity: Entity | null): Sorted<Entry> => {
+      const { time, to, from, type, properties, path, pathCount, distance } = entry;
+      const values = this.#orders.map((order, index) => {
         const field = fields[index];
         if (field !== undefined) return entry[field];
         return (entity && indexedValue(this.#context.declarations, { entity, edge: null }, order)) ?? '';
-      }),
-    });
+      });
+      // Several times faster than a spread.
+      return { time, to, from, type, properties, path, pathCount, distance, values };
+    };
     const needsEntity = fields.includes(undefined);
     return this.#walk.work.map(entries, (entry) =>
       andThen(needsEntity ? reader.entity(entry.to) : null, (entity) => withValues(entry, entity)),

@@ -19,7 +19,7 @@ export function knowingCaller(resolver: Resolver): Resolver {
   });
 }
 
-const isAboutCaller = oncePerRun((where: Where): boolean => namesCaller(where));
+const isAboutCaller = oncePerRun(namesCaller);
 
 /** All rows get the same object, so that they share its plan. */
 const forClient = oncePerRun((args: Arguments, { unfiltered, declarations }, client: OperationContext['client']) =>
@@ -33,20 +33,24 @@ export function withCaller(where: Where, context: OperationContext): MaybePromis
 }
 
 /** The filter of a property with the name `isMe` is an object. */
-function namesCaller(value: unknown): value is Where {
+function namesCaller(value: unknown): boolean {
   if (!isObject(value)) return false;
   for (const name in value) if (namesCaller(value[name])) return true;
   return typeof value['isMe'] === 'boolean';
 }
 
 function replaced(where: Where, id: string | null): Where {
-  const inner = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(inner);
-    return namesCaller(value) ? replaced(value, id) : value;
-  };
-  const { isMe } = where;
-  if (typeof isMe === 'boolean') return { ...where, isMe: new IsCaller(id, isMe) };
-  return Object.fromEntries(Object.entries(where).map(([name, value]) => [name, inner(value)]));
+  const copy: Record<string, unknown> = {};
+  for (const name of Object.keys(where)) {
+    const value = where[name];
+    copy[name] = name === 'isMe' && typeof value === 'boolean' ? new IsCaller(id, value) : replacedIn(value, id);
+  }
+  return copy;
+}
+
+function replacedIn(value: unknown, id: string | null): unknown {
+  if (Array.isArray(value)) return value.map((each) => replacedIn(each, id));
+  return isObject(value) ? replaced(value, id) : value;
 }
 
 function isObject(value: unknown): value is Where {

@@ -62,7 +62,7 @@ export function filteredAssociations(
 ): (from: EntityId) => Connection {
   const plan = planList(context, { type: association.toType, association }, args, schema);
   if (plan.isPlain) return (from) => associationConnection(context, { from, type: association.type }, args);
-  const lookups = new ListLookups(context, plan);
+  const lookups = new ListLookups(context, plan, association.inverse);
   return (from) => {
     const list = indexedListOf(context, from, association);
     const filtered = new FilteredList(context, plan, { list, lookups });

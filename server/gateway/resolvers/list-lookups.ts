@@ -5,7 +5,7 @@
 import { bound } from '#server/graph/bound.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { compareValues, Scan } from '#server/graph/query/scan.ts';
@@ -42,9 +42,11 @@ export class ListLookups {
   readonly #named: readonly EntityId[] | null;
   /** All other entities match. Null: the conditions ask for more. */
   readonly #excluded: readonly EntityId[] | null;
+  /** Null: there is none, or memory does not have its lists. */
+  readonly #inverse: AssociationType | null;
   #scan: Scan | undefined;
 
-  constructor(context: OperationContext, plan: ListPlan) {
+  constructor(context: OperationContext, plan: ListPlan, inverse: AssociationType | null) {
     const { where, isGuarded } = plan;
     this.#context = context;
     this.#plan = plan;
@@ -52,6 +54,8 @@ export class ListLookups {
     const named = where.find((each) => each.kind === 'ids');
     this.#named = named === undefined ? null : [...new Set(named.ids)];
     this.#excluded = isGuarded ? null : excludedBy(where);
+    const isCached = (id: EntityId) => inverse !== null && context.unfiltered.cachedCount(id, inverse) !== undefined;
+    this.#inverse = (this.#named ?? this.#excluded)?.every(isCached) === true ? inverse : null;
   }
 
   count(list: IndexedList): MaybePromise<number | null> {
@@ -117,9 +121,19 @@ export class ListLookups {
     return orders.length === 0 ? comparePositions(left.edge, right.edge) : compareSorted(orders, left, right);
   };
 
-  #edgesTo({ from, association }: IndexedList, ids: readonly EntityId[]): MaybePromise<readonly Association[]> {
-    const { reader } = this.#context;
-    return andThen(allOf(ids.map((to) => reader.association(from, association, to))), existing);
+  #edgesTo(list: IndexedList, ids: readonly EntityId[]): MaybePromise<readonly Association[]> {
+    return andThen(allOf(ids.map((to) => this.#edgeTo(list, to))), existing);
+  }
+
+  /** Most rows have no such edge. The list that leads back shows that faster, since it is the same for all rows. */
+  #edgeTo({ from, association, isIntact }: IndexedList, to: EntityId): MaybePromise<Association | null> {
+    const { reader, unfiltered } = this.#context;
+    const inverse = isIntact === true && this.#isWarm ? this.#inverse : null;
+    if (inverse === null) return reader.association(from, association, to);
+    return andThen(
+      unfiltered.association(to, inverse, from),
+      (back) => back && reader.association(from, association, to),
+    );
   }
 
   /** The other entities are not read, so each edge must be known to lead to one. */
@@ -127,11 +141,14 @@ export class ListLookups {
     return isIntact === true && this.#excluded !== null && this.#affords(this.#excluded.length) ? this.#excluded : null;
   }
 
-  /** Once values are missing, queries take over: they bound what is loaded, and all further runs choose alike. */
   #affords(entries: number): boolean {
-    if (entries <= 1) return true;
+    return entries <= 1 || (entries <= entriesMax && this.#isWarm);
+  }
+
+  /** Once values are missing, no more is read than needed: queries bound what is loaded, and all further runs must choose alike. */
+  get #isWarm(): boolean {
     const { run, hasMissed, lookups } = this.#context.unfiltered;
-    return entries <= entriesMax && run === 1 && !hasMissed && lookups < lookupsMax;
+    return run === 1 && !hasMissed && lookups < lookupsMax;
   }
 }
 

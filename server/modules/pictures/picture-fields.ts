@@ -4,25 +4,31 @@ import { builtInName, presentName } from '#server/declarations/later-files.ts';
 import { isEntityType, itemOf, namedType } from '#server/declarations/type-nodes.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import { oncePerRun } from '#server/gateway/context/once-per-run.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { entityResolvers } from '#server/gateway/resolvers/entity-fields.ts';
-import { joined, type Resolver, type ResolverMap } from '#server/gateway/resolvers/resolver.ts';
+import { joined, type FieldInfo, type Resolver, type ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
-import { isPictureSize, scaledTo, type Dimensions, type PictureSize } from './picture-sizes.ts';
-import { addressPeriodMs, readSecret, signedAddress } from './private-pictures.ts';
-import { isPrivateKey, pictureAddress, pictureKey, pictureKinds, pictureType, pictureUse } from './stored-pictures.ts';
+import { HeldPicture } from './held-picture.ts';
+import { isPictureSize, pictureSizes, scaledTo, type Dimensions, type PictureSize } from './picture-sizes.ts';
+import { pictureKey, pictureKinds } from './stored-pictures.ts';
+
+/** The value of a property. */
+type Pictures = HeldPicture | null | (HeldPicture | null)[];
+
+/** By the values of the enum. */
+const sizes = new Map<unknown, PictureSize>(
+  Object.keys(pictureSizes)
+    .filter(isPictureSize)
+    .map((size) => [size.toUpperCase(), size]),
+);
 
 interface Details {
-  readonly key: string;
-  readonly holder: Entity['id'];
+  readonly picture: HeldPicture;
   readonly url: string;
   readonly size: PictureSize | null;
-  /** Undefined: they have not been read. */
-  dimensions: MaybePromise<Dimensions | null> | undefined;
 }
 
 function pictureProperties(known: KnownDefinitions) {
@@ -80,48 +86,33 @@ function eachPicture(type: ObjectTypeDefinitionNode, name: string, show: (detail
     const declaration = typeNamed(declarations.entities, type.name.value);
     return declaration ? entityResolvers(type, declaration, declarations)[name] : undefined;
   });
+  // The cache holds a bounded number of entities as objects. A change, or a hidden property, makes another object.
+  const known = new WeakMap<Entity, Pictures>();
+  const read = (entity: Entity, context: OperationContext, info: FieldInfo): MaybePromise<Pictures> =>
+    andThen(usual(context.declarations)?.(entity, {}, context, info), (value) => {
+      const pictures = Array.isArray(value) ? value.map((each) => pictureIn(each, entity)) : pictureIn(value, entity);
+      if (pictures !== null) known.set(entity, pictures);
+      return pictures;
+    });
   return (entity: Entity, args: { readonly size?: string | null }, context, info) => {
-    const asked = args.size?.toLowerCase() ?? '';
-    const size = isPictureSize(asked) ? asked : null;
-    const one = (value: unknown): unknown => {
-      const key = pictureKey(value);
-      if (key === null) return null;
-      return andThen(addressOf(key, entity, context), (address) => {
+    const size = sizes.get(args.size) ?? null;
+    const one = (picture: HeldPicture | null): unknown =>
+      picture &&
+      andThen(picture.address(context), (address) => {
         const url = size === null ? address : `${address}${address.includes('?') ? '&' : '?'}size=${size}`;
-        return show({ key, holder: entity.id, size, url, dimensions: undefined });
+        return show({ picture, size, url });
       });
-    };
-    return andThen(usual(context.declarations)?.(entity, {}, context, info), (value) =>
-      Array.isArray(value) ? allOf(value.map(one)) : one(value),
+    return andThen(known.get(entity) ?? read(entity, context, info), (pictures) =>
+      Array.isArray(pictures) ? allOf(pictures.map(one)) : one(pictures),
     );
   };
 }
 
-/** A secret never changes, so a cached part need not depend on it. */
-const secretOfRun = oncePerRun((_: null, { unfiltered }) => readSecret(unfiltered));
-
-function addressOf(key: string, { id: holder }: Entity, context: OperationContext): MaybePromise<string> {
-  if (!isPrivateKey(key)) return pictureAddress(key);
-  const untilMs = context.endOfPeriod(addressPeriodMs) + addressPeriodMs;
-  return andThen(secretOfRun(null, context), (secret) =>
-    secret === null ? pictureAddress(key) : signedAddress({ key, holder, untilMs }, secret),
-  );
+function pictureIn(value: unknown, holder: Entity): HeldPicture | null {
+  const key = pictureKey(value);
+  return key === null ? null : new HeldPicture(key, holder.id);
 }
 
-function dimensionsOf(details: Details, context: OperationContext): MaybePromise<Dimensions | null> {
-  return (details.dimensions ??= readDimensions(details, context));
-}
-
-function readDimensions(
-  { key, holder, size }: Details,
-  { unfiltered }: OperationContext,
-): MaybePromise<Dimensions | null> {
-  const use = andThen(unfiltered.unique(pictureType, key), (id) =>
-    id === null ? null : unfiltered.association(id, pictureUse.type, holder),
-  );
-  return andThen(use, (edge) => {
-    const { width, height } = edge?.properties ?? {};
-    if (typeof width !== 'number' || typeof height !== 'number') return null;
-    return size === null ? { width, height } : scaledTo(size, { width, height });
-  });
+function dimensionsOf({ picture, size }: Details, context: OperationContext): MaybePromise<Dimensions | null> {
+  return andThen(picture.dimensions(context), (full) => (full === null || size === null ? full : scaledTo(size, full)));
 }
