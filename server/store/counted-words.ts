@@ -6,10 +6,10 @@ import { sql, type Kysely } from 'kysely';
 import type { Entity, Properties } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
-import { isTextReference, textIn } from '#server/graph/long-texts.ts';
-import { indexParts } from '#server/graph/query/search-words.ts';
+import { textIn } from '#server/graph/long-texts.ts';
+import { longTextsOf, wordsInEntity } from '#server/graph/query/counted-texts.ts';
 import { lengthWord, sectionsOf, WordCounts } from '#server/graph/query/word-counts.ts';
-import { searchedValue, textsIn, type SearchedType } from '#server/graph/query/word-search.ts';
+import type { SearchedType } from '#server/graph/query/word-search.ts';
 import { removalBy, statementOf, type RowWrite, type SqlValue } from './engine.ts';
 import type { Migration } from './migrations.ts';
 import type { RowChanges } from './row-changes.ts';
@@ -91,13 +91,6 @@ function parsed({ id, properties }: Pick<Tables['entity'], 'id' | 'properties'>)
   return { id: id as EntityId, properties: JSON.parse(properties) as Properties };
 }
 
-function longTextsOf({ properties }: SearchedType, entity: Stored) {
-  return properties.filter(isLongProperty).flatMap((property) => {
-    const value = searchedValue(property, entity);
-    return isTextReference(value) ? { id: value.id, bytes: value.bytes, weight: property.searchWeight } : [];
-  });
-}
-
 /** Deletes the rows of entities, except for those of the long texts that they have kept. */
 function removal(
   { properties }: SearchedType,
@@ -144,16 +137,7 @@ async function insertion(
 
 /** Yields null after each section of a long text, so that the caller can pause. */
 function* batchesOf(searched: SearchedType, entity: Stored, texts: Texts): Generator<Batch | null, undefined> {
-  const own = new WordCounts(searched);
-  const add = (properties: SearchedType['properties']): void => {
-    for (const property of properties)
-      for (const text of textsIn(searchedValue(property, entity))) own.add(text, property.searchWeight);
-  };
-  add(searched.properties.filter((property) => !isLongProperty(property)));
-  // Long properties have no parts of words, which would multiply their rows.
-  for (const part of indexParts([...own.counts.keys()], searched)) own.counts.set(part, 0);
-  add(searched.properties.filter(isLongProperty));
-  yield* inBatches(entity.id, inEntity, own);
+  yield* inBatches(entity.id, inEntity, wordsInEntity(searched, entity));
   for (const { id, weight } of longTextsOf(searched, entity).filter((text) => texts.has(text.id))) {
     const words = new WordCounts(searched);
     for (const section of sectionsOf(textIn(texts.get(id)))) {

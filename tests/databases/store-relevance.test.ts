@@ -7,7 +7,7 @@ import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { bm25, sampleSize, scoreOf, type RankPosition, type RankQuery } from '#server/graph/query/relevance.ts';
+import { bm25, sampleSize, scorerOf, type RankPosition, type RankQuery } from '#server/graph/query/relevance.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
@@ -130,7 +130,7 @@ await describeEveryStore('relevance', (databases) => {
     const effects = titles.flatMap((title, nth) => put({ id: (nth + 1) as EntityId, title, body: '' }, 1));
     const { ask, places } = await write(databases.freshUrl(), ranked, 1, effects);
     const sample = { entities: sampleSize, words: sampleSize, having: [sampleSize, 0] };
-    const oldest = { id: 1, sample, score: scoreOf(sample, [7.5, 3], 5) };
+    const oldest = { id: 1, sample, score: scorerOf(sample)([7.5, 3], 5) };
     expect(await ask(rank('sage 𠮷'), true)).toEqual({ kind: 'ranked', places: [oldest] });
     expect(await ask(rank('sage'), true)).toMatchObject({ kind: 'too-many' });
     const [after = null] = await places(rank('sage', { length: 1 }));

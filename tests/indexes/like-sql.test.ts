@@ -42,6 +42,8 @@ test.each(caches)('$name answers as the database does', { timeout: Math.max(runs
       if (query.kind === 'find' && after !== undefined) queries[0] = { ...query, after };
       if (query.kind === 'rank' && result.kind === 'ranked') queries[0] = { ...query, after: result.places[0] ?? null };
       if (!options.isWhole && step % 5 === 0) node.evictValues();
+      // Long texts must then be loaded.
+      if (step % 20 === 1) cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
       if (options.isWhole && step === 50) cache.coverage.end();
       change();
     }

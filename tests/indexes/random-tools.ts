@@ -1,9 +1,11 @@
-/** Random changes and queries for a graph of tools, which people own and rate. */
+/** Random changes and queries for a graph of tools, which people own and rate, and of guides with long texts. */
+import { hash } from 'node:crypto';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import { textReferences } from '#server/graph/long-texts.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Condition, Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { edgeTime, entityTimes, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
@@ -20,11 +22,17 @@ const state = property('state', 'String', [null, 'NEW', 'USED'], { values: ['NEW
 const price = property('price', 'Float', [null, -1.5, 0, 2, 7, 1_000]);
 const motto = property('motto', 'String', texts, { isSearched: true, isPost: true });
 const note = property('note', 'String', texts, { isSearched: true, searchWeight: 2 });
+const body = property('body', 'String', texts, {
+  isSearched: true,
+  isIndexed: false,
+  constraint: { maxLength: 100_000 },
+});
 const stars = property('stars', 'Int', [null, 1, 2, 3]);
 const propertiesOf: Readonly<Record<string, readonly Drawn[]>> = {
   Tool: [name, state, price],
   Person: [motto],
   Manual: [name, note, state],
+  Guide: [note, body, state],
 };
 const byName = (all: readonly Drawn[]) => new Map(all.map((each) => [each.name, each]));
 const rating = { type: 'Rating', key: null, properties: byName([stars]) };
@@ -34,6 +42,8 @@ const associations: readonly AssociationDeclaration[] = [
   { fromType: 'Tool', toType: 'Person', type: 'ratedby', inverse: 'rates', single: false, properties: rating },
   { fromType: 'Person', toType: 'Tool', type: 'rates', inverse: 'ratedby', single: false, properties: rating },
   { fromType: 'Person', toType: 'Tool', type: 'wants', inverse: null, single: false },
+  { fromType: 'Guide', toType: 'Person', type: 'writtenby', inverse: 'wrote', single: true },
+  { fromType: 'Person', toType: 'Guide', type: 'wrote', inverse: 'writtenby', single: false },
 ];
 
 export const declarations = {
@@ -65,6 +75,7 @@ export class RandomTools {
       const manuals = this.#all('Manual');
       if (manuals.length < 8) return this.#put('Manual');
       if (this.random() < 0.2) this.#put('Manual', this.pick(manuals));
+      if (this.#all('Guide').length < 6 || this.random() < 0.2) this.#changeGuide();
       const [person, tools] = [this.pick(this.#all('Person')), this.#all('Tool')];
       const tool = tools.length < 14 ? this.#put('Tool') : this.pick(tools);
       const edges = [...this.graph.associations.values()].filter(({ from }) => from === tool.id);
@@ -85,18 +96,21 @@ export class RandomTools {
   }
 
   query(): StoreQuery {
-    const kind = this.pick(['indexed', 'indexed', 'indexed', 'count-indexed', 'find', 'count-found', 'rank'] as const);
+    const lists = ['indexed', 'indexed', 'indexed', 'count-indexed', 'groups'] as const;
+    const kind = this.pick([...lists, 'find', 'find', 'count-found', 'rank'] as const);
     if (kind === 'indexed') return this.#list();
-    if (kind === 'count-indexed') {
+    if (kind === 'count-indexed' || kind === 'groups') {
       const { type, within, where } = this.#list();
-      const by = this.#some(0, 1, () => valueForm(this.pick([name, state])).key);
-      if (this.random() < 0.4) return { kind: 'groups', type, within, where, by, of: price.name, length: 20 };
+      const by = [...new Set(this.#some(0, 2, () => valueForm(this.pick([name, state])).key))];
+      const of = by.length > 0 && this.random() < 0.4 ? null : price.name;
+      if (kind === 'groups') return { kind, type, within, where, by, of, length: this.pick([2, 20]) };
       return where.length === 0 ? { kind: 'count-of-type', type } : { kind, type, within, where };
     }
-    const type = kind === 'rank' ? 'Manual' : this.pick(['Tool', 'Person', 'Manual']);
+    const type = this.pick(['Manual', 'Guide', 'Guide', ...(kind === 'rank' ? [] : ['Tool', 'Person'])]);
     const text = this.pick(['säge', 'akku', 'akk', 'sage akku', 'schraub', 'hamer', 'akku sege', 'пил', '野']);
     const options = type === 'Person' ? { ofPosts: true } : { hasParts: true };
-    const where = this.random() < 0.3 ? this.#where(type, '', type === 'Manual' ? 0 : 1) : [];
+    const depth = type === 'Guide' ? 3 : type === 'Manual' ? 0 : 1;
+    const where = this.random() < 0.5 ? this.#where(type, '', depth) : [];
     if (kind === 'rank') return { kind, type, text, where, after: null, length: 2 };
     const search = { type, text, isNear: this.random() < 0.3, where, ...options };
     return kind === 'find' ? { kind, ...search, after: null, length: 2 } : { kind, ...search };
@@ -134,7 +148,8 @@ export class RandomTools {
 
   #where(type: string, listedBy: string, depth: number): Conditions {
     const compare = (): Condition => {
-      const of = this.pick([...(propertiesOf[type] ?? []), ...(listedBy.startsWith('rate') ? [stars] : [])]);
+      const indexed = propertiesOf[type]?.filter(({ isIndexed }) => isIndexed) ?? [];
+      const of = this.pick([...indexed, ...(listedBy.startsWith('rate') ? [stars] : [])]);
       const operator = this.pick(['=', '=', '=', '<', '<=', '>', '>='] as const);
       const { key, valueOf } = operator === '=' ? valueForm(of) : sortForm(of);
       const values = this.#some(1, operator === '=' ? 2 : 1, () => valueOf(this.pick(of.drawn)));
@@ -155,7 +170,8 @@ export class RandomTools {
     const any = (): Condition => ({ kind: 'any', of: this.#some(1, 2, inner) });
     const not = (): Condition => ({ kind: 'not', where: inner() });
     const kinds = [compare, compare, compare, ids, ...(depth > 0 ? [associated, associated, any, not] : [])];
-    if (depth === 2 && listedBy !== '') kinds.push(() => ({ kind: 'time', since: this.#index - 20, until: null }));
+    if (depth === 2 && type === 'Tool' && listedBy !== '')
+      kinds.push(() => ({ kind: 'time', since: this.#index - 20, until: null }));
     return this.#some(depth === 2 ? 0 : 1, 2, () => this.pick(kinds)());
   }
 
@@ -172,10 +188,33 @@ export class RandomTools {
     return Object.fromEntries(all.map((each) => [each.name, valueOf(each)]).filter(([, value]) => value !== null));
   }
 
-  #put(type: string, before?: Entity): Entity {
+  #changeGuide(): void {
+    const guides = this.#all('Guide');
+    const before = guides.length < 6 ? undefined : this.pick(guides);
+    const action = before === undefined ? 'write' : this.pick(['write', 'write', 'update', 'move', 'remove']);
+    const { id } = before === undefined || action === 'write' ? this.#writeGuide(before) : before;
+    if (action === 'update') this.#put('Guide', before);
+    if (before !== undefined && action !== 'move' && action !== 'remove') return;
+    for (const edge of this.graph.list(id, 'writtenby', 1).edges) this.#link(edge, false);
+    if (action === 'remove') this.#apply({ kind: 'entity-removed', id, type: 'Guide' });
+    else if (this.random() < 0.8)
+      this.#link({ from: id, type: 'writtenby', to: this.pick(this.#all('Person')).id }, true);
+  }
+
+  /** Some texts are too long to be read while their entry is applied. */
+  #writeGuide(before?: Entity): Entity {
+    const text = `${this.#some(1, 3, () => this.pick(texts)).join(' ')} `.repeat(this.pick([1, 2, 150]));
+    const [old] = textReferences(before?.properties ?? {});
+    const { id } = this.#put('__Text', old && this.graph.entities.get(old.id), { text });
+    return this.#put('Guide', before, {
+      body: { prototype: '__Text', id, hash: hash('sha256', text), bytes: text.length },
+    });
+  }
+
+  #put(type: string, before?: Entity, given: Entity['properties'] = {}): Entity {
     const version = this.#index;
     const { id = (version * idsPerEntryMax + this.#effects.length) as EntityId, createdAt = version } = before ?? {};
-    const properties = this.#properties(propertiesOf[type] ?? [], before);
+    const properties = { ...this.#properties(propertiesOf[type] ?? [], before), ...given };
     const entity = { id, type, properties, createdAt, updatedAt: version, version, deletingKey: null };
     this.#apply({ kind: 'entity-put', created: before === undefined, entity });
     return entity;

@@ -4,6 +4,7 @@ import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.t
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
 import { Memberships } from './memberships.ts';
 import { listName, OrderedIndex, type IndexDefinition } from './ordered-index.ts';
+import { postingBytesMax } from './posting-lists.ts';
 
 /** Of one type, or of one list. Each makes every change of its entities a few microseconds more expensive. */
 const indexesMax = bound(24, { small: 3 });
@@ -116,7 +117,7 @@ export class CachedIndexes {
     if (!this.holds(index)) return;
     const unchanged = ids.filter((id) => !index.changed.has(id));
     for (const id of unchanged) index.rowless.delete(id);
-    this.#resizing(index, () => index.addAll(key, unchanged));
+    this.resizing(index, () => index.addAll(key, unchanged));
   }
 
   /** `last`: for a head that more entities follow, its last one. */
@@ -125,7 +126,7 @@ export class CachedIndexes {
     if (last !== undefined) {
       const [key] = index.keysOf(last);
       if (key === undefined) return this.drop(index);
-      this.#resizing(index, () => index.cutAfter(last, key));
+      this.resizing(index, () => index.cutAfter(last, key));
     }
     index.changed.clear();
     index.trueSince = applied;
@@ -141,7 +142,17 @@ export class CachedIndexes {
   ): void {
     if (!this.holds(index)) return;
     this.#setListed(index, id, isListed, after.length > 0);
-    this.#resizing(index, () => index.change(id, before, after, touch));
+    this.resizing(index, () => index.change(id, before, after, touch));
+  }
+
+  /** Makes a change and accounts for its bytes, unless the index was dropped. */
+  resizing(index: OrderedIndex, change: () => void): void {
+    if (!this.holds(index)) return;
+    const before = index.bytes;
+    change();
+    this.#rowBytes += index.bytes - before;
+    if (index.bytes > Math.min(this.#bytesMax * largestShare, index.words === null ? Infinity : postingBytesMax))
+      this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
   }
 
   /** `cost`: in rows, see `admits`. */
@@ -191,13 +202,6 @@ export class CachedIndexes {
     this.#members.set(id, index, isListed);
     if (isListed && !hasRows) index.rowless.add(id);
     else index.rowless.delete(id);
-  }
-
-  #resizing(index: OrderedIndex, change: () => void): void {
-    const before = index.bytes;
-    change();
-    this.#rowBytes += index.bytes - before;
-    if (index.bytes > this.#bytesMax * largestShare) this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
   }
 
   #setCost(name: string, rows: number): void {

@@ -4,13 +4,17 @@ import { isOneOf } from '#server/graph/declarations.ts';
 import type { OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { textIn } from '#server/graph/long-texts.ts';
 import type { EffectHead } from '#server/graph/payload/log-payload.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import type { IndexedValues } from './index-shapes.ts';
+import { charactersPerStep, type InvertedIndex } from './inverted-index.ts';
 import { stepsFor, type OrderedIndex } from './ordered-index.ts';
 
 /** The most work for one entry. Indexes that it changes beyond that are dropped, since the consensus waits meanwhile. */
 const stepsMax = bound(20_000, { small: 200 });
+/** Beyond so many steps, long texts stay unread until a search needs them. */
+const textStepsMax = bound(1_500, { small: 30 });
 /** Searching so many rows for an id is one step. */
 const searchedRowsPerStep = 200;
 /** A larger index is dropped instead of being searched. */
@@ -103,7 +107,23 @@ export class IndexChanges {
       return keys ?? [];
     };
     this.#indexes.change(index, id, { before: keysOf(before), after: keysOf(after), isListed }, touch);
-    return true;
+    const { words } = index;
+    if (words === null) return true;
+    this.#indexes.resizing(index, () => (entity ? this.#putWords(words, entity, valueOf) : words.remove(id)));
+    touch(index.dependencyOnWords);
+    return !words.isMostlyDead;
+  }
+
+  #putWords(words: InvertedIndex, entity: Entity, valueOf: ValueOf): void {
+    const { steps, added } = words.put(entity);
+    this.#steps += steps;
+    for (const text of added) {
+      const { id, bytes } = text.reference;
+      const stored =
+        this.#steps + bytes / charactersPerStep > textStepsMax ? undefined : valueOf({ kind: 'entity', id });
+      if (stored?.kind === 'entity' && stored.entity !== null)
+        for (const more of words.read(text, textIn(stored.entity))) this.#steps += more;
+    }
   }
 
   /** Null: the entity is gone or of another type, so it has no rows. */

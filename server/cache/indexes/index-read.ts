@@ -3,7 +3,7 @@ import type { CacheKey, ListPrefix } from '#server/graph/cache-key.ts';
 import { dependencyOnKey, type Dependency, type OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
@@ -21,7 +21,6 @@ export const reasons = {
   undeclared: 'the schema of this node does not declare an index that it needs',
   tooMany: 'no index in memory narrows it down, so too many entities would have to be checked',
   tooMuch: 'the operation has too many sorted or filtered lists',
-  longTexts: 'only the database holds the words of long texts',
   notWhole: 'the cache does not hold the whole graph',
   beyondHead: 'it reads beyond the cached head of its list',
   notBuilt: 'its index in memory is not built yet, or does not fit',
@@ -39,6 +38,8 @@ export interface IndexedGraph {
   readonly isWhole: (type: EntityType) => boolean;
   /** Whether a single association may still have several edges. */
   readonly wasList: (type: AssociationType) => boolean;
+  /** The last entry that may have touched one of the dependencies. Null: `view` is at an earlier one. */
+  readonly versionOf: (dependencies: readonly Dependency[]) => LogIndex | null;
 }
 
 /** One attempt to answer a query in memory. It records what was read and what was missing. Its result counts only if it `isAnswered`. */
@@ -57,17 +58,23 @@ export class IndexRead implements ScannedGraph {
   steps = 0;
   /** An entity takes this many times its steps, since each condition reads it. */
   readonly #weight: number;
+  readonly #stepsMax: number;
   #scan: Scan | undefined;
 
   readonly note: OnDependency = (dependency) => void this.ofRanges.push(dependency);
 
-  constructor(graph: IndexedGraph, weight: number) {
+  constructor(graph: IndexedGraph, weight: number, stepsFactor = 1) {
+    this.#stepsMax = stepsFactor * stepsMax;
     this.graph = graph;
     this.#weight = weight;
   }
 
   get isAnswered(): boolean {
     return this.reason === null && this.missingKeys.length === 0 && this.missingIndexes.length === 0;
+  }
+
+  get stepsLeft(): number {
+    return this.#stepsMax - this.steps;
   }
 
   giveUp(reason: Reason): undefined {
@@ -82,13 +89,13 @@ export class IndexRead implements ScannedGraph {
 
   /** Gives up at once if so many more steps would be too many. */
   affords(steps: number): boolean {
-    if (this.steps + steps > stepsMax) this.giveUp(reasons.tooMany);
+    if (this.steps + steps > this.#stepsMax) this.giveUp(reasons.tooMany);
     return this.reason === null;
   }
 
   index(definition: IndexDefinition): OrderedIndex | undefined {
     const index = this.graph.indexes.find(definition);
-    if (index === undefined) return void this.missingIndexes.push(definition);
+    if (index === undefined || index.lacksTexts) return void this.missingIndexes.push(definition);
     this.trueSince = Math.max(this.trueSince, index.trueSince ?? 0);
     this.note(index.dependency);
     return index;

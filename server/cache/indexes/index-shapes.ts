@@ -5,7 +5,7 @@ import type { AssociationType } from '#server/graph/identifiers.ts';
 import { hasAscendingIds, ordersOf, type IndexedQuery, type IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
-import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
+import { searchedTexts, searchedValue, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
 import { idValue, sortKey, wordKey } from './sort-keys.ts';
 
@@ -22,6 +22,8 @@ export interface IndexShape {
   /** Rows hold ids multiplied by this, so that all indexes are read forwards. */
   readonly sign: 1 | -1;
   readonly needsEdge: boolean;
+  /** The index has an `InvertedIndex` of these texts. */
+  readonly counted?: SearchedType;
   /** All that the keys depend on. Most changes of an entity leave these values as they are. */
   valuesOf(entity: Entity, edge: Association | null): IndexedValues;
   keysOf(values: IndexedValues): readonly string[];
@@ -124,5 +126,19 @@ export function wordsShape(searched: SearchedType): IndexShape {
       const texts = values.filter((value) => typeof value === 'string');
       return wordsAndParts(searched, texts).map(wordKey);
     },
+  };
+}
+
+/** The counted words of the entities, and no rows. */
+export function documentsShape(searched: SearchedType): IndexShape {
+  return {
+    name: `${searched.type} documents`,
+    type: searched.type,
+    groupedBy: 0,
+    sign: 1,
+    needsEdge: false,
+    counted: searched,
+    valuesOf: (entity) => searched.properties.map((property) => JSON.stringify(searchedValue(property, entity))),
+    keysOf: () => [],
   };
 }

@@ -8,7 +8,7 @@ import type { Truth } from '#server/graph/query/scan.ts';
 import { reasons, type IndexRead } from './index-read.ts';
 import { idOf } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality, SortedRanges, type Source } from './sorted-ranges.ts';
-import { merged } from './sorted-rows.ts';
+import { merged, type Row } from './sorted-rows.ts';
 
 /**
  * How the entities are found, in the order in which the plans are tried. `few` and `many` start from what a condition names, such as the posts of my
@@ -33,12 +33,18 @@ interface Candidates {
   readonly sources: readonly Source[];
   readonly mayOverlap: boolean;
   readonly accepts: SortedRanges['accepts'];
+  readonly ordersAt: SortedRanges['ordersAt'];
   /** What is still to be checked. */
   readonly where: Conditions;
 }
 
 export function idsOfList(read: IndexRead, query: IndexedQuery, plan: Plan): readonly EntityId[] {
-  return matching(read, query, candidatesOf(read, query, plan));
+  return rowsOfList(read, query, plan).rows.map(idOf);
+}
+
+export function rowsOfList(read: IndexRead, query: IndexedQuery, plan: Plan) {
+  const candidates = candidatesOf(read, query, plan);
+  return { rows: matching(read, query, candidates), ordersAt: candidates.ordersAt };
 }
 
 export function countOfList(read: IndexRead, counted: IndexedCountQuery, plan: Plan): number {
@@ -58,9 +64,9 @@ function matching(
   read: IndexRead,
   { within, length }: IndexedQuery,
   { sources, accepts, where }: Candidates,
-): readonly EntityId[] {
-  const ids: EntityId[] = [];
-  if (!read.isAnswered || length === 0) return ids;
+): readonly Row[] {
+  const rows: Row[] = [];
+  if (!read.isAnswered || length === 0) return rows;
   const list = where.some(isAboutEdge) ? within : null;
   const meets = (id: EntityId): Truth => {
     const edge = list && read.association(list.from, list.association, id);
@@ -70,9 +76,9 @@ function matching(
   for (const row of (all.length === 1 ? all[0] : undefined) ?? merged(all)) {
     if (!read.charge(1 / rowsPerStep)) break;
     if (accepts?.(row) === false) continue;
-    if (meets(idOf(row)) !== false && ids.push(idOf(row)) === length) break;
+    if (meets(idOf(row)) !== false && rows.push(row) === length) break;
   }
-  return ids;
+  return rows;
 }
 
 function candidatesOf(read: IndexRead, query: IndexedQuery, plan: Plan): Candidates {
@@ -82,18 +88,20 @@ function candidatesOf(read: IndexRead, query: IndexedQuery, plan: Plan): Candida
 }
 
 function candidatesFrom(read: IndexRead, query: IndexedQuery, start: Start | null): Candidates {
-  if (!read.isAnswered) return { sources: [], mayOverlap: false, accepts: null, where: [] };
+  if (!read.isAnswered) return { sources: [], mayOverlap: false, accepts: null, ordersAt: 0, where: [] };
   const ranges = new SortedRanges(read, query);
+  const { accepts, ordersAt } = ranges;
   if (start === null) {
     const sources = query.within === null ? ranges.ofType() : ranges.ofList(query.within);
-    return { sources, mayOverlap: false, accepts: ranges.accepts, where: ranges.rest };
+    return { sources, mayOverlap: false, accepts, ordersAt, where: ranges.rest };
   }
   const { lists, ids, met } = start;
   const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
   return {
     sources: [...ranges.ofIds(ids), ...lists.flatMap((list) => ranges.ofList(list))],
     mayOverlap: !hasOneOwner && lists.length + Math.sign(ids.length) > 1,
-    accepts: ranges.accepts,
+    accepts,
+    ordersAt,
     where: ranges.rest.filter((condition) => condition !== met),
   };
 }
@@ -139,7 +147,7 @@ function startAtOwners(read: IndexRead, condition: AssociatedCondition, plan: 'f
   const query: IndexedQuery = { kind: 'indexed', type, within: null, where, order: null, after: null, length };
   const start = startOf(read, query, plan);
   if (start === null && !(read.graph.declarations.entities.has(type) && where.some(isEquality))) return null;
-  const owners = matching(read, query, candidatesFrom(read, query, start));
+  const owners = matching(read, query, candidatesFrom(read, query, start)).map(idOf);
   if (owners.length === length) return null;
   const countsAllEdges = newest === undefined || (newest === 1 && isSingle(read, association));
   const lists = owners.map((from) => ({ from, association: inverse }));
@@ -150,6 +158,6 @@ function isRange(condition: Condition): boolean {
   return isEquality(condition) || isComparison(condition);
 }
 
-function isSingle({ graph }: IndexRead, association: string): boolean {
+export function isSingle({ graph }: IndexRead, association: string): boolean {
   return graph.declarations.associations?.get(association)?.single === true && !graph.wasList(association);
 }

@@ -1,15 +1,17 @@
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
-import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { pageInPrefix, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
 import { edgesHeldAfterCut, edgesHeldMax } from '../edge-lists.ts';
+import { groupsOfList } from './group-query.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
-import { countOfList, idsOfList, plans } from './list-query.ts';
+import { countOfList, idsOfList, plans, type Plan } from './list-query.ts';
+import { foundInLongTexts } from './long-text-query.ts';
 import { rankedPositions } from './rank-query.ts';
 import { foundPositions } from './word-query.ts';
 
@@ -25,6 +27,8 @@ export interface MemoryAnswer {
 const weights = { comparison: 1 / 4, contains: 4 };
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 16;
+/** A search of an inverted index may take more steps than other queries, since the database takes much longer for it. */
+const invertedStepsFactor = 4;
 
 /** Answers a query of the database from the indexes in memory, with the same result. */
 export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAnswer {
@@ -58,6 +62,7 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'page':
       return answerPage(graph, query);
     case 'groups':
+      return query.within === null ? refused(graph, reasons.kind) : answerList(graph, query);
     case 'random':
     case 'most-connected':
     case 'table-page':
@@ -67,20 +72,23 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
   }
 }
 
-function answerList(graph: IndexedGraph, query: IndexedQuery | IndexedCountQuery): MemoryAnswer {
+function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {
   const weight = weightOf(graph, query);
   if (weight === null) return refused(graph, reasons.undeclared);
   let steps = 0;
   for (const plan of query.where.length === 0 ? (['walk'] as const) : plans) {
     const read = new IndexRead(graph, weight);
-    const result: StoreResult =
-      query.kind === 'indexed'
-        ? { kind: 'ids', ids: idsOfList(read, query, plan) }
-        : { kind: 'number', value: countOfList(read, query, plan) };
+    const result = resultOfList(read, query, plan);
     steps += read.steps;
     if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
   }
   return { ...refused(graph, reasons.tooMany), steps };
+}
+
+function resultOfList(read: IndexRead, query: AnyIndexedQuery, plan: Plan): StoreResult {
+  if (query.kind === 'indexed') return { kind: 'ids', ids: idsOfList(read, query, plan) };
+  if (query.kind === 'groups') return { kind: 'groups', groups: groupsOfList(read, query, plan) };
+  return { kind: 'number', value: countOfList(read, query, plan) };
 }
 
 /** A page far from the head of its list. So long a prefix is used if it is cached, but it is not loaded. */
@@ -101,17 +109,18 @@ function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): Memory
   const searched = searchedType(graph.declarations, type);
   const weight = weightOf(graph, { kind: 'count-indexed', type, within: null, where });
   if (weight === null || searched === undefined) return refused(graph, reasons.undeclared);
-  if (searched.properties.some(isLongProperty)) return refused(graph, reasons.longTexts);
-  const read = new IndexRead(graph, weight);
+  const hasLongTexts = searched.properties.some(isLongProperty);
+  const read = new IndexRead(graph, weight, hasLongTexts || query.kind === 'rank' ? invertedStepsFactor : 1);
+  const find = hasLongTexts ? foundInLongTexts : foundPositions;
   const result: StoreResult =
     query.kind === 'rank'
       ? { kind: 'ranked', places: rankedPositions(read, query, searched) }
-      : { kind: 'found', places: foundPositions(read, query, searched), isPartial: false };
+      : { kind: 'found', places: find(read, query, searched), isPartial: false };
   return { result: read.isAnswered ? result : undefined, read, steps: read.steps };
 }
 
 /** The steps that checking one entity takes. Null: the query names what the schema does not declare, as a former rule may. */
-function weightOf({ declarations }: IndexedGraph, query: IndexedQuery | IndexedCountQuery): number | null {
+function weightOf({ declarations }: IndexedGraph, query: AnyIndexedQuery): number | null {
   if (query.within === null && !declarations.entities.has(query.type)) return null;
   let weight = 0;
   for (const each of touchedBy(query)) {

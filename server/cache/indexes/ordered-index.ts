@@ -4,6 +4,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { unparsedProperties } from '#server/graph/payload/large-properties.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { IndexShape } from './index-shapes.ts';
+import { InvertedIndex } from './inverted-index.ts';
 import { firstValues, rangeOfPrefix } from './sort-keys.ts';
 import { compareRows, isWithin, SortedRows, type OnChange, type Range, type Row } from './sorted-rows.ts';
 
@@ -23,6 +24,7 @@ export interface IndexDefinition {
 /** Its shape, its name, and the entries by which it is found. */
 const indexBytes = 1_200;
 const anyChunk = -1;
+const wordsChunk = -2;
 /** Dropped indexes are remembered until the next entry. They share so many dependencies, which bounds that memory. */
 const dropDependencies = 2 ** 16;
 
@@ -49,6 +51,8 @@ export class OrderedIndex {
   readonly serial: number;
   /** Touched after the index was dropped, since its ranges are then touched no more. */
   readonly dependency: Dependency;
+  /** Change it only within `CachedIndexes.resizing`. */
+  readonly words: InvertedIndex | null;
   /** The entities that entries have changed while the index is built. */
   readonly changed = new Set<EntityId>();
   /** Listed entities that have no row: they are gone, have another type, or are still to be added by the build. */
@@ -63,7 +67,8 @@ export class OrderedIndex {
   #isCut = false;
 
   constructor(definition: IndexDefinition, serial: number) {
-    const { scope } = definition;
+    const { scope, shape } = definition;
+    this.words = shape.counted === undefined ? null : new InvertedIndex(shape.counted);
     this.definition = definition;
     this.serial = serial;
     this.dependency = dependencyOnRows(serial % dropDependencies, anyChunk, null);
@@ -71,11 +76,21 @@ export class OrderedIndex {
   }
 
   get size(): number {
-    return this.#rows.size;
+    return this.words?.size ?? this.#rows.size;
   }
 
   get bytes(): number {
-    return indexBytes + this.#rows.bytes;
+    return indexBytes + this.#rows.bytes + (this.words?.bytes ?? 0);
+  }
+
+  /** Touched by every change of `words`. */
+  get dependencyOnWords(): Dependency {
+    return dependencyOnRows(this.serial, wordsChunk, null);
+  }
+
+  /** Whether a build must read some long texts before queries can use it. */
+  get lacksTexts(): boolean {
+    return this.words !== null && this.words.unread.size > 0;
   }
 
   /** Whether it is a head that more entities follow. */

@@ -1,79 +1,73 @@
-/** Orders a search by relevance, from an index of counted words. It must agree with `server/store/rank-branch.ts`. */
-import type { EntityId } from '#server/graph/identifiers.ts';
-import { compareRanks, sampleSize, scoreOf, shareOfLonger } from '#server/graph/query/relevance.ts';
+/** Orders a search by relevance, from an inverted index. It must agree with `server/store/rank-branch.ts`. */
+import { compareRanks, sampleSize, scorerOf, shareOfLonger } from '#server/graph/query/relevance.ts';
 import type { RankPosition, RankQuery, Sample } from '#server/graph/query/relevance.ts';
 import { queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
-import { lengthWord, WordCounts } from '#server/graph/query/word-counts.ts';
-import { searchedValue, textsIn, type SearchedType } from '#server/graph/query/word-search.ts';
+import type { SearchedType } from '#server/graph/query/word-search.ts';
+import type { DocumentTest } from './document-filter.ts';
+import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
-import type { IndexShape } from './index-shapes.ts';
-import { idOf, type OrderedIndex } from './ordered-index.ts';
-import { rangeOfPrefix, wordKey } from './sort-keys.ts';
+import type { Document } from './inverted-index.ts';
+import { WordRead } from './word-read.ts';
 
-/** The entities that have one word of the query. */
-type Matches = ReadonlyMap<EntityId, { readonly frequency: number; readonly length: number }>;
-
-const stepsPerRow = 1 / 2;
-const idDigits = 16;
-const lengthKey = wordKey(lengthWord);
-
-/** A key has a word, its count, and the length of the entity. That of `lengthWord` has the id as its count, so these rows are sorted by age. */
-function countsShape(searched: SearchedType): IndexShape {
-  const { type, properties } = searched;
-  return {
-    name: `${type} counted words`,
-    type,
-    groupedBy: 0,
-    sign: 1,
-    needsEdge: false,
-    valuesOf: (entity) => [entity.id, ...properties.map((property) => searchedValue(property, entity))],
-    keysOf: ([id, ...values]) => {
-      const words = new WordCounts(searched);
-      for (const [nth, { searchWeight }] of properties.entries())
-        for (const text of textsIn(values[nth])) words.add(text, searchWeight);
-      const rows = [...words.counts, [lengthWord, JSON.stringify(id).padStart(idDigits, '0')]];
-      return rows.map(([word, count]) => Buffer.from(`${word} ${count} ${words.length}`).toString('latin1'));
-    },
-  };
+/** The documents that have one word of the query, and how often. */
+interface Matches {
+  readonly documents: readonly Document[];
+  /** By slot. -1: the document does not have the word. */
+  readonly frequencies: Float64Array;
 }
+
+const stepsPerMatch = 1 / 8;
+const stepsPerSampled = 1 / 32;
 
 export function rankedPositions(read: IndexRead, query: RankQuery, searched: SearchedType): readonly RankPosition[] {
-  const { after, where = [] } = query;
-  const index = read.indexOfType(countsShape(searched));
+  const { after, length } = query;
+  const index = WordRead.of(read, searched);
   if (index === undefined) return [];
-  const matches = queryWords(query.text, query).map((word) => matchesOf(read, index, word));
-  const found = [...(matches[0] ?? [])].filter(([id]) => matches.every((each) => each.has(id)));
-  if (found.length === 0 || !read.charge(found.length * stepsPerRow)) return [];
-  const sample = after?.sample ?? sampleOf(read, index, query, matches);
-  const ranked = found.map(([id, { length }]) => {
-    const frequencies = matches.map((each) => each.get(id)?.frequency ?? 0);
-    return { score: scoreOf(sample, frequencies, length), id, sample };
+  const all = queryWords(query.text, query).map((word) => matchesOf(index, word));
+  const [rarest, ...others] = all.toSorted((one, other) => one.documents.length - other.documents.length);
+  const found = others.reduce(having, rarest?.documents ?? []);
+  if (found.length === 0 || !read.charge(found.length * stepsPerMatch)) return [];
+  const meets = index.testOf(query.where);
+  const sample = after?.sample ?? sampleOf(read, index, meets, all);
+  const scoreOf = scorerOf(sample);
+  const ranked = found.map((document) => {
+    const frequencies = all.map((each) => each.frequencies[document.slot] ?? 0);
+    return { score: scoreOf(frequencies, document.length), id: document.id, sample, document };
   });
-  const isListed = (position: RankPosition): boolean =>
-    (after === null || compareRanks(position, after) > 0) && read.meets(position.id, where) !== false;
-  return ranked.sort(compareRanks).values().filter(isListed).take(query.length).toArray();
+  const first = firstSorted(
+    ranked,
+    length,
+    compareRanks,
+    (each) => (after === null || compareRanks(each, after) > 0) && meets(each.document),
+  );
+  return first.map(({ score, id }) => ({ score, id, sample }));
 }
 
-function matchesOf(read: IndexRead, index: OrderedIndex, asked: QueryWord): Matches {
-  const [matches, exact] = [new Map<EntityId, { frequency: number; length: number }>(), wordKey(asked.text)];
-  for (const row of index.within(rangeOfPrefix(exact), read.note)) {
-    const [word, count, length] = row.key.split(' ');
-    if (word === lengthKey || !read.charge(stepsPerRow)) break;
-    const before = matches.get(idOf(row))?.frequency ?? 0;
-    const frequency = before + Number(count) * (word === exact ? 1 : shareOfLonger(asked));
-    matches.set(idOf(row), { frequency, length: Number(length) });
-  }
-  return matches;
+function matchesOf(index: WordRead, asked: QueryWord): Matches {
+  const documents: Document[] = [];
+  const frequencies = new Float64Array(index.words.slots).fill(-1);
+  index.words.wordsBeginning(asked.text).every((word) => {
+    const share = word === asked.text ? 1 : shareOfLonger(asked);
+    return index.visit(word, (document, count) => {
+      const before = frequencies[document.slot] ?? -1;
+      if (before < 0) documents.push(document);
+      frequencies[document.slot] = Math.max(0, before) + count * share;
+    });
+  });
+  return { documents, frequencies };
 }
 
-function sampleOf(read: IndexRead, index: OrderedIndex, query: RankQuery, matches: readonly Matches[]): Sample {
-  const ids: EntityId[] = [];
-  let words = 0;
-  for (const row of index.within(rangeOfPrefix(lengthKey), read.note, -1)) {
-    if (ids.length === sampleSize || !read.charge(stepsPerRow)) break;
-    if (read.meets(idOf(row), query.where ?? []) === false) continue;
-    ids.push(idOf(row));
-    words += Number(row.key.slice(row.key.lastIndexOf(' ')));
-  }
-  return { entities: ids.length, words, having: matches.map((each) => ids.filter((id) => each.has(id)).length) };
+function having(documents: readonly Document[], { frequencies }: Matches): readonly Document[] {
+  return documents.filter(({ slot }) => frequencies[slot] !== -1);
+}
+
+function sampleOf(read: IndexRead, { words }: WordRead, meets: DocumentTest, all: readonly Matches[]): Sample {
+  const documents: Document[] = [];
+  for (const document of words.newestFirst())
+    if (!read.charge(stepsPerSampled) || (meets(document) && documents.push(document) === sampleSize)) break;
+  return {
+    entities: documents.length,
+    words: documents.reduce((sum, { length }) => sum + length, 0),
+    having: all.map((each) => having(documents, each).length),
+  };
 }

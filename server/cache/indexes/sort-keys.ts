@@ -34,6 +34,15 @@ export function firstValues(key: string, count: number): string {
   return key.slice(0, end);
 }
 
+/** One value of a key. It and all before it must be ascending. */
+export function valueInKey(key: string, position: number): string {
+  const start = firstValues(key, position).length;
+  const length = key.indexOf('\0', start) - start;
+  const bytes = length <= scratch.length ? scratch : Buffer.alloc(length);
+  for (let at = 0; at < length; at++) bytes[at] = key.charCodeAt(start + at) - 1;
+  return bytes.toString('utf8', 0, length);
+}
+
 /** The rows whose keys begin like this. */
 export function rangeOfPrefix(prefix: string): Range {
   return { from: { key: prefix, id: -Infinity }, to: { key: prefix + afterAllBytes, id: -Infinity } };

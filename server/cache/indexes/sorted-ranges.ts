@@ -77,6 +77,11 @@ export class SortedRanges {
     });
   }
 
+  /** How many values come before those of the orders, in the keys that the sources yield. */
+  get ordersAt(): number {
+    return this.#groups.length === 1 ? this.#shape.groupedBy : 0;
+  }
+
   ofType(): readonly Source[] {
     const [read, shape, query] = [this.#read, this.#shape, this.#query];
     const whole = defineIndex(shape, { kind: 'type' });

@@ -1,4 +1,5 @@
 import { keysIn } from '#server/cache/indexes/index-shapes.ts';
+import type { InvertedIndex, LongText } from '#server/cache/indexes/inverted-index.ts';
 import { stepsFor, type IndexDefinition, type OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { bound } from '#server/graph/bound.ts';
@@ -6,6 +7,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { textIn } from '#server/graph/long-texts.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { NodeCore } from '../node-core.ts';
 import { fetchMsMax, loadAndWait, type Fills } from './fills.ts';
@@ -25,6 +27,7 @@ const runLengthMax = bound(1_024, { small: 2 });
 /** Adding so many rows together is one step. */
 const rowsPerStep = 8;
 const entitiesPerFill = 250;
+const textBytesPerFill = 256 * 1024;
 const buildsMax = 256;
 /** For so long after a build has begun, queries wait for it. Then the database answers them until it is done. */
 const waitMsMax = 1_000;
@@ -57,7 +60,8 @@ export class IndexBuilds {
     const { name } = definition;
     const known = this.#builds.get(name);
     if (known !== undefined) return known;
-    if (cache.indexes.find(definition) !== undefined) return Promise.resolve();
+    const built = cache.indexes.find(definition);
+    if (built?.lacksTexts === false) return Promise.resolve();
     const loadedRows = this.#loadedRows(definition);
     if (
       loadedRows === null ||
@@ -68,8 +72,8 @@ export class IndexBuilds {
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = clock.after(waitMsMax, resolve);
     this.#builds.set(name, promise);
-    const index = cache.indexes.begin(definition);
-    void this.#build(index)
+    const index = built ?? cache.indexes.begin(definition);
+    void (built === undefined ? this.#build(index) : this.#readTexts(index))
       .catch((error: unknown) => {
         if (!(error instanceof GraphError)) log.warn({ err: error }, 'an index could not be built in memory');
         cache.indexes.drop(index, Math.max(index.size, loadedRows));
@@ -104,7 +108,46 @@ export class IndexBuilds {
     else await this.#gatherList(rows, scope.list, scope.count);
     await this.#putGathered(rows);
     cache.indexes.finish(index, cache.appliedIndex, last);
+    await this.#readTexts(index);
+  }
+
+  /** Adds the words of the unread long texts. It loads a few at a time, and the cache evicts them first. */
+  async #readTexts(index: OrderedIndex): Promise<void> {
+    const { cache } = this.#options;
+    while (index.words !== null && index.lacksTexts) {
+      const { words } = index;
+      const [pinned, texts] = [new PinnedValues(cache), nextTexts(words)];
+      const missing = texts.map(({ reference }) => reference.id).filter((id) => pinned.entity(id) === undefined);
+      if (missing.length > 0)
+        await loadAndWait(
+          this.#options,
+          pinned,
+          missing.map((id) => ({ kind: 'entity', id })),
+        );
+      const contents = texts.map(({ reference }) => pinned.entity(reference.id));
+      if (contents.every((each) => each === undefined)) throw interrupted();
+      // A text that was evicted meanwhile is loaded in the next round.
+      for (const [nth, text] of texts.entries())
+        if (words.unread.has(text) && contents[nth] !== undefined)
+          await this.#inSlices(index, words.read(text, textIn(contents[nth])));
+    }
     cache.makeSpace();
+  }
+
+  /** `work` changes the index, and yields its steps. */
+  async #inSlices(index: OrderedIndex, work: Iterator<number, void>): Promise<void> {
+    const slice = { isLast: false };
+    for (;;) {
+      this.#options.cache.indexes.resizing(index, () => {
+        while (!slice.isLast && this.#steps < stepsPerSlice) {
+          const next = work.next();
+          if (next.done === true) slice.isLast = true;
+          else this.#steps += next.value;
+        }
+      });
+      if (slice.isLast) return;
+      await this.#nextSlice(index);
+    }
   }
 
   /** All entities of the type, from a whole cache. */
@@ -201,6 +244,9 @@ export class IndexBuilds {
     this.#options.cache.indexes.expect(rows.index, id);
     for (const key of keys) rows.add(key, id);
     this.#steps += stepsFor(entity) + keys.length;
+    const { words } = rows.index;
+    if (words !== null && entity !== null)
+      this.#options.cache.indexes.resizing(rows.index, () => (this.#steps += words.put(entity).steps));
   }
 
   #mustPause(rows: RowsByKey): boolean {
@@ -260,6 +306,16 @@ class RowsByKey {
     [this.#ids, this.#rows] = [new Map(), 0];
     return taken;
   }
+}
+
+function nextTexts({ unread }: InvertedIndex): readonly LongText[] {
+  const texts: LongText[] = [];
+  let bytes = 0;
+  for (const text of unread) {
+    bytes += text.reference.bytes;
+    if (texts.push(text) === entitiesPerFill || bytes >= textBytesPerFill) break;
+  }
+  return texts;
 }
 
 function interrupted(): GraphError {

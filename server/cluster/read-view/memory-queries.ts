@@ -3,12 +3,12 @@ import { answerInMemory, type MemoryAnswer } from '#server/cache/indexes/memory-
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
-import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexBuilds } from './index-builds.ts';
+import type { PinnedValues } from './pinned-values.ts';
 
 /** What all operations of a read view share. */
-export interface NodeIndexes extends Omit<IndexedGraph, 'view'> {
+export interface NodeIndexes extends Omit<IndexedGraph, 'view' | 'versionOf'> {
   readonly builds: Pick<IndexBuilds, 'request'>;
   readonly isOff?: boolean;
 }
@@ -36,10 +36,14 @@ export class MemoryQueries {
   /** A range has changed under a run that may not try again. */
   #hasGivenUp = false;
 
-  constructor(shared: NodeIndexes, view: GraphView, touched: LastTouched) {
+  constructor(shared: NodeIndexes, view: PinnedValues, touched: LastTouched) {
     const { builds, declarations, indexes, isWhole, wasList, isOff = false } = shared;
     this.#isOff = isOff;
-    this.#graph = { declarations, indexes, isWhole, wasList, view };
+    const versionOf: IndexedGraph['versionOf'] = (dependencies) => {
+      const version = touched.lastTouch(dependencies);
+      return version > view.index ? null : version;
+    };
+    this.#graph = { declarations, indexes, isWhole, wasList, view, versionOf };
     this.#builds = builds;
     this.#touched = touched;
   }

@@ -42,6 +42,11 @@ export class PinnedValues implements GraphView {
     return this.#pinned?.size ?? 0;
   }
 
+  /** The index at which look-ups answer. */
+  get index(): LogIndex {
+    return this.#index ?? this.#cache.appliedIndex;
+  }
+
   clear(): void {
     this.#pinned = null;
   }

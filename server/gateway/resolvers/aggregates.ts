@@ -133,6 +133,8 @@ class Aggregation implements Summary {
   readonly #list: Pick<GroupsQuery, 'type' | 'within'>;
   readonly #asked: Filterable;
   readonly #where: Conditions;
+  /** Each group asks for the numbers of all, and so do `sum`, `min` and the others. */
+  readonly #results = new Map<string, MaybePromise<readonly Group[]>>();
 
   constructor(
     context: OperationContext,
@@ -178,6 +180,13 @@ class Aggregation implements Summary {
   }
 
   #groups(by: readonly string[], of: string | null, length: number): MaybePromise<readonly Group[]> {
+    const key = `${by.join()} ${of ?? ''} ${length}`;
+    const groups = this.#results.get(key) ?? this.#askGroups(by, of, length);
+    this.#results.set(key, groups);
+    return groups;
+  }
+
+  #askGroups(by: readonly string[], of: string | null, length: number): MaybePromise<readonly Group[]> {
     if (length === 0) return [];
     const query = {
       kind: 'groups',

@@ -370,7 +370,7 @@ export class VisibleGraph implements GraphReader {
   *#within({ from, association }: IndexedList, query: AnyIndexedQuery): Waiting<StoreResult> {
     const list = yield* waitFor(this.#visibleList(from, association));
     if (list === null) return nothingFor(query);
-    if (query.kind === 'groups' || !isOpen(list.ofEdges)) return yield* this.#queries.answer(query, list.ofEdges);
+    if (!isOpen(list.ofEdges)) return yield* this.#queries.answer(query, list.ofEdges);
     const needsNoRule = list.isWhole && (yield* waitFor(this.#queries.isPlain(query)));
     if (!needsNoRule) return yield* this.#indexed(query, list);
     const result = yield* waitFor(this.#reader.query(query));

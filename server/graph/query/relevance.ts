@@ -51,14 +51,17 @@ export function shareOfLonger({ isUnspaced }: QueryWord): number {
   return isUnspaced ? 1 : 0.5;
 }
 
-/** `frequencies`: of each word of the query in the entity. `length`: the number of its words. */
-export function scoreOf({ entities, words, having }: Sample, frequencies: readonly number[], length: number): number {
+/** Scores an entity. `frequencies`: of each word of the query in it. `length`: the number of its words. */
+export function scorerOf({ entities, words, having }: Sample) {
   const { k1, b, scale } = bm25;
-  const damping = k1 * (1 - b + (b * length * entities) / Math.max(1, words));
-  return frequencies.reduce((score, frequency, nth) => {
-    const rarity = Math.floor(scale * Math.log((entities + 1) / ((having[nth] ?? 0) + 0.5)));
-    return score + Math.floor((scale * rarity * frequency) / (frequency + damping));
-  }, 0);
+  const rarities = having.map((count) => Math.floor(scale * Math.log((entities + 1) / (count + 0.5))));
+  return (frequencies: readonly number[], length: number): number => {
+    const damping = k1 * (1 - b + (b * length * entities) / Math.max(1, words));
+    return frequencies.reduce(
+      (score, frequency, nth) => score + Math.floor((scale * (rarities[nth] ?? 0) * frequency) / (frequency + damping)),
+      0,
+    );
+  };
 }
 
 /** Among equal scores, the newest entity comes first. */

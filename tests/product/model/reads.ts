@@ -39,6 +39,12 @@ export function isReadByEdges({ select }: Pick<List, 'select'>): boolean {
   return select.properties.length % 2 === 0;
 }
 
+/** Whether the entities of a list have the properties that aggregates add up and group by. */
+export function hasSums(app: App, field: string): boolean {
+  const { to } = fieldOf(app, field);
+  return app.types.some(({ name, properties }) => name === to && properties.some(({ isSearched }) => isSearched));
+}
+
 /** Whether the aggregate of a list of associations is read beside it. It is for about a third of them. */
 export function isAggregated(app: App, { field, select }: Selection['fields'][number]): boolean {
   return !throughOf(app, field) && !fieldOf(app, field).isSingle && select.properties.length % 3 === 1;
@@ -92,11 +98,8 @@ export class View {
         const found = all.filter((entity) => String(this.#value(entity, 'title')).split(' ').includes(query.word));
         return this.#list(rowsOf(found), { select: query.select }, true);
       }
-      case 'aggregate': {
-        const groups = [...Map.groupBy(all, (entity) => this.#value(entity, 'shade'))];
-        const unordered = groups.map(([shade, entities]) => ({ keys: { shade }, ...this.#numbers(entities) }));
-        return { ...this.#numbers(all), unordered };
-      }
+      case 'aggregate':
+        return this.#aggregate(all);
       case 'feed': {
         const user = all.find(({ tag }) => tag === query.tag);
         const statuses = user && this.ends(user, 'friends').flatMap((friend) => this.ends(friend, 'statuses'));
@@ -141,7 +144,8 @@ export class View {
       const { name, hasRank, isRequired, isSingle } = field;
       const ends = this.ends(entity, name).filter((end) => this.#passes(end, list.where));
       selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list, true);
-      if (isAggregated(this.#graph.app, list)) selected[`${name}Aggregate`] = { count: ends.length };
+      if (isAggregated(this.#graph.app, list))
+        selected[`${name}Aggregate`] = hasSums(this.#graph.app, name) ? this.#aggregate(ends) : { count: ends.length };
       if (hasRank) selected[`${name}Ranks`] = { unordered: this.#edges(entity, name) };
       if (isRequired && !isGuarded(this.#graph.app, field) && selected[name] === null) {
         this.codes.add('NOT_FOUND');
@@ -191,6 +195,12 @@ export class View {
       items: sorted.slice(0, order.first).map(itemOf),
       pageInfo: { hasNextPage: sorted.length > order.first },
     };
+  }
+
+  #aggregate(all: readonly Entity[]): object {
+    const groups = [...Map.groupBy(all, (entity) => this.#value(entity, 'shade'))];
+    const unordered = groups.map(([shade, entities]) => ({ keys: { shade }, ...this.#numbers(entities) }));
+    return { ...this.#numbers(all), unordered };
   }
 
   #numbers(entities: readonly Entity[]): object {

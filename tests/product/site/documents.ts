@@ -2,6 +2,7 @@
 import { abstractOf, fieldOf, shades, throughOf, type App, type Condition } from '../model/app.ts';
 import {
   idOf,
+  hasSums,
   isAggregated,
   isReadByEdges,
   measures,
@@ -20,6 +21,9 @@ export interface Request {
 
 /** More than any list has. */
 const whole = 'first: 100';
+
+const numbers = 'count sum { size } max { size }';
+const sums = `{ ${numbers} unordered: groups(by: [shade]) { keys { shade } ${numbers} } }`;
 
 /** The answer is in the field `it`. Lists whose order the model does not know are called `unordered`. */
 export function queryRequest(app: App, query: Query): Request {
@@ -43,12 +47,8 @@ export function queryRequest(app: App, query: Query): Request {
       return {
         query: `{ it: search${plural(query.type)}${listText(app, query).replace('(', `(text: "${query.word}", `)} }`,
       };
-    case 'aggregate': {
-      const numbers = 'count sum { size } max { size }';
-      return {
-        query: `{ it: ${all}Aggregate${whereText(query.where)} { ${numbers} unordered: groups(by: [shade]) { keys { shade } ${numbers} } } }`,
-      };
-    }
+    case 'aggregate':
+      return { query: `{ it: ${all}Aggregate${whereText(query.where)} ${sums} }` };
   }
 }
 
@@ -72,7 +72,7 @@ export function selectionText(app: App, { fields, properties }: Selection): stri
     .map(({ field }) => `${field}Ranks: ${field}(${whole}) { unordered: edges { node { tag } properties { rank } } }`);
   const aggregates = fields
     .filter((list) => isAggregated(app, list))
-    .map(({ field, where }) => `${field}Aggregate${whereText(where)} { count }`);
+    .map(({ field, where }) => `${field}Aggregate${whereText(where)} ${hasSums(app, field) ? sums : '{ count }'}`);
   return `{ ${['id', 'tag', ...namesToRead(properties), ...nested, ...ranks, ...aggregates].join(' ')} }`;
 }
 
