@@ -18,7 +18,7 @@ import { CachedIndexes } from './indexes/cached-indexes.ts';
 import { IndexChanges } from './indexes/index-changes.ts';
 import { stepsFor } from './indexes/ordered-index.ts';
 import { marks } from './record-table.ts';
-import { PastValues, rollForward, valueInTail, valueOf } from './values-in-tail.ts';
+import { PastValues, rollForward, valueInTail, valueOf, type LazyEffect } from './values-in-tail.ts';
 import { Tail } from './tail.ts';
 
 export interface ValueAsOf {
@@ -31,11 +31,6 @@ export interface CacheStats {
   readonly bytes: number;
   readonly hits: number;
   readonly misses: number;
-}
-
-/** An effect that is decoded when it is first needed. */
-interface LazyEffect extends Pick<ScannedEffect, 'head'> {
-  readonly decode: () => Effect;
 }
 
 /** The most work for finding the properties that one entry changes. Its further updates touch all properties of their types. */
@@ -166,7 +161,7 @@ export class GraphCache implements GraphView {
       const all: LazyEffect[] = [];
       for (const { effects } of scanned.records) for (const effect of effects) all.push(this.#lazy(effect, index));
       this.#touchValues(all, touch);
-      for (const { effects } of scanned.records) this.#past.beforeEntry(index, effects, before);
+      this.#past.beforeEntry(index, all, before);
       for (const effect of all) this.#roll(effect, index);
     }
     this.#appliedIndex = index;
@@ -414,7 +409,7 @@ export class GraphCache implements GraphView {
 
   #lazy({ head, offset }: ScannedEffect, index: LogIndex): LazyEffect {
     let effect: Effect | undefined;
-    return { head, decode: () => (effect ??= this.tail.effectAt(index, offset)) };
+    return { head, offset, decode: () => (effect ??= this.tail.effectAt(index, offset)) };
   }
 
   /** Call it while the cache is as before the entry. An update of a cached entity touches only the properties that it changes. */

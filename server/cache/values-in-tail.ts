@@ -65,6 +65,11 @@ type EdgeKey = Extract<CacheKey, { kind: 'association' }>;
 type ListKey = Extract<CacheKey, { kind: 'list' }>;
 type Current = (key: CacheKey) => CacheValue | undefined;
 
+/** An effect that is decoded when it is first needed. */
+export interface LazyEffect extends ScannedEffect {
+  readonly decode: () => Effect;
+}
+
 /** What the key of an effect had before the entry. */
 interface Replaced extends EffectPosition {
   readonly value: CacheValue;
@@ -91,11 +96,13 @@ export class PastValues {
   }
 
   /** Call this before the cache applies the effects of an entry. `current`: finds a value without the tail, which has the entry already. */
-  beforeEntry(index: LogIndex, effects: readonly ScannedEffect[], current: Current): void {
-    for (const { head, offset } of effects) {
+  beforeEntry(index: LogIndex, effects: readonly LazyEffect[], current: Current): void {
+    for (const { head, offset, decode } of effects) {
       // Rules need the former properties of entities, also for a subscriber who comes from another node later.
       const replacesEntity = head.kind === 'entity-removed' || (head.kind === 'entity-put' && !head.created);
       if (index > this.#keptUpTo && !replacesEntity) continue;
+      // A new entity or edge replaces nothing.
+      if (head.kind === 'entity-put' ? head.created : head.kind === 'association-put' && isCreation(decode())) continue;
       const value = current(changedKey(head));
       if (value === undefined) continue;
       const bytes = bytesOf(value);

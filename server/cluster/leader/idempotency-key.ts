@@ -36,7 +36,15 @@ export function uuidV7TimeMs(key: string): TimeMs | null {
 }
 
 function readTime(key: string): TimeMs | null {
-  return uuidV7.test(key) ? Number.parseInt(key.slice(0, 8) + key.slice(9, 13), 16) : null;
+  if (!uuidV7.test(key)) return null;
+  let time = 0;
+  for (let at = 0; at < 13; at++) if (key[at] !== '-') time = time * 16 + hexDigit(key.charCodeAt(at));
+  return time;
+}
+
+/** `parseInt` takes several times as long. Letters of both cases have the bit 64, and count from 1. */
+function hexDigit(code: number): number {
+  return (code & 15) + (code & 64 ? 9 : 0);
 }
 
 /** The timestamp of a key that is from the future in an entry dated `time`; null for any other key. */

@@ -140,12 +140,12 @@ export class CommandAuthorization {
         return this.#takeBackEntity(operation);
       case 'add-association':
         this.#authorizeTime(operation);
-        return this.#changeEdge({ ...operation, act: 'add' });
+        return this.#changeEdge(changedEdge(operation, 'add'));
       case 'remove-association':
-        this.#changeEdge({ ...operation, act: 'remove' });
+        this.#changeEdge(changedEdge(operation, 'remove'));
         return this.#takeBackEdge(operation);
       case 'change-association-type':
-        this.#changeEdge({ ...operation, act: 'remove' });
+        this.#changeEdge(changedEdge(operation, 'remove'));
         return this.#changeEdge({ ...operation, type: operation.newType, act: 'add' });
       case 'set-association':
         return this.#authorizeSetting(operation);
@@ -255,8 +255,10 @@ export class CommandAuthorization {
   }
 
   #rulesOfProperties({ type }: Entity) {
+    const stated = this.#rules.properties.get(type);
+    if (stated === undefined) return [];
     const declared = this.#draft.declarations.entities.get(type)?.properties;
-    return [...(this.#rules.properties.get(type) ?? [])].flatMap(([name, rules]) => {
+    return [...stated].flatMap(([name, rules]) => {
       const property = declared?.get(name);
       return property === undefined ? [] : { property, ...rules };
     });
@@ -394,6 +396,10 @@ export class CommandAuthorization {
     const declaration = this.#draft.declarations.entities.get(type)?.properties.get(property);
     return declaration === undefined ? property : propertyName(declaration);
   }
+}
+
+function changedEdge({ from, type, to }: Omit<ChangedEdge, 'act'>, act: ChangedEdge['act']): ChangedEdge {
+  return { from, type, to, act };
 }
 
 /** No entity has the id 0. */

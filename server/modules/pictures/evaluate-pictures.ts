@@ -104,12 +104,22 @@ function changeOf(effect: Effect, draft: GraphDraft, view: GraphView): Change | 
   const entity = effect.kind === 'entity-put' ? effect.entity.id : effect.id;
   if ((now?.type ?? (effect.kind === 'entity-removed' ? effect.type : '')) === pictureType) return null;
   const old = draft.view.hasCreated(entity) ? null : (view.entity(entity) ?? null);
+  if (!hasOtherPictures(now, old) && !hasOtherPictures(old, now)) return null;
   const after = picturesIn(now?.properties ?? {});
   const before = picturesIn(old?.properties ?? {});
-  if (after.size + before.size === 0) return null;
   const [added, dropped] = [after.difference(before), before.difference(after)];
   const written = now === null ? [] : writtenIn(now, old, draft);
   return added.size + dropped.size + written.length === 0 ? null : { entity, added, dropped, written };
+}
+
+/** Whether a property holds a picture, and may have another value in the other state of the entity. */
+function hasOtherPictures(entity: Entity | null, other: Entity | null): boolean {
+  const [own, others] = [entity?.properties ?? {}, other?.properties ?? {}];
+  for (const name in own) {
+    const value = own[name] ?? null;
+    if (value !== others[name] && picturesIn({ value }).size > 0) return true;
+  }
+  return false;
 }
 
 /** A picture that a property has got as its value, or as an item of its list. */
@@ -123,6 +133,7 @@ function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft
   const keysIn = (value: unknown) => new Set([value].flat().flatMap((item) => pictureKey(item) ?? []));
   const declared = declarations.entities.get(now.type)?.properties;
   return Object.entries(now.properties).flatMap(([name, value]) => {
+    if (!Array.isArray(value) && pictureKey(value) === null) return [];
     const isDeclared = pictureKinds.has(declared?.get(name)?.kind ?? '');
     return [...keysIn(value).difference(keysIn(old?.properties[name]))].map((key) => ({ key, isDeclared }));
   });
