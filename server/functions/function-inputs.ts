@@ -22,14 +22,21 @@ const typesByName = oncePer(
  */
 export class FunctionInputs {
   readonly #known: KnownDefinitions;
+  /** By the names of the mutations. */
+  readonly #inputTypes: ReadonlyMap<string, TypeNode | undefined>;
 
   constructor(known: KnownDefinitions) {
     this.#known = known;
+    this.#inputTypes = new Map(
+      known
+        .object('Mutation')
+        ?.fields?.map((field) => [field.name.value, typesByName(field.arguments ?? []).get('input')]),
+    );
   }
 
   /** `json`: the input. Throws GraphError BAD_INPUT. */
   read(mutation: string, json: string): Values {
-    const type = this.#known.field('Mutation', mutation)?.arguments?.find(({ name }) => name.value === 'input')?.type;
+    const type = this.#inputTypes.get(mutation);
     const input = type && this.#value(JSON.parse(json), type, `${mutation}: input`);
     if (!isObject(input)) throw new GraphError('BAD_INPUT', `${mutation}: the input is missing`);
     return input;

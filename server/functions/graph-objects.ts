@@ -15,11 +15,20 @@ export class GraphObjects {
   /** What the functions of mutations may do. */
   readonly graph: Members = {};
   readonly #ask: Ask;
+  /** The object is made when it is first read. Most triggers never do that. */
+  #me: { readonly sent: SentEntity | null; shown?: unknown } = { sent: null };
 
   constructor(outline: Outline, ask: Ask, later: Later) {
     this.#ask = ask;
     this.entities = new EntityObjects(outline, ask);
     this.look = { later };
+    Object.defineProperty(this.look, 'me', {
+      enumerable: true,
+      get: () => (this.#me.shown ??= this.entities.shownOrNull(this.#me.sent)),
+      set: (shown: unknown) => {
+        this.#me = { sent: null, shown };
+      },
+    });
     for (const [name, type] of Object.entries(outline.reads))
       // The function that reads a type Later also queues jobs.
       this.look[name] = (...given: Parameters<Later>) =>
@@ -44,7 +53,7 @@ export class GraphObjects {
   /** Call it before each function. */
   begin(nowMs: number, me: SentEntity | null): void {
     this.look['now'] = new Date(nowMs);
-    this.look['me'] = this.entities.shownOrNull(me);
+    this.#me = { sent: me };
   }
 
   /** `by`: an entity, an id, or an object with a unique value. */

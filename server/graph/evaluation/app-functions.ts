@@ -10,6 +10,7 @@ import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
+import { oncePer } from '../once-per.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CommandAuthorization } from './authorization.ts';
@@ -182,17 +183,17 @@ export class CalledFunctions {
   #changes(incomplete: ReadonlySet<EntityId>): readonly EntityChange[] {
     const { draft } = this.#functionContext;
     const { functions } = this.#options;
+    const triggering = triggeringAssociations(functions)(draft.declarations);
     const ids = new Set<EntityId>();
     for (const effect of draft.effects) {
       if (effect.kind === 'entity-put' && functions.hasTrigger(effect.entity.type)) ids.add(effect.entity.id);
       else if (effect.kind === 'entity-removed' && functions.hasTrigger(effect.type)) ids.add(effect.id);
       else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
         const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
-        // No schema declares the hidden ones of modules.
-        const { fromType = '' } = draft.declarations.associations.get(type) ?? {};
-        if (typesIn(fromType).some((each) => functions.hasTrigger(each))) ids.add(from);
+        if (triggering.has(type)) ids.add(from);
       }
     }
+    if (ids.size === 0) return [];
     draft.need([...ids].map((id) => ({ kind: 'entity', id })));
     return readEach([...ids], (id) => {
       const now = present(draft.entity(id));
@@ -255,6 +256,16 @@ export class CalledFunctions {
     return results;
   }
 }
+
+/** The association types that can begin at an entity with a trigger. */
+const triggeringAssociations = oncePer((functions: AppFunctions) =>
+  oncePer(({ associations }: Declarations) => {
+    const all = [...associations].filter(([, { fromType }]) =>
+      typesIn(fromType).some((each) => functions.hasTrigger(each)),
+    );
+    return new Set(all.map(([type]) => type));
+  }),
+);
 
 /** An entity that is marked for a large deletion is gone for everybody. */
 function present(entity: Entity | null): Entity | null {

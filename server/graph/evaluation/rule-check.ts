@@ -2,10 +2,11 @@ import type { DeletionScope } from '../deletion/doomed.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
-import { some, type Truth } from '../query/scan.ts';
+import { Scan, some, type Truth } from '../query/scan.ts';
 import { isOpen, type Clause, type Rule } from '../rules/access-rules.ts';
 import { callersOf, type MetCallers } from '../rules/callers.ts';
-import { never, not } from '../rules/logic.ts';
+import { clientParameter, variantsOf } from '../rules/compiled-rules.ts';
+import { isNever, never, not } from '../rules/logic.ts';
 import { inParts, rightsOf, type EdgeClause } from '../rules/read-rights.ts';
 import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
@@ -39,6 +40,8 @@ export class RuleCheck {
   readonly subject: EntityId | null;
   readonly #graph: CheckedGraph;
   readonly #conditions: RuleConditions;
+  /** Decides compiled rules, in which the client is a parameter. */
+  readonly #scan: Scan;
   /** The operations of a command often name the same entity. */
   readonly #decided = new Map<Rule, { readonly where: Conditions; readonly truths: Map<EntityId, Truth> }>();
 
@@ -48,6 +51,8 @@ export class RuleCheck {
     this.subject = (property && subjectEntity(graph, property, actor)) ?? null;
     this.#graph = graph;
     this.#conditions = graph.rulesFor(this.subject, before && this.#callersAfter(before));
+    const parameters = new Map([[clientParameter, this.subject === null ? [] : [this.subject]]]);
+    this.#scan = new Scan(graph.declarations, graph, { parameters });
     graph.needAll();
   }
 
@@ -59,18 +64,24 @@ export class RuleCheck {
   }
 
   allowsAction(rule: Rule): boolean {
-    return isOpen(rule) || this.#conditions.allowsSomewhere(rule);
+    return isOpen(rule) || !isNever(this.#compiled(rule));
+  }
+
+  /** A command names few entities, so denials are followed from these, and not from the client. */
+  #compiled(rule: Rule): Conditions {
+    const { situation } = this.#conditions;
+    return variantsOf(this.#graph.declarations, rule, situation.isDeleting).variantFor(situation, () => null).where;
   }
 
   allows(rule: Rule, id: EntityId): Truth {
     if (isOpen(rule)) return true;
     const decided = this.#decided.get(rule) ?? {
-      where: this.#conditions.ofRule(rule),
+      where: this.#compiled(rule),
       truths: new Map<EntityId, Truth>(),
     };
     this.#decided.set(rule, decided);
     const { where, truths } = decided;
-    if (!truths.has(id)) truths.set(id, this.#graph.scan.holdsFor(id, where));
+    if (!truths.has(id)) truths.set(id, this.#scan.holdsFor(id, where));
     return truths.get(id);
   }
 

@@ -1,6 +1,7 @@
 import { bound } from '../bound.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
+import { oncePer } from '../once-per.ts';
 
 /** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access` and `@deny`. */
 export interface AccessRules {
@@ -147,10 +148,10 @@ export function goesOnAfterList({ steps }: Pick<Clause, 'steps'>): boolean {
 }
 
 /** Who may delete an entity that is hidden from them: those whom a grant to delete it names alone, such as `author`. */
-export function ruleOfTakingBack({ grants, denials }: Rule): Rule {
+export const ruleOfTakingBack = oncePer(({ grants, denials }: Rule): Rule => {
   const own = grants?.filter(({ steps }) => steps !== null && steps.length <= 1 && steps.every(({ single }) => single));
   return { grants: own ?? [], denials };
-}
+});
 
 export function mapRules(rules: AccessRules, change: (rule: Rule) => Rule): AccessRules {
   const rights =

@@ -30,9 +30,9 @@ export class RuleConditions {
   readonly subject: EntityId | null;
   readonly callers: MetCallers;
   readonly isDeleting: boolean;
+  readonly situation: Situation;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
-  readonly #situation: Situation;
   /** A clause keeps its conditions, so that what is known about them can be found again. */
   readonly #ofClauses = new Map<Clause, Conditions>();
 
@@ -42,7 +42,7 @@ export class RuleConditions {
     this.isDeleting = situation.isDeleting;
     this.#declarations = declarations;
     this.#rights = rightsOf(declarations);
-    this.#situation = situation;
+    this.situation = situation;
   }
 
   /** The rule as it holds now. */
@@ -90,7 +90,7 @@ export class RuleConditions {
     if (!this.concernsClient(clause)) return never;
     let where = this.#ofClauses.get(clause);
     if (where !== undefined) return where;
-    where = conditionsOfClause(this.#declarations, clause, this.#situation);
+    where = conditionsOfClause(this.#declarations, clause, this.situation);
     if (clause.provisos?.length) where = [...where, ...clause.provisos.flatMap((proviso) => this.ofRule(proviso))];
     this.#ofClauses.set(clause, where);
     return where;
