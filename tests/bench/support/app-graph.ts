@@ -16,13 +16,14 @@ interface AppOptions {
   readonly nodes: number;
   /** Null: SQLite. */
   readonly databaseUrl: string | null;
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** The cluster has no tokens. A client is an operator, or the person whom it names with the token `as:LOGIN`. */
-export function startApp({ types, nodes, databaseUrl }: AppOptions): Promise<TestCluster> {
+export function startApp({ types, nodes, databaseUrl, env }: AppOptions): Promise<TestCluster> {
   return startForgetfulCluster({
     nodes,
-    env: { INSTAFACE_READ_DEADLINE_MS: String(readMsMax), INSTAFACE_DATABASE_TIMEOUT_MS: String(readMsMax) },
+    env: { INSTAFACE_READ_DEADLINE_MS: String(readMsMax), INSTAFACE_DATABASE_TIMEOUT_MS: String(readMsMax), ...env },
     ...(databaseUrl === null ? {} : { databaseUrl }),
     overrides: ({ folder }) => {
       const schema = `${folder}.graphql`;
