@@ -7,7 +7,7 @@ import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { textReferences } from '#server/graph/long-texts.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import type { Condition, Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { Condition, Conditions, IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { edgeTime, entityTimes, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 
@@ -114,6 +114,19 @@ export class RandomTools {
     if (kind === 'rank') return { kind, type, text, where, after: null, length: 2 };
     const search = { type, text, isNear: this.random() < 0.3, where, ...options };
     return kind === 'find' ? { kind, ...search, after: null, length: 2 } : { kind, ...search };
+  }
+
+  /** A count whose conditions are like those of a rule: some grants, and perhaps a denial. */
+  countUnderRules(): IndexedCountQuery {
+    const within = { from: this.pick(this.#all('Person')).id, association: this.pick(['rates', 'wants']) };
+    const ofOwner = (): Conditions => {
+      const where = this.#where('Person', '', 1);
+      return [{ kind: 'associated', association: 'ownedby', inverse: 'owns', type: 'Person', newest: 1, where }];
+    };
+    const clause = (): Conditions => (this.random() < 0.6 ? ofOwner() : this.#where('Tool', '', 1));
+    const denials = this.#some(0, 1, (): Condition => ({ kind: 'not', where: clause() }));
+    const where: Conditions = [{ kind: 'any', of: this.#some(1, 3, clause) }, ...denials];
+    return { kind: 'count-indexed', type: 'Tool', within, where, ruleConditions: where.length };
   }
 
   #list(): IndexedQuery {

@@ -7,7 +7,7 @@ import { idsIn } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { edgeTime } from '#server/graph/query/property-indexes.ts';
+import { edgeTime, entityTimes, valueForm } from '#server/graph/query/property-indexes.ts';
 import { IndexedNode } from './indexed-node.ts';
 
 const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
@@ -53,6 +53,14 @@ test('a page is touched only by changes of its range', async () => {
   set(900, { price: -1 });
   expect([page.isTouched(), ofNew.isTouched()]).toEqual([true, false]);
   expect(idsIn((await node.ask(cheapest)).result)).toEqual([900, 0, 1].map(idOf));
+});
+
+test('a comparison beside the order reads no entities', async () => {
+  const { node, set } = toolsIn({ isWhole: true });
+  const { key, valueOf } = valueForm(entityTimes.updatedAt);
+  const page = await node.ask({ ...cheapest, where: [{ property: key, operator: '>=', values: [valueOf(1)] }] });
+  set(1, { name: 'Saw' });
+  expect([page.reason, idsIn(page.result), page.isTouched()]).toEqual([null, [0, 1, 2].map(idOf), false]);
 });
 
 test('a result of the database depends only on the properties that it reads, and waits for no other change', async () => {

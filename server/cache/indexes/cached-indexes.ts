@@ -1,6 +1,6 @@
 import { bound } from '#server/graph/bound.ts';
 import type { Dependency, OnDependency } from '#server/graph/dependencies.ts';
-import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
 import { Memberships } from './memberships.ts';
 import { listName, OrderedIndex, type IndexDefinition } from './ordered-index.ts';
@@ -30,6 +30,7 @@ export class CachedIndexes {
   /** For indexes that are not held: how many of their rows misses have not paid for yet. */
   readonly #costs = new Map<string, number>();
   readonly #dropped = new Set<Dependency>();
+  readonly #followed = new Set<AssociationType>();
   #lastSerial = 0;
   #rowBytes = 0;
 
@@ -74,6 +75,11 @@ export class CachedIndexes {
     return this.#members.of(id);
   }
 
+  /** False: no index has this type in `IndexShape.followed`. */
+  isFollowed(type: AssociationType): boolean {
+    return this.#followed.has(type);
+  }
+
   isListed(index: OrderedIndex, id: EntityId): boolean {
     return this.#members.has(id, index);
   }
@@ -102,6 +108,7 @@ export class CachedIndexes {
     const index = new OrderedIndex(definition, ++this.#lastSerial);
     this.#byName.set(definition.name, index);
     this.#held.add(index);
+    for (const type of definition.shape.followed ?? []) this.#followed.add(type);
     this.#byOwner.set(owner, [...(this.#byOwner.get(owner) ?? none), index]);
     this.#rowBytes += index.bytes;
     return index;

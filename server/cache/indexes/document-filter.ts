@@ -11,6 +11,7 @@ import type { IndexRead } from './index-read.ts';
 import type { Document, InvertedIndex } from './inverted-index.ts';
 import { isSingle } from './list-query.ts';
 import { verdicts } from './shared-verdicts.ts';
+import { namesIds } from '#server/graph/rules/logic.ts';
 
 /** The result means nothing if the read has missed a value. */
 export type DocumentTest = (document: Document) => boolean;
@@ -121,9 +122,4 @@ export class DocumentFilter {
     }
     return ids;
   }
-}
-
-function namesIds(condition: Condition): boolean {
-  if (condition.kind === 'any') return condition.of.some((where) => where.some(namesIds));
-  return condition.kind === 'ids' || ('where' in condition && condition.where.some(namesIds));
 }

@@ -3,7 +3,7 @@ import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { EffectHead } from '#server/graph/payload/log-payload.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
@@ -39,6 +39,8 @@ interface Change {
 export class IndexChanges {
   readonly #indexes: CachedIndexes;
   readonly #changes = new Map<OrderedIndex, Map<EntityId, Change>>();
+  /** The indexes whose `publicTotal` has forgotten an entity. */
+  readonly #outdatedTotals = new Set<OrderedIndex>();
   #steps = 0;
 
   constructor(indexes: CachedIndexes) {
@@ -59,6 +61,15 @@ export class IndexChanges {
         change.replaced ??= { edge: change.former && this.#edgeIn(index, to, valueOf) };
         change.isListed = effect.kind === 'association-put';
       }
+      if (this.#indexes.isFollowed(type)) this.#forgetInTotals(from, type);
+    }
+  }
+
+  #forgetInTotals(id: EntityId, type: AssociationType): void {
+    for (const index of this.#indexes.listing(id)) {
+      if (index.definition.shape.followed?.includes(type) !== true) continue;
+      index.publicTotal?.forget(id);
+      this.#outdatedTotals.add(index);
     }
   }
 
@@ -68,6 +79,7 @@ export class IndexChanges {
       const isTrue = changes.entries().every(([id, change]) => this.#applyOne(index, id, change, { valueOf, touch }));
       if (!isTrue || hasDrifted(index)) this.#indexes.drop(index);
     }
+    for (const index of this.#outdatedTotals) touch(index.dependencyOnTotal);
     this.#indexes.makeSpace();
   }
 

@@ -77,6 +77,11 @@ export class IndexRead implements ScannedGraph {
     return this.#stepsMax - this.steps;
   }
 
+  /** Another attempt with the same bounds. This one does not learn what it reads. */
+  another(): IndexRead {
+    return new IndexRead(this.graph, this.#weight, this.#stepsMax / stepsMax);
+  }
+
   giveUp(reason: Reason): undefined {
     this.reason ??= reason;
   }

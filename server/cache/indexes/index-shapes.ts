@@ -24,6 +24,8 @@ export interface IndexShape {
   readonly needsEdge: boolean;
   /** The index has an `InvertedIndex` of these texts. */
   readonly counted?: SearchedType;
+  /** The index has a `PublicTotal`, which also depends on these associations of its entities. */
+  readonly followed?: readonly AssociationType[];
   /** All that the keys depend on. Most changes of an entity leave these values as they are. */
   valuesOf(entity: Entity, edge: Association | null): IndexedValues;
   keysOf(values: IndexedValues): readonly string[];

@@ -1,13 +1,15 @@
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
-import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { AnyIndexedQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import { pageInPrefix, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
 import { edgesHeldAfterCut, edgesHeldMax } from '../edge-lists.ts';
+import { countUnderRules } from './count-under-rules.ts';
 import { groupsOfList } from './group-query.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
 import { countOfList, idsOfList, plans, type Plan } from './list-query.ts';
@@ -70,6 +72,15 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'deleting':
       return refused(graph, reasons.kind);
   }
+}
+
+/** See `countUnderRules`. */
+export function answerByPublicTotal(graph: IndexedGraph, query: IndexedCountQuery, applied: LogIndex): MemoryAnswer {
+  const weight = weightOf(graph, query);
+  if (weight === null) return refused(graph, reasons.undeclared);
+  const read = new IndexRead(graph, weight);
+  const value = countUnderRules(read, query, applied);
+  return { result: value === undefined ? undefined : { kind: 'number', value }, read, steps: read.steps };
 }
 
 function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {

@@ -5,6 +5,7 @@ import { unparsedProperties } from '#server/graph/payload/large-properties.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { IndexShape } from './index-shapes.ts';
 import { InvertedIndex } from './inverted-index.ts';
+import { PublicTotal } from './public-total.ts';
 import { firstValues, rangeOfPrefix } from './sort-keys.ts';
 import { compareRows, isWithin, SortedRows, type OnChange, type Range, type Row } from './sorted-rows.ts';
 
@@ -25,6 +26,7 @@ export interface IndexDefinition {
 const indexBytes = 1_200;
 const anyChunk = -1;
 const wordsChunk = -2;
+const totalChunk = -3;
 /** Dropped indexes are remembered until the next entry. They share so many dependencies, which bounds that memory. */
 const dropDependencies = 2 ** 16;
 
@@ -53,6 +55,7 @@ export class OrderedIndex {
   readonly dependency: Dependency;
   /** Change it only within `CachedIndexes.resizing`. */
   readonly words: InvertedIndex | null;
+  readonly publicTotal: PublicTotal | null;
   /** The entities that entries have changed while the index is built. */
   readonly changed = new Set<EntityId>();
   /** Listed entities that have no row: they are gone, have another type, or are still to be added by the build. */
@@ -69,6 +72,7 @@ export class OrderedIndex {
   constructor(definition: IndexDefinition, serial: number) {
     const { scope, shape } = definition;
     this.words = shape.counted === undefined ? null : new InvertedIndex(shape.counted);
+    this.publicTotal = shape.followed === undefined ? null : new PublicTotal();
     this.definition = definition;
     this.serial = serial;
     this.dependency = dependencyOnRows(serial % dropDependencies, anyChunk, null);
@@ -80,7 +84,7 @@ export class OrderedIndex {
   }
 
   get bytes(): number {
-    return indexBytes + this.#rows.bytes + (this.words?.bytes ?? 0);
+    return indexBytes + this.#rows.bytes + (this.words?.bytes ?? 0) + (this.publicTotal?.bytes ?? 0);
   }
 
   /** Touched by every change of `words`. */
@@ -91,6 +95,11 @@ export class OrderedIndex {
   /** Whether a build must read some long texts before queries can use it. */
   get lacksTexts(): boolean {
     return this.words !== null && this.words.unread.size > 0;
+  }
+
+  /** Touched by every entry that changes `publicTotal`. */
+  get dependencyOnTotal(): Dependency {
+    return dependencyOnRows(this.serial, totalChunk, null);
   }
 
   /** Whether it is a head that more entities follow. */
@@ -121,6 +130,8 @@ export class OrderedIndex {
 
   /** Replaces the rows of an entity. */
   change(id: EntityId, before: readonly string[], after: readonly string[], touch?: OnDependency): void {
+    this.publicTotal?.change(id, after.length > 0);
+    if (this.publicTotal !== null) touch?.(this.dependencyOnTotal);
     const signed = this.definition.shape.sign * id;
     const kept = before.length > 0 ? new Set(after) : null;
     for (const key of before)
@@ -134,6 +145,7 @@ export class OrderedIndex {
   /** Adds rows with one key to an index that is being built. */
   addAll(key: string, ids: readonly EntityId[]): void {
     if (!isWithin(this.#known, { key, id: 0 })) return;
+    if (this.publicTotal !== null) for (const id of ids) this.publicTotal.change(id, true);
     const { sign } = this.definition.shape;
     this.#rows.addAll(
       key,

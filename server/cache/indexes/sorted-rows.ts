@@ -134,9 +134,10 @@ export class SortedRows {
     if (step < 0 || isAt(chunk, offset, start)) offset += step;
     for (;;) {
       onChunk?.(chunk.serial);
+      const mayEndHere = step < 0 || chunk.next === null || compareRows(chunk.next, end) > 0;
       for (; offset >= 0 && offset < chunk.ids.length; offset += step) {
         const row = rowAt(chunk, offset);
-        if (step * compareRows(row, end) >= 0) return;
+        if (mayEndHere && step * compareRows(row, end) >= 0) return;
         yield row;
       }
       const next = step > 0 ? chunk.next : chunk.previous;

@@ -1,9 +1,10 @@
 import { reasons, type IndexedGraph, type IndexRead, type Reason } from '#server/cache/indexes/index-read.ts';
-import { answerInMemory, type MemoryAnswer } from '#server/cache/indexes/memory-answer.ts';
+import { answerByPublicTotal, answerInMemory, type MemoryAnswer } from '#server/cache/indexes/memory-answer.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import type { IndexBuilds } from './index-builds.ts';
 import type { PinnedValues } from './pinned-values.ts';
 
@@ -25,6 +26,7 @@ const dependenciesMax = 2_000;
 /** The queries of one operation that indexes in memory answer. Once a query is left to the database, it stays there, so that the runs come to an end. */
 export class MemoryQueries {
   readonly #graph: IndexedGraph;
+  readonly #view: PinnedValues;
   readonly #builds: NodeIndexes['builds'];
   readonly #isOff: boolean;
   readonly #touched: LastTouched;
@@ -44,6 +46,7 @@ export class MemoryQueries {
       return version > view.index ? null : version;
     };
     this.#graph = { declarations, indexes, isWhole, wasList, view, versionOf };
+    this.#view = view;
     this.#builds = builds;
     this.#touched = touched;
   }
@@ -68,7 +71,8 @@ export class MemoryQueries {
     past: LogIndex | null,
     note?: OnDependencies,
   ): StoreResult | undefined {
-    const answer = this.#attempt(query);
+    const isOnlyUnderRules = query.kind === 'count-indexed' && query.ruleConditions === query.where.length;
+    const answer = isOnlyUnderRules ? this.#attemptByTotal(query, past) : this.#attempt(query);
     if (answer === null) return undefined;
     for (const definition of answer.read.missingIndexes) void this.#builds.request(definition, missRows);
     return this.#resultOf(query, answer, past, note);
@@ -119,6 +123,14 @@ export class MemoryQueries {
     const reason = answer === null ? reasons.tooMuch : answer.read.reason;
     if (reason !== null) this.#leave(query, reason);
     return reason === null ? answer : null;
+  }
+
+  /** A total is only known at P. Half of the steps are kept for the queries that would otherwise go to the database. */
+  #attemptByTotal(query: IndexedCountQuery, past: LogIndex | null): MemoryAnswer | null {
+    if (this.#isOff || past !== null || this.#steps > stepsMax / 2) return null;
+    const answer = answerByPublicTotal(this.#graph, query, this.#view.index);
+    this.#steps += answer.steps;
+    return answer;
   }
 
   #leave(query: StoreQuery, reason: Reason): false {

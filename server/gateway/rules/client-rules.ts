@@ -1,5 +1,5 @@
 import { bound } from '#server/graph/bound.ts';
-import type { Declarations } from '#server/graph/declarations.ts';
+import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { boundIds } from '#server/graph/query/id-parameters.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
@@ -12,6 +12,11 @@ import type { SchemaHistory } from './schema-history.ts';
 
 /** The most associations by which a denial is decided from the end of the client. */
 const ownEdgesMax = bound(200, { small: 1 });
+/** After so many look-ups of single associations to the client, its own list is read, up to this length. That costs about as much as they did. */
+const ownListLengths = new Map([
+  [bound(4, { small: 1 }), bound(128, { small: 2 })],
+  [bound(32, { small: 3 }), 1_024],
+]);
 
 interface ClientRulesOptions {
   readonly reader: RuleReader;
@@ -28,13 +33,18 @@ export class ClientRules {
   readonly #parameters = new Map<EntityId, readonly EntityId[]>();
   readonly #compiled = new Map<Rule, MaybePromise<CompiledRule>>();
   readonly #ends = new Map<AssociationType, readonly EntityId[] | null>();
+  /** A number: so many single associations to the client were looked up instead. */
+  readonly #ownLists = new Map<AssociationType, ReadonlySet<EntityId> | number>();
   readonly #leading: LeadingToClient = (type) => this.#ends.get(type) ?? null;
 
   constructor(options: ClientRulesOptions, situation: Situation) {
     this.conditions = new RuleConditions(options.declarations, situation);
     this.#options = options;
     this.#situation = situation;
-    this.#scanned = new ScannedReader(options.reader, options.declarations, this.#parameters);
+    this.#scanned = new ScannedReader(options.reader, options.declarations, {
+      parameters: this.#parameters,
+      knownEdge: (from, type, to) => (to === situation.subject ? this.#allLeading(type, to)?.has(from) : undefined),
+    });
     if (situation.subject !== null) this.#parameters.set(clientParameter, [situation.subject]);
   }
 
@@ -73,18 +83,40 @@ export class ClientRules {
 
   /** Finds the entities that lead to the client, if its own list shows them all and they are few. */
   #readEnds({ denial, type, parameter }: LastStep): MaybePromise<void> {
-    const { reader, declarations, history } = this.#options;
     const { subject } = this.#situation;
     if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(denial)) return;
-    const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
-    // The way back must find all entities that lead to the client, and none of other types.
-    const isMirrored =
-      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
-    if (!isMirrored || !declarations.entities.has(fromType)) return;
-    return andThen(reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {
+    const inverse = this.#wayBack(type);
+    if (inverse === null) return;
+    return andThen(this.#options.reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {
       const ends = edges.length > ownEdgesMax ? null : edges.map(({ to }) => to);
       this.#ends.set(type, ends);
       if (ends !== null) this.#parameters.set(parameter, ends);
     });
+  }
+
+  /** All entities that lead to the client: the list of those whom the client follows answers for all authors. Null: that list is not worth reading, or not yet. */
+  #allLeading(type: AssociationType, subject: EntityId): ReadonlySet<EntityId> | null {
+    const known = this.#ownLists.get(type) ?? 0;
+    if (typeof known !== 'number') return known;
+    this.#ownLists.set(type, known + 1);
+    const length = ownListLengths.get(known);
+    if (length === undefined) return null;
+    const { reader, declarations } = this.#options;
+    const inverse = this.#wayBack(type);
+    if (inverse === null || !reader.holdsAll(declaredAssociation(declarations, type).toType)) return null;
+    const prefix = reader.list(subject, inverse, length);
+    if (isPromise(prefix) || !prefix.complete) return null;
+    const all = new Set(prefix.edges.map(({ to }) => to));
+    this.#ownLists.set(type, all);
+    return all;
+  }
+
+  /** The inverse, if it finds all entities that lead to the client, and none of other types. */
+  #wayBack(type: AssociationType): AssociationType | null {
+    const { declarations, history } = this.#options;
+    const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
+    const isMirrored =
+      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
+    return isMirrored && declarations.entities.has(fromType) ? inverse : null;
   }
 }

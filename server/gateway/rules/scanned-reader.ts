@@ -4,14 +4,14 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { Scan, tooManyAssociated, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
+import { Scan, tooManyAssociated, type ScannedGraph, type ScanOptions, type Truth } from '#server/graph/query/scan.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader, Reader } from '../context/reader.ts';
 import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
-import { boundConditions, type IdParameters } from '#server/graph/query/id-parameters.ts';
+import { boundConditions } from '#server/graph/query/id-parameters.ts';
 
 /** Reads the whole graph, including hidden entities. */
 export type UnfilteredReader = GraphReader &
@@ -19,7 +19,7 @@ export type UnfilteredReader = GraphReader &
   Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll'>;
 
 /** The part of it by which rules are decided. */
-export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed' | 'holdsAll'>;
+export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed'>;
 
 /** Null as a result: it depends on `lostProperties`. */
 type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;
@@ -34,22 +34,22 @@ interface KnownInRun {
 export class ScannedReader implements ScannedGraph {
   readonly #reader: RuleReader;
   readonly #declarations: Declarations;
-  readonly #parameters: IdParameters | undefined;
+  readonly #options: ScanOptions;
   #known: KnownInRun | null = null;
   /** Of the present attempt at a decision. */
   #loading: Promise<unknown>[] | null = null;
   #lookups = 0;
 
-  constructor(reader: RuleReader, declarations: Declarations, parameters?: IdParameters) {
+  constructor(reader: RuleReader, declarations: Declarations, options: ScanOptions = {}) {
     this.#reader = reader;
     this.#declarations = declarations;
-    this.#parameters = parameters;
+    this.#options = options;
   }
 
   get #inRun(): KnownInRun {
     const { run } = this.#reader;
     if (this.#known?.run === run) return this.#known;
-    const scan = new Scan(this.#declarations, this, { isFrozen: true, parameters: this.#parameters });
+    const scan = new Scan(this.#declarations, this, { isFrozen: true, ...this.#options });
     return (this.#known = { run, scan, searched: null });
   }
 
@@ -128,7 +128,7 @@ export class ScannedReader implements ScannedGraph {
   askDatabase(from: EntityId, condition: AssociatedCondition): Truth {
     const entity = this.entity(from);
     if (!entity) return entity === null ? false : undefined;
-    const where = boundConditions([{ kind: 'ids', ids: [from] }, condition], this.#parameters);
+    const where = boundConditions([{ kind: 'ids', ids: [from] }, condition], this.#options.parameters);
     const result = this.#lookedUp(
       this.#reader.query({ kind: 'count-indexed', type: entity.type, within: null, where }),
     );

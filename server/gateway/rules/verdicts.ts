@@ -163,6 +163,7 @@ class NotingReader implements RuleReader {
   }
 
   readonly dropPart: RuleReader['dropPart'] = () => this.#reader.dropPart();
+  readonly holdsAll: RuleReader['holdsAll'] = (type) => this.#reader.holdsAll(type);
   readonly charge: RuleReader['charge'] = (lookups) => this.#reader.charge(lookups);
   readonly entity: RuleReader['entity'] = (id) => this.#noted({ kind: 'entity', id }).entity(id);
   readonly unique: RuleReader['unique'] = (type, key) => this.#noted({ kind: 'unique', type, key }).unique(type, key);

@@ -14,8 +14,6 @@ import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
-import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
-import { typesIn } from '#server/graph/declarations.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
@@ -29,17 +27,15 @@ import {
   type VisibleEntity,
 } from './read-authorizer.ts';
 import type { UnfilteredReader } from './scanned-reader.ts';
+import { VisibleCounts, type EntityCheck, type VisibleList } from './visible-counts.ts';
 import { VisibleEntities } from './visible-entities.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries } from './visible-queries.ts';
-import { isIntact } from './schema-history.ts';
 
 /** For a page, so many times its length is read without rules. That is enough unless most entities are hidden. */
 const headFactor = 4;
 const shortHeadFactor = 1.4;
 /** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
 const edgesPerLookup = 16;
-/** The counts of one operation may take about so many look-ups. The database counts the other lists. */
-const countingLookupsMax = 50_000;
 /** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
 const shortList = bound(16, { small: 1 });
 
@@ -47,31 +43,11 @@ const emptyPrefix: ListPrefix = { edges: [], complete: true };
 /** A list without any edges, visible or hidden. It is the same for all clients, so a cached part needs no decision about it. */
 export const emptyForAll: ListPrefix = { edges: [], complete: true };
 
-type EntityCheck = (id: EntityId) => MaybePromise<boolean>;
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
 type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
 
 /** How a page is found: without any check, by checking the head of its list, or with the rules as further conditions. */
 export type PagePlan = 'unchecked' | 'head' | 'with-rules';
-
-/** A list whose owner the client may read. */
-interface List extends IndexedList {
-  /** What the rule of its associations asks of each listed entity. */
-  readonly ofEdges: Rule;
-  readonly share: Share;
-  /** The client may read all of it, so nothing needs to be checked one by one. */
-  readonly isWhole: boolean;
-  /** The only entities that `ofEdges` can allow, such as the client. Null: it does not name them. */
-  readonly named: readonly EntityId[] | null;
-}
-
-/** What is known about the lists of one type, by their owners. Many entities of an answer may lead to the same list. */
-interface KnownLists {
-  readonly shares: RunMemo<EntityId, Share>;
-  readonly counts: RunMemo<EntityId, number>;
-  /** Whether a list is counted in memory. All runs of the operation must choose alike, or each would miss other values. */
-  areCountedHere: Map<EntityId, boolean> | null;
-}
 
 export class VisibleGraph implements GraphReader {
   readonly #reader: UnfilteredReader;
@@ -79,9 +55,9 @@ export class VisibleGraph implements GraphReader {
   readonly #authorizer: Authorizer;
   readonly #queries: VisibleQueries;
   readonly #entities: VisibleEntities;
-  readonly #options: AuthorizerOptions;
-  readonly #lists = new Map<AssociationType, KnownLists>();
-  #countingLookups = 0;
+  readonly #counts: VisibleCounts;
+  /** By the type and the owner of a list. */
+  readonly #shares = new Map<AssociationType, RunMemo<EntityId, Share>>();
 
   constructor(options: AuthorizerOptions, authorizer: Authorizer = new ReadAuthorizer(options)) {
     const { reader, declarations } = options;
@@ -90,7 +66,9 @@ export class VisibleGraph implements GraphReader {
     this.#authorizer = authorizer;
     this.#queries = new VisibleQueries(reader, declarations, this.#authorizer);
     this.#entities = new VisibleEntities(reader, this.#rights, authorizer);
-    this.#options = options;
+    this.#counts = new VisibleCounts(options, authorizer, this.#queries, (list, edges, sees) =>
+      this.#edgesOf(list, edges, sees),
+    );
   }
 
   entity(id: EntityId): MaybePromise<VisibleEntity | null> {
@@ -152,8 +130,7 @@ export class VisibleGraph implements GraphReader {
       if (list === null) return 0;
       if (list.isWhole) return this.#reader.count(from, type);
       if (list.named !== null) return andThen(this.#edgesTo(list, list.named), ({ edges }) => edges.length);
-      const { counts } = this.#knownOf(type);
-      return counts.known(from) ?? counts.set(from, this.#countOf(list));
+      return this.#counts.of(list);
     });
   }
 
@@ -221,7 +198,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** What the rules leave of a list. Null if its owner is hidden, or all of its entries are. */
-  #visibleList(from: EntityId, association: AssociationType): MaybePromise<List | null> {
+  #visibleList(from: EntityId, association: AssociationType): MaybePromise<VisibleList | null> {
     const { fromType, ofEdges: stated } = this.#rights.listOf(association);
     return andThen(this.isVisible(from, fromType), (seesOwner) => {
       if (!seesOwner) return null;
@@ -230,7 +207,7 @@ export class VisibleGraph implements GraphReader {
     });
   }
 
-  #listUnder(ofEdges: Rule, from: EntityId, association: AssociationType): MaybePromise<List | null> {
+  #listUnder(ofEdges: Rule, from: EntityId, association: AssociationType): MaybePromise<VisibleList | null> {
     if (ofEdges.grants?.length === 0) return null;
     return andThen(this.#shareOf(from, association), (share) => {
       if (share === 'none') return null;
@@ -242,27 +219,20 @@ export class VisibleGraph implements GraphReader {
 
   #shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
     if (this.#rights.listOf(type).isToOpen) return 'all';
-    const { shares } = this.#knownOf(type);
+    let shares = this.#shares.get(type);
+    if (shares === undefined) this.#shares.set(type, (shares = new RunMemo(this.#reader)));
     return shares.known(from) ?? shares.set(from, this.#authorizer.shareOf(from, type));
   }
 
-  #knownOf(type: AssociationType): KnownLists {
-    let known = this.#lists.get(type);
-    if (known !== undefined) return known;
-    known = { shares: new RunMemo(this.#reader), counts: new RunMemo(this.#reader), areCountedHere: null };
-    this.#lists.set(type, known);
-    return known;
-  }
-
   /** Remembers that the client may read the listed entities, so that they are not checked again. */
-  #allowed(prefix: ListPrefix, { association }: List, length: number): ListPrefix {
+  #allowed(prefix: ListPrefix, { association }: VisibleList, length: number): ListPrefix {
     const { isToOpen, toType } = this.#rights.listOf(association);
     if (!isToOpen) for (const { to } of prefix.edges.slice(0, length)) this.#entities.allow(to, toType);
     return prefix;
   }
 
   /** The visible edges to these entities. */
-  #edgesTo(list: List, ends: readonly EntityId[]): MaybePromise<ListPrefix> {
+  #edgesTo(list: VisibleList, ends: readonly EntityId[]): MaybePromise<ListPrefix> {
     if (ends.length === 0) return emptyPrefix;
     return andThen(this.#reader.list(list.from, list.association, shortList), (head) => {
       if (head.complete && head.edges.length === 0) return emptyForAll;
@@ -274,62 +244,9 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** The edges to these entities, hidden ones too, in the order of the list. */
-  #lookedUp({ from, association }: List, ends: readonly EntityId[]): MaybePromise<readonly Association[]> {
+  #lookedUp({ from, association }: VisibleList, ends: readonly EntityId[]): MaybePromise<readonly Association[]> {
     const found = this.#reader.work.map(ends, (to) => this.#reader.association(from, association, to));
     return andThen(found, (edges) => edges.filter((edge) => edge !== null).sort(comparePositions));
-  }
-
-  #countOf(list: List): MaybePromise<number> {
-    const { from, association } = list;
-    return andThen(this.#reader.count(from, association), (count) => {
-      if (count === 0) return 0;
-      return andThen(this.#isCountedHere(list, count), (isHere) =>
-        isHere ? this.#countHere(list, count) : perform(this.#countByQuery(list)),
-      );
-    });
-  }
-
-  #countHere(list: List, count: number): MaybePromise<number> {
-    const all = this.#reader.list(list.from, list.association, count + 1);
-    const visible = andThen(all, ({ edges }) => this.#edgesOf(list, edges, this.#checkOfCounted(list)));
-    return andThen(visible, ({ length }) => length);
-  }
-
-  *#countByQuery(list: List): Waiting<number> {
-    const { type, within } = this.#allOfList(list);
-    const query = { kind: 'count-indexed', type, within, where: [] } as const;
-    const result = answered(yield* this.#queries.answer(query, list.ofEdges));
-    return result.kind === 'number' ? result.value : 0;
-  }
-
-  /** A count does not read the entities if the list shows that they exist, and which rule they have. Undefined: it does not. */
-  #checkOfCounted({ association: type, share }: List): EntityCheck | undefined {
-    const { declarations, history } = this.#options;
-    const { toType, inverse, pastOwner } = this.#rights.listOf(type);
-    if (!declarations.entities.has(toType) || !isIntact(history, { type, inverse, toType })) return undefined;
-    const rule = share === 'all' ? noRule : share === 'unless-denied' ? pastOwner : this.#rights.ruleOf(toType);
-    return (id) => this.#authorizer.allows(rule, id);
-  }
-
-  #isCountedHere({ from, association, ofEdges }: List, count: number): MaybePromise<boolean> {
-    if (count > checkedMax) return false;
-    return andThen(this.#authorizer.conditions(), ({ isDeleting }) => {
-      const choices = (this.#knownOf(association).areCountedHere ??= new Map<EntityId, boolean>());
-      const chosen = choices.get(from);
-      if (chosen !== undefined) return chosen;
-      const { toType } = this.#rights.listOf(association);
-      const rules = [ofEdges, ...typesIn(toType).map((type) => this.#rights.ruleOf(type))];
-      const each = rules.reduce(
-        (sum, rule) => sum + variantsOf(this.#options.declarations, rule, isDeleting).lookups,
-        1,
-      );
-      const lookups = this.#countingLookups + count * each;
-      // It is not worth loading the entries of a long list.
-      const fits = lookups <= countingLookupsMax && (count <= longList || this.#reader.holdsAll(toType));
-      if (fits) this.#countingLookups = lookups;
-      choices.set(from, fits);
-      return fits;
-    });
   }
 
   *#pageOfEdges(query: QueryOf<'page'>): Waiting<StoreResult> {
@@ -347,7 +264,7 @@ export class VisibleGraph implements GraphReader {
 
   /** `read`: the edges that are checked. `partOf`: the same part of all visible edges. */
   *#firstEdges(
-    list: List,
+    list: VisibleList,
     wanted: number,
     read: (length: number) => MaybePromise<ListPrefix>,
     partOf: (all: readonly Association[]) => readonly Association[],
@@ -361,7 +278,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** All visible edges of a list, as the database finds them. Null: they are many, or the list is short. */
-  *#allEdges(list: List): Waiting<readonly Association[] | null> {
+  *#allEdges(list: VisibleList): Waiting<readonly Association[] | null> {
     const count = yield* waitFor(this.#reader.count(list.from, list.association));
     const ids = count > longList ? yield* this.#allIds(this.#allOfList(list), list.ofEdges) : null;
     return ids && (yield* waitFor(this.#lookedUp(list, ids)));
@@ -379,7 +296,7 @@ export class VisibleGraph implements GraphReader {
     return result;
   }
 
-  #indexed(query: AnyIndexedQuery, list?: List): Waiting<StoreResult> {
+  #indexed(query: AnyIndexedQuery, list?: VisibleList): Waiting<StoreResult> {
     return query.kind === 'indexed' ? this.#page(query, query, list) : this.#queries.answer(query);
   }
 
@@ -397,7 +314,7 @@ export class VisibleGraph implements GraphReader {
    * A page of entities. The head of the list is tried first: such an answer depends only on the entities that were checked, and not on all
    * associations that the rules name. `indexed`: the same query in a form that takes conditions. `list`: the one that it is within.
    */
-  *#page(query: PageQuery, indexed: IndexedQuery | FindQuery, list?: List): Waiting<StoreResult> {
+  *#page(query: PageQuery, indexed: IndexedQuery | FindQuery, list?: VisibleList): Waiting<StoreResult> {
     const plan = yield* waitFor(this.planOf(indexed));
     if (plan === 'unchecked') return yield* waitFor(this.#reader.query(query));
     const page = plan === 'head' ? yield* this.#fromHead(query, list) : null;
@@ -427,7 +344,7 @@ export class VisibleGraph implements GraphReader {
    * The page, taken from the head of the list. Null if the head has too few visible entities. An index in memory is
    * cheap to ask again, so a shorter head is tried there first.
    */
-  *#fromHead(query: PageQuery, list?: List): Waiting<StoreResult | null> {
+  *#fromHead(query: PageQuery, list?: VisibleList): Waiting<StoreResult | null> {
     const long = Math.max(query.length, Math.min(headFactor * query.length, longList));
     const short = Math.ceil(shortHeadFactor * query.length);
     const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }, long - short) : undefined;
@@ -441,7 +358,7 @@ export class VisibleGraph implements GraphReader {
     head: StoreResult,
     headLength: number,
     { type, length }: PageQuery,
-    list?: List,
+    list?: VisibleList,
   ): Waiting<StoreResult | null> {
     if (head.kind !== 'ids' && head.kind !== 'found') return null;
     const ids = idsIn(head);
@@ -481,7 +398,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   #edgesOf(
-    list: List,
+    list: VisibleList,
     edges: readonly Association[],
     sees: EntityCheck = (id) => this.#seesListed(list, id),
   ): MaybePromise<readonly Association[]> {
@@ -494,7 +411,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** Whether the client may read an entity. It must be in the list. */
-  #seesListed({ association, share }: Pick<List, 'association' | 'share'>, id: EntityId): MaybePromise<boolean> {
+  #seesListed({ association, share }: Pick<VisibleList, 'association' | 'share'>, id: EntityId): MaybePromise<boolean> {
     const rules = this.#rights.listOf(association);
     if (share === 'unless-denied') this.#entities.allowUnlessDenied(id, rules);
     return this.isVisible(id, rules.toType);

@@ -100,15 +100,18 @@ interface KnownValue {
 interface Source {
   readonly declarations: IndexDeclarations;
   readonly graph: ScannedGraph;
-  readonly parameters: IdParameters | undefined;
+  readonly parameters: ScanOptions['parameters'];
+  readonly knownEdge: ScanOptions['knownEdge'];
   /** What is known about the entities to which single associations have led. Null: the graph may change. */
   readonly decided: Map<ListSearch, Map<EntityId, boolean>> | null;
 }
 
-interface ScanOptions {
+export interface ScanOptions {
   /** The graph does not change while the scan is used. Conditions about an author are then decided once for all their posts. */
   readonly isFrozen?: boolean;
-  readonly parameters?: IdParameters | undefined;
+  readonly parameters?: IdParameters;
+  /** Whether an association exists, if that is known without looking it up. */
+  readonly knownEdge?: (from: EntityId, type: AssociationType, to: EntityId) => Truth;
 }
 
 /** Compiled conditions. */
@@ -122,8 +125,12 @@ export class Scan {
   readonly #source: Source;
   readonly #checks = new Map<Conditions, Check>();
 
-  constructor(declarations: IndexDeclarations, graph: ScannedGraph, { isFrozen, parameters }: ScanOptions = {}) {
-    this.#source = { declarations, graph, parameters, decided: isFrozen ? new Map() : null };
+  constructor(
+    declarations: IndexDeclarations,
+    graph: ScannedGraph,
+    { isFrozen, parameters, knownEdge }: ScanOptions = {},
+  ) {
+    this.#source = { declarations, graph, parameters, knownEdge, decided: isFrozen ? new Map() : null };
   }
 
   meets({ entity, edge }: Scanned, where: Conditions): Truth {
@@ -252,7 +259,13 @@ class ListSearch {
   }
 
   #leadsToOneOf(from: EntityId, ids: readonly EntityId[], source: Source): Truth {
-    return some(ids, (to) => this.#isMatch(source.graph.association(from, this.#condition.association, to), source));
+    const { association, inverse, where } = this.#condition;
+    const knownEdge = inverse !== null && where.length === 1 ? source.knownEdge : undefined;
+    return some(
+      ids,
+      (to) =>
+        knownEdge?.(from, association, to) ?? this.#isMatch(source.graph.association(from, association, to), source),
+    );
   }
 
   #isMatchOnce(edge: Association, source: Source): Truth {

@@ -1,7 +1,7 @@
 import { typesIn } from '../declarations.ts';
 import type { AssociationType } from '../identifiers.ts';
 import { deletingType, ordersOf } from './indexed-query.ts';
-import type { AnyIndexedQuery, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
+import type { AnyIndexedQuery, Conditions, IndexCondition } from './indexed-query.ts';
 import { edgeTime } from './property-indexes.ts';
 
 /** Something that a query depends on. */
@@ -14,7 +14,7 @@ export type Touched =
       readonly isOfAssociation: boolean;
       readonly isOfAssociated: boolean;
       /** For a condition: how it compares. */
-      readonly operator?: IndexCondition['operator'];
+      readonly operator: IndexCondition['operator'] | undefined;
     }
   /** Whether entities of these types are being deleted. */
   | { readonly kind: 'deleting'; readonly type: string }
@@ -26,7 +26,11 @@ export function touchedBy(query: AnyIndexedQuery): readonly Touched[] {
   const scope = { type, association: within?.association ?? '', isOfAssociated: false };
   const keys = query.kind === 'groups' ? [...query.by, ...(query.of === null ? [] : [query.of])] : [];
   const orders = query.kind === 'indexed' ? ordersOf(query).filter(({ property }) => property !== edgeTime.name) : [];
-  return [...touchedIn(where, scope), ...[...orders, ...keys.map((property) => ({ property }))].map(propertyIn(scope))];
+  const touched: Touched[] = [];
+  addTouched(touched, where, scope);
+  for (const order of orders) touched.push(propertyIn(scope, order));
+  for (const property of keys) touched.push(propertyIn(scope, { property }));
+  return touched;
 }
 
 /** The type whose properties the conditions are about: of several, the one that they ask for. */
@@ -45,38 +49,40 @@ interface Scope {
   readonly isOfAssociated: boolean;
 }
 
-function touchedIn(where: Conditions, outer: Scope): readonly Touched[] {
-  const scope = { ...outer, type: narrowedType(outer.type, where) };
-  return where.flatMap((condition): readonly Touched[] => {
+function addTouched(touched: Touched[], where: Conditions, outer: Scope): void {
+  const narrowed = narrowedType(outer.type, where);
+  const scope = narrowed === outer.type ? outer : { ...outer, type: narrowed };
+  for (const condition of where) {
     switch (condition.kind) {
       case undefined:
-        return [{ ...propertyIn(scope)(condition), operator: condition.operator }];
+        touched.push(propertyIn(scope, condition));
+        break;
       // The time changes only with the list, on which the query depends anyway.
       case 'time':
       case 'ids':
-        return [];
+        break;
       case 'type':
-        return condition.type === deletingType ? [{ kind: 'deleting', type: scope.type }] : [];
+        if (condition.type === deletingType) touched.push({ kind: 'deleting', type: scope.type });
+        break;
       case 'any':
-        return condition.of.flatMap((each) => touchedIn(each, scope));
+        for (const each of condition.of) addTouched(touched, each, scope);
+        break;
       case 'not':
-        return touchedIn(condition.where, scope);
+        addTouched(touched, condition.where, scope);
+        break;
       case 'associated': {
         const { association, type } = condition;
-        return [
-          { kind: 'association', type: association, toType: type },
-          ...touchedIn(condition.where, { type, association, isOfAssociated: true }),
-        ];
+        touched.push({ kind: 'association', type: association, toType: type });
+        addTouched(touched, condition.where, { type, association, isOfAssociated: true });
       }
     }
-  });
+  }
 }
 
-function propertyIn({ type, association, isOfAssociated }: Scope) {
-  return ({
-    property,
-    isOfAssociation = false,
-  }: Pick<IndexOrder, 'property' | 'isOfAssociation'>): Extract<Touched, { kind: 'property' }> => {
-    return { kind: 'property', type: isOfAssociation ? association : type, property, isOfAssociation, isOfAssociated };
-  };
+function propertyIn(
+  { type, association, isOfAssociated }: Scope,
+  { property, isOfAssociation = false, operator }: Pick<IndexCondition, 'property'> & Partial<IndexCondition>,
+): Touched {
+  const holder = isOfAssociation ? association : type;
+  return { kind: 'property', type: holder, property, isOfAssociation, isOfAssociated, operator };
 }

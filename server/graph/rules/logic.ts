@@ -1,6 +1,6 @@
 /** Combines and rewrites conditions. */
 import type { EntityId } from '../identifiers.ts';
-import type { AssociatedCondition, Conditions } from '../query/indexed-query.ts';
+import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
 
 /** No entity meets it. */
 export const never: Conditions = [{ kind: 'any', of: [] }];
@@ -34,10 +34,16 @@ export function namedIds(where: Conditions): readonly EntityId[] | null {
 
 /** The conditions within `any` and `not`. */
 export function leafConditions(where: Conditions): Conditions {
-  return where.flatMap((condition) => {
-    if (condition.kind === 'any') return condition.of.flatMap(leafConditions);
-    return condition.kind === 'not' ? leafConditions(condition.where) : [condition];
-  });
+  return withLeaves([], where);
+}
+
+function withLeaves(leaves: Condition[], where: Conditions): Condition[] {
+  for (const condition of where) {
+    if (condition.kind === 'any') for (const each of condition.of) withLeaves(leaves, each);
+    else if (condition.kind === 'not') withLeaves(leaves, condition.where);
+    else leaves.push(condition);
+  }
+  return leaves;
 }
 
 /** Replaces each condition about other entities, the innermost first. */
@@ -52,8 +58,23 @@ export function mapAssociated(where: Conditions, replace: (condition: Associated
 
 /** Whether a condition is about other entities. */
 export function followsAssociation(where: Conditions): boolean {
-  return where.some((condition) => {
-    if (condition.kind === 'any') return condition.of.some(followsAssociation);
-    return condition.kind === 'not' ? followsAssociation(condition.where) : condition.kind === 'associated';
+  return leafConditions(where).some(({ kind }) => kind === 'associated');
+}
+
+/** Whether the condition names entities, such as the client, at any depth. */
+export function namesIds(condition: Condition): boolean {
+  if (condition.kind === 'any') return condition.of.some((where) => where.some(namesIds));
+  return condition.kind === 'ids' || ('where' in condition && condition.where.some(namesIds));
+}
+
+/** The conditions, as if no entity had one of the ids that they name. */
+export function withoutIds(where: Conditions): Conditions {
+  const rest = where.flatMap((condition): Conditions => {
+    if (condition.kind === 'any') return anyOf(condition.of.map(withoutIds));
+    if (condition.kind === 'not') return not(withoutIds(condition.where));
+    if (condition.kind !== 'associated') return condition.kind === 'ids' ? never : [condition];
+    const inner = withoutIds(condition.where);
+    return isNever(inner) ? never : [{ ...condition, where: inner }];
   });
+  return isNever(rest) ? never : rest;
 }
