@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { clientParameter, variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { readDeclarations } from './read-declarations.ts';
 
 /** The directives of `Comment` are in line 2. */
@@ -29,6 +31,26 @@ test('an inherited rule becomes the rule that an author would copy', () => {
     @access(read: ["everybody"], where: { post: { isDraft: { eq: false } } })
     @deny(read: ["post.author.blocked"], delete: ["post.author.blocked"])`;
   expect(read('@access(read: ["mayRead(post)"], delete: ["mayUpdate(post)"])').digest).toBe(read(copied).digest);
+});
+
+test.each([
+  ['@access(read: ["mayRead(post)"])', true],
+  ['@access(read: ["mayRead(post)", "parent.post.author"])', true],
+  ['@access(read: ["post.author"])', false],
+  ['@access(read: ["mayRead(post)"]) @deny(read: ["post.author.blockedby"])', false],
+  ['@access(read: ["mayRead(post)"], where: { post: { isDraft: { eq: true } } })', false],
+])('with %s, reading a post is enough for its comments: %s', (directives, isEnough) => {
+  expect(rightsOf(read(directives)).listOf('comments').isOwnerEnough).toBe(isEnough);
+});
+
+test('a compiled rule follows a step once, and has no proviso that cannot concern the client', () => {
+  const declarations = read('@access(read: ["mayRead(post)", "post.author.blockedby"])');
+  const variants = variantsOf(declarations, rightsOf(declarations).ruleOf('Comment'), false);
+  const client = { subject: clientParameter, callers: new Set<string>(), isDeleting: false, isPaired: () => true };
+  const followed = (blockers: readonly [] | null) =>
+    JSON.stringify(variants.variantFor(client, () => blockers).where).match(/(?<="association":")(on|blocks)\b/g);
+  expect(followed([])).toEqual(['on']);
+  expect(followed(null)).toEqual(['on', 'blocks', 'blocks']);
 });
 
 test.each([

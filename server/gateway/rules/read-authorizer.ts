@@ -35,7 +35,7 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
  */
 export type Share = 'all' | 'unless-denied' | 'some' | 'none';
 
-type ShareOf = (owner: EntityId) => MaybePromise<Share>;
+type ShareOf = (owner: EntityId, seesOwner?: boolean) => MaybePromise<Share>;
 
 export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;
 
@@ -90,9 +90,10 @@ export class ReadAuthorizer {
     );
   }
 
-  shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
+  /** `seesOwner`: the client is known to be allowed to read the owner. That only saves work. */
+  shareOf(from: EntityId, type: AssociationType, seesOwner = false): MaybePromise<Share> {
     const shareOf = this.#shares.known(type) ?? this.#shares.set(type, this.#planShares(type));
-    return isPromise(shareOf) ? andThen(shareOf, (ready) => ready(from)) : shareOf(from);
+    return isPromise(shareOf) ? andThen(shareOf, (ready) => ready(from, seesOwner)) : shareOf(from, seesOwner);
   }
 
   /** Decides what is the same for all lists of the type. */
@@ -110,10 +111,21 @@ export class ReadAuthorizer {
       if (ofOwner === null || rule.isAdapted === true || !leadsBack) return someOrNone;
       return andThen(rule.denials.length === 0 ? noRule : this.#variantOf(pastOwner), (others): ShareOf => {
         const granted = isOpen(others) ? 'all' : 'unless-denied';
-        return (owner) =>
-          andThen(this.allows(ofOwner, owner), (isAllowed) => (isAllowed ? granted : someOrNone(owner)));
+        const isOwnerEnough = this.#isOwnerEnough(type);
+        return (owner, seesOwner = false) => {
+          const isAllowed = (seesOwner && isOwnerEnough) || this.allows(ofOwner, owner);
+          return andThen(isAllowed, (yes) => (yes ? granted : someOrNone(owner)));
+        };
       });
     });
+  }
+
+  /** An owner from an earlier schema may have another type, and so another rule. */
+  #isOwnerEnough(type: AssociationType): boolean {
+    const { isOwnerEnough, fromType } = this.#rights.listOf(type);
+    return (
+      isOwnerEnough && (this.#options.history.storedSchema()?.associations.get(type)?.fromType ?? fromType) === fromType
+    );
   }
 
   /** Whether the inverse leads from each entity of such a list back to its owner. */

@@ -207,9 +207,10 @@ export class VisibleGraph implements GraphReader {
     });
   }
 
+  /** The client must be able to read the owner. */
   #listUnder(ofEdges: Rule, from: EntityId, association: AssociationType): MaybePromise<VisibleList | null> {
     if (ofEdges.grants?.length === 0) return null;
-    return andThen(this.#shareOf(from, association), (share) => {
+    return andThen(this.#shareOf(from, association, true), (share) => {
       if (share === 'none') return null;
       const isWhole = share === 'all' && isOpen(ofEdges);
       const ends = ofEdges.grants && this.#authorizer.namedBy(ofEdges);
@@ -217,11 +218,11 @@ export class VisibleGraph implements GraphReader {
     });
   }
 
-  #shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
+  #shareOf(from: EntityId, type: AssociationType, seesOwner = false): MaybePromise<Share> {
     if (this.#rights.listOf(type).isToOpen) return 'all';
     let shares = this.#shares.get(type);
     if (shares === undefined) this.#shares.set(type, (shares = new RunMemo(this.#reader)));
-    return shares.known(from) ?? shares.set(from, this.#authorizer.shareOf(from, type));
+    return shares.known(from) ?? shares.set(from, this.#authorizer.shareOf(from, type, seesOwner));
   }
 
   /** Remembers that the client may read the listed entities, so that they are not checked again. */

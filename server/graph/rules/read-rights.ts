@@ -11,6 +11,7 @@ import { formsOf } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Proviso, type Rule } from './access-rules.ts';
 import { edgesDuringDeletion, isExposedByDeletion } from './during-deletion.ts';
+import { implies } from './implied-rules.ts';
 
 /** The rules about the lists of one association type. */
 export interface ListRules {
@@ -24,6 +25,8 @@ export interface ListRules {
   readonly hasOpenEntries: boolean;
   /** A rule at the owner of the list. Who has this right may read all listed entities, except for `pastOwner`. */
   readonly ofOwner: Rule | null;
+  /** Who may read the owner has the right of `ofOwner`, as for the comments of a post. */
+  readonly isOwnerEnough: boolean;
   /** The denials of the listed entities that do not lead through the owner. */
   readonly pastOwner: Rule;
   /** Another rule at the owner. Who lacks this right may read no listed entity, because a denial or all grants lead through the owner. */
@@ -61,6 +64,7 @@ const unknownList: ListRules = {
   isToOpen: false,
   hasOpenEntries: false,
   ofOwner: null,
+  isOwnerEnough: false,
   pastOwner: nobody,
   ofAny: noRule,
   ofEdges: null,
@@ -96,9 +100,10 @@ export class ReadRights {
         const back = associations.get(inverse ?? '');
         const { ofOwner, pastOwner } = back === undefined ? unknownList : rulesOfOwner(this.ruleOf(toType), back);
         const ofAny = back?.single === true && entities.has(toType) ? ruleOfAny(this.ruleOf(toType), back) : noRule;
+        const isOwnerEnough = ofOwner !== null && entities.has(fromType) && implies(this.ruleOf(fromType), ofOwner);
         const edgeRules = edgeRulesOf(association, declarations);
         const hasOpenEntries = ends.isToOpen && edgeRules.ofEdges === null;
-        return [type, { ...ends, inverse, hasOpenEntries, ofOwner, pastOwner, ofAny, ...edgeRules }];
+        return [type, { ...ends, inverse, hasOpenEntries, ofOwner, isOwnerEnough, pastOwner, ofAny, ...edgeRules }];
       }),
     );
     const all = [...(rules?.types.values() ?? []), ...(rules?.associations.values() ?? [])];
