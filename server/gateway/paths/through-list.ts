@@ -350,7 +350,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       return positionAfter(time, to);
     }
     const { value, id, order } = inTextOrderOf(this.#orders, decodeIndexCursor(cursor));
-    const [time, from, type, ...texts] = [value ?? []].flat();
+    const [time, from, type, ...texts] = typeof value === 'string' ? [] : (value ?? []);
     const values = this.#orders.map((each, index) =>
       edgeFieldOf(each) ? Number(texts[index]) : (texts[index] ?? Number.NaN),
     );

@@ -286,11 +286,10 @@ function withIsMe(filter: Where, read: (filter: Where) => Conditions): Condition
 }
 
 function idsIn({ eq, in: given }: Where, idOf: (id: string) => EntityId): Conditions {
-  const lists = [
-    eq === undefined ? null : [eq ?? []].flat(),
-    given === undefined ? null : alternatives(given ?? [], 'id'),
-  ];
-  return lists.flatMap((ids) => (ids === null ? [] : [{ kind: 'ids', ids: ids.map((id) => idOf(String(id))) }]));
+  const lists: (readonly unknown[])[] = [];
+  if (eq !== undefined) lists.push(eq === null ? [] : [eq]);
+  if (given !== undefined) lists.push(alternatives(given ?? [], 'id'));
+  return lists.map((ids) => ({ kind: 'ids', ids: ids.map((id) => idOf(String(id))) }));
 }
 
 /** A property by which entities can be found, sorted and grouped now. */
@@ -351,7 +350,7 @@ function rangesOf(
 }
 
 function alternatives(value: unknown, name: string): readonly unknown[] {
-  const values: readonly unknown[] = [value].flat();
+  const values: readonly unknown[] = Array.isArray(value) ? value : [value];
   if (values.length > alternativesMax)
     throw new GraphError('BAD_INPUT', `in of ${name} takes at most ${alternativesMax} values, not ${values.length}`);
   return values;
