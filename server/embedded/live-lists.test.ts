@@ -7,7 +7,7 @@ const schema = `
   type Message @entity { text: String! chat: Chat! @association(type: "in", inverse: "holds") }`;
 
 async function startChats() {
-  const { graph } = await appWith(schema, {}, { memory: true, social: false, port: 0 });
+  const { graph } = await appWith(schema, {}, { memory: true, port: 0 });
   const send = (chat: string) =>
     change(graph, `{ createMessage(input: { text: "hi", chat: "${chat}" }) { message { id } } }`);
   const open = async (messages: number): Promise<string> => {
@@ -56,7 +56,7 @@ test('an answer tells a wait for an index from a query that only the database an
     expect.objectContaining({ field: 'chat.messages.nodes', asked: 'index' }),
   );
   expect(await missesOf(oldestFirst(chat))).toBeUndefined();
-  expect(await missesOf('{ messagesAggregate { max { createdAt } } }')).toContainEqual(
+  expect(await missesOf('{ mostConnected(first: 1) { id } }')).toContainEqual(
     expect.objectContaining({ asked: 'database', reason: 'only the database answers this kind of query' }),
   );
 });

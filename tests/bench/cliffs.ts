@@ -1,11 +1,12 @@
 // Looks for queries that cost far more than their neighbours. It crosses kinds of lists, rules, conditions and selections, at one size and at
 // ten times it, without cached answers. It prints the worst by CPU time for a returned row, and all that ask SQL.
-// BENCH_CASES: a regular expression. Only the cases whose names match it run, and all of them are printed.
+// BENCH_CASES: a regular expression. Only the cases whose names match it run, and all of them are printed. BENCH_SECONDS: of each case in each pass.
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { askForData, type Answer } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { association, entity, headersOf, readMsMax, startApp, upTo, writeAll } from './support/app-graph.ts';
 import { crossedQueries, edgeOf, rules, types } from './support/crossed-queries.ts';
+import { secondsOf } from './support/parameters.ts';
 import { pidsOf, usedMs } from './support/request-time.ts';
 import { atMost, type BenchRow } from './support/row.ts';
 
@@ -13,7 +14,7 @@ import { atMost, type BenchRow } from './support/row.ts';
 const sizes = { small: 500, large: 5_000 };
 const printedMax = 25;
 /** A case is repeated for so long in each pass. The cheapest pass counts, since the first one also builds indexes and compiles code. */
-const passes = { count: 3, ms: 8 };
+const passes = { count: 3, ms: 1_000 * secondsOf(0.008) };
 /** A shorter answer, such as a count, may cost as much as a page. */
 const rowsMin = 20;
 const chosen = process.env['BENCH_CASES'];

@@ -21,7 +21,7 @@ const lists = `
   found: searchTasks(text: "open", first: 50) { totalCount nodes { id word } }
   boards { nodes { tasks(${open}) { totalCount nodes { id state } } } }`;
 /** Only the database answers this. It lags, so the lists must then be read at an earlier index too. */
-const sum = 'tasksAggregate { sum { rank } }';
+const fromDatabase = 'randomUsers(count: 1) { id }';
 
 interface List {
   readonly totalCount: number;
@@ -107,7 +107,7 @@ function check({ open: listed, ranked, found, boards }: Answer): void {
 test.each([
   { source: 'memory', memoryIndexes: 1, query: `{ ${lists} }` },
   { source: 'the database', memoryIndexes: 0, query: `{ ${lists} }` },
-  { source: 'both', memoryIndexes: 1, query: `{ ${lists} ${sum} }` },
+  { source: 'both', memoryIndexes: 1, query: `{ ${lists} ${fromDatabase} }` },
 ])('every answer from $source belongs to one moment', async ({ memoryIndexes, query }) => {
   const cluster = await InProcessCluster.startSteady({
     declarations: () => served.declarations,

@@ -1,4 +1,4 @@
-// Goal: with the real bounds, searches of long texts and aggregates of a list need no SQL, and have its results.
+// Goal: with the real bounds, searches of long texts and aggregates need no SQL, and have its results.
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
@@ -7,7 +7,7 @@ import { RandomTools } from './random-tools.ts';
 
 test.each<[string, (query: StoreQuery) => boolean]>([
   ['searches of long texts', (query) => 'text' in query && query.type === 'Guide'],
-  ['aggregates of a list', (query) => query.kind === 'groups' && query.within !== null],
+  ['aggregates', (query) => query.kind === 'groups'],
 ])('memory answers all %s', { timeout: 120_000 }, async (_, isWanted) => {
   const [tools, node] = [new RandomTools(1), new IndexedNode({ bytesMax: 10_000_000, isWhole: true })];
   const change = (): void => node.commit((index) => tools.change(index));

@@ -1,15 +1,73 @@
-/** Counts and adds up the entities of a list in groups. It must agree with `groupsBranch` in `server/store/index-branches.ts`. */
+/** Counts and adds up the entities of a list or a type in groups. It must agree with `groupsBranch` in `server/store/index-branches.ts`. */
+import { isOneOf } from '#server/graph/declarations.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import { assert } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { Group, GroupsQuery } from '#server/graph/query/indexed-query.ts';
-import { absentValue, numberOf } from '#server/graph/query/property-indexes.ts';
-import type { IndexRead } from './index-read.ts';
-import { rowsOfList, type Plan } from './list-query.ts';
+import type { Group, GroupsQuery, IndexedList } from '#server/graph/query/indexed-query.ts';
+import { absentValue, numberOf, valueOfEntity } from '#server/graph/query/property-indexes.ts';
+import { compareValues } from '#server/graph/query/scan.ts';
+import { reasons, type IndexRead } from './index-read.ts';
+import { columnOf } from './index-shapes.ts';
+import { countOfList, rowsOfList, type Plan } from './list-query.ts';
 import { idOf } from './ordered-index.ts';
 import { firstValues, valueInKey } from './sort-keys.ts';
+import { shortList } from './sorted-ranges.ts';
 
-/** It reads the list in the order of the grouped values and then of the added one. So the keys of the rows have all values. */
+/** A larger type gets no index for its aggregates, which would mostly be too long to read. */
+const entitiesMax = 40_000;
+
 export function groupsOfList(read: IndexRead, query: GroupsQuery, plan: Plan): readonly Group[] {
-  const { type, within, where, by, of, length } = query;
+  const { within, length } = query;
+  // The count only chooses the way, so the answer does not depend on it.
+  const isShort = within !== null && (read.graph.view.count(within.from, within.association) ?? Infinity) <= shortList;
+  const tallies = isShort ? talliesOfEntities(read, query, within) : talliesOfRows(read, query, plan);
+  return tallies
+    .map((each) => each.group())
+    .sort(compareGroups)
+    .slice(0, length);
+}
+
+function compareGroups(one: Group, other: Group): number {
+  return one.values.reduce(
+    (order, value, nth) => order || compareValues(value, other.values[nth] ?? ''),
+    other.count - one.count,
+  );
+}
+
+/** A short list has no index. */
+function talliesOfEntities(
+  read: IndexRead,
+  { type, where, by, of }: GroupsQuery,
+  { from, association }: IndexedList,
+): readonly Tally[] {
+  const tallies: Tally[] = [];
+  const readerOf = (key: string) => {
+    const column = columnOf({ declarations: read.graph.declarations, type, association }, { property: key });
+    assert(column !== undefined, 'each aggregated property has a declared index');
+    return (entity: Entity): string => column.form.valueOf(valueOfEntity(column.property, entity));
+  };
+  const [grouping, added] = [by.map(readerOf), of === null ? null : readerOf(of)];
+  for (const edge of read.list(from, association, shortList + 1)?.edges ?? []) {
+    const entity = read.entity(edge.to);
+    if (!entity || !isOneOf(type, entity.type) || read.meets(edge.to, where, edge) !== true) continue;
+    const values = grouping.map((valueOf) => valueOf(entity));
+    let tally = tallies.find((each) => each.isOf(values));
+    if (tally === undefined) tallies.push((tally = new Tally(values, edge.to)));
+    tally.add(edge.to, added?.(entity) ?? absentValue);
+  }
+  return tallies;
+}
+
+/** Reads the list in the order of the grouped values and then of the added one. So the keys of the rows have all values. */
+function talliesOfRows(read: IndexRead, query: GroupsQuery, plan: Plan): readonly Tally[] {
+  const { type, within, where, by, of } = query;
+  if (
+    within === null &&
+    plan !== 'few' &&
+    countOfList(read, { kind: 'count-indexed', type, within, where: [] }, 'walk') > entitiesMax
+  )
+    read.giveUp(reasons.tooMany);
+  if (!read.isAnswered) return [];
   const order = (of === null ? by : [...by, of]).map((property) => ({ property, isDescending: false }));
   const { rows, ordersAt } = rowsOfList(
     read,
@@ -18,7 +76,7 @@ export function groupsOfList(read: IndexRead, query: GroupsQuery, plan: Plan): r
   );
   const tallies: Tally[] = [];
   let tally: Tally | undefined;
-  let [lastKey, prefix, value, number] = ['', '', absentValue, 0];
+  let [lastKey, prefix, value] = ['', '', absentValue];
   for (const row of rows) {
     const { key } = row;
     if (tally === undefined || (key !== lastKey && !key.startsWith(prefix))) {
@@ -33,16 +91,14 @@ export function groupsOfList(read: IndexRead, query: GroupsQuery, plan: Plan): r
     if (of !== null && key !== lastKey) {
       if (!read.charge(1 / 4)) return [];
       value = valueInKey(key, ordersAt + by.length);
-      number = value === absentValue ? 0 : numberOf(value);
     }
     lastKey = key;
-    tally.add(idOf(row), value, number);
+    tally.add(idOf(row), value);
   }
-  const groups = tallies.map((each) => each.group());
-  return groups.sort((one, other) => other.count - one.count).slice(0, length);
+  return tallies;
 }
 
-/** The numbers of one group. Its values must be added in ascending order. */
+/** The numbers of one group. */
 class Tally {
   readonly #values: readonly string[];
   #example: EntityId;
@@ -59,13 +115,18 @@ class Tally {
     this.#example = example;
   }
 
-  add(id: EntityId, value: string, number: number): void {
+  isOf(values: readonly string[]): boolean {
+    return this.#values.every((value, nth) => value === values[nth]);
+  }
+
+  add(id: EntityId, value: string): void {
     this.#count += 1;
     if (id < this.#example) this.#example = id;
     if (value === absentValue) return;
     this.#present += 1;
-    this.#least ??= value;
-    this.#greatest = value;
+    if (this.#least === null || value < this.#least) this.#least = value;
+    if (this.#greatest === null || value > this.#greatest) this.#greatest = value;
+    const number = numberOf(value);
     const sum = this.#sum + number;
     this.#lost += Math.abs(this.#sum) > Math.abs(number) ? this.#sum - sum + number : number - sum + this.#sum;
     this.#sum = sum;

@@ -5,6 +5,7 @@ import { isAboutEdge, ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
 import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { Truth } from '#server/graph/query/scan.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
 import { reasons, type IndexRead } from './index-read.ts';
 import { idOf } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality, SortedRanges, type Source } from './sorted-ranges.ts';
@@ -18,6 +19,8 @@ export const plans = ['few', 'walk', 'many'] as const;
 export type Plan = (typeof plans)[number];
 
 const startsMax = { few: bound(32, { small: 2 }), many: bound(1_000, { small: 8 }) };
+/** Starting from an entity costs as much as checking so many of a list. */
+const listedPerStart = bound(4, { small: 1 });
 /** Reading so many rows is one step. */
 const rowsPerStep = 8;
 
@@ -39,12 +42,13 @@ interface Candidates {
 }
 
 export function idsOfList(read: IndexRead, query: IndexedQuery, plan: Plan): readonly EntityId[] {
-  return rowsOfList(read, query, plan).rows.map(idOf);
+  return matching(read, query, candidatesOf(read, query, plan)).map(idOf);
 }
 
+/** For a query without a `length`. */
 export function rowsOfList(read: IndexRead, query: IndexedQuery, plan: Plan) {
   const candidates = candidatesOf(read, query, plan);
-  return { rows: matching(read, query, candidates), ordersAt: candidates.ordersAt };
+  return { rows: allMatching(read, query, candidates), ordersAt: candidates.ordersAt };
 }
 
 export function countOfList(read: IndexRead, counted: IndexedCountQuery, plan: Plan): number {
@@ -53,10 +57,19 @@ export function countOfList(read: IndexRead, counted: IndexedCountQuery, plan: P
   const order = compared === undefined ? null : ascending(compared);
   const query: IndexedQuery = { ...counted, kind: 'indexed', order, after: null, length: Infinity };
   const candidates = candidatesOf(read, query, plan);
-  const count = candidates.sources.reduce((sum, source) => sum + source.count(), 0);
-  if (candidates.where.length === 0 && candidates.accepts === null && !candidates.mayOverlap) return count;
-  const steps = candidates.where.length === 0 ? count / rowsPerStep : count;
-  return read.affords(steps) ? matching(read, query, candidates).length : 0;
+  const isCounted = candidates.where.length === 0 && candidates.accepts === null && !candidates.mayOverlap;
+  return isCounted ? sizeOf(candidates) : allMatching(read, query, candidates).length;
+}
+
+function sizeOf({ sources }: Candidates): number {
+  return sources.reduce((sum, source) => sum + source.count(), 0);
+}
+
+/** It does not begin if it is unlikely to finish. */
+function allMatching(read: IndexRead, query: IndexedQuery, candidates: Candidates): readonly Row[] {
+  const leaves = leafConditions(candidates.where);
+  const lookups = leaves.some(({ kind }) => kind === 'associated') ? 2 : Math.sign(leaves.length);
+  return read.affords(sizeOf(candidates) * (lookups + 1 / rowsPerStep)) ? matching(read, query, candidates) : [];
 }
 
 /** An entity that cannot be decided counts as a match, so that the missing values of a whole page are found together. */
@@ -118,7 +131,8 @@ function startOf(read: IndexRead, query: IndexedQuery, plan: 'few' | 'many'): St
 }
 
 function startAt(read: IndexRead, query: IndexedQuery, condition: Condition, plan: 'few' | 'many'): Start | null {
-  if (condition.kind === 'associated') return query.within === null ? startAtOwners(read, condition, plan) : null;
+  if (condition.kind === 'associated')
+    return query.within === null ? startAtOwners(read, condition, plan) : startWithin(read, query, condition, plan);
   if (condition.kind === 'any') {
     const starts: Start[] = [];
     for (const where of condition.of) {
@@ -136,6 +150,25 @@ function startAt(read: IndexRead, query: IndexedQuery, condition: Condition, pla
   const byValue = { ...query, where, order: condition.operator === '=' ? null : order, after: null };
   const ids = idsOfList(read, { ...byValue, length: startsMax.many + 1 }, 'walk');
   return ids.length > startsMax.many ? null : { lists: [], ids };
+}
+
+/** In a long list, the few entities that an association leads back to, such as those that I like. A page first tries to walk its list. */
+function startWithin(
+  read: IndexRead,
+  { within, length }: IndexedQuery,
+  condition: AssociatedCondition,
+  plan: 'few' | 'many',
+): Start | null {
+  if (within === null || (plan === 'few' && length < Infinity)) return null;
+  // The counts only choose the way, so the answer does not depend on them.
+  const countOf = ({ from, association }: IndexedList) => read.graph.view.count(from, association);
+  const idsMax = Math.min(startsMax.many, (countOf(within) ?? 0) / listedPerStart);
+  const start = idsMax < startsMax.few ? null : startAtOwners(read, condition, 'few');
+  if (start === null || start.lists.reduce((sum, list) => sum + (countOf(list) ?? Infinity), 0) > idsMax) return null;
+  const edges = start.lists.flatMap(
+    ({ from, association }) => read.list(from, association, startsMax.many + 1)?.edges ?? [],
+  );
+  return { ...start, lists: [], ids: edges.map(({ to }) => to) };
 }
 
 /** Finds the entities at the other end of the association, whose lists lead back. */

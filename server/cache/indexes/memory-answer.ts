@@ -29,8 +29,8 @@ export interface MemoryAnswer {
 const weights = { comparison: 1 / 4, contains: 4 };
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 16;
-/** A search of an inverted index may take more steps than other queries, since the database takes much longer for it. */
-const invertedStepsFactor = 4;
+/** A count, an aggregate and a search of an inverted index may take more steps than a page, since the database takes much longer for them. */
+const longStepsFactor = 4;
 
 /** Answers a query of the database from the indexes in memory, with the same result. */
 export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAnswer {
@@ -64,7 +64,9 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'page':
       return answerPage(graph, query);
     case 'groups':
-      return query.within === null ? refused(graph, reasons.kind) : answerList(graph, query);
+      return query.within !== null || graph.isWhole(query.type)
+        ? answerList(graph, query)
+        : refused(graph, reasons.notWhole);
     case 'random':
     case 'most-connected':
     case 'table-page':
@@ -87,8 +89,11 @@ function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {
   const weight = weightOf(graph, query);
   if (weight === null) return refused(graph, reasons.undeclared);
   let steps = 0;
-  for (const plan of query.where.length === 0 ? (['walk'] as const) : plans) {
-    const read = new IndexRead(graph, weight);
+  const usual: readonly Plan[] = query.where.length === 0 ? ['walk'] : plans;
+  const attempts = usual.length + (query.kind === 'indexed' ? 0 : 1);
+  for (let nth = 0; nth < attempts; nth++) {
+    const plan = usual[nth] ?? 'walk';
+    const read = new IndexRead(graph, weight, nth < usual.length ? 1 : longStepsFactor);
     const result = resultOfList(read, query, plan);
     steps += read.steps;
     if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
@@ -121,7 +126,7 @@ function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): Memory
   const weight = weightOf(graph, { kind: 'count-indexed', type, within: null, where });
   if (weight === null || searched === undefined) return refused(graph, reasons.undeclared);
   const hasLongTexts = searched.properties.some(isLongProperty);
-  const read = new IndexRead(graph, weight, hasLongTexts || query.kind === 'rank' ? invertedStepsFactor : 1);
+  const read = new IndexRead(graph, weight, hasLongTexts || query.kind === 'rank' ? longStepsFactor : 1);
   const find = hasLongTexts ? foundInLongTexts : foundPositions;
   const result: StoreResult =
     query.kind === 'rank'

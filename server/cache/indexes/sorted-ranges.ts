@@ -12,7 +12,7 @@ import { compareFromEnd, idValue, rangeOfPrefix, sortKey } from './sort-keys.ts'
 import { compareRows, isWithin, narrowed, type Range, type Row } from './sorted-rows.ts';
 
 /** A list with at most so many edges is sorted when it is read, and gets no index. */
-const shortList = bound(32, { small: 1 });
+export const shortList = bound(32, { small: 1 });
 /** The entities that are loaded for the head of a list of a type. */
 const headLength = bound(500, { small: 6 });
 /** The most groups that one query reads, by `in`. */

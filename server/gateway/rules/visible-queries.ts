@@ -1,4 +1,5 @@
 /** Asks the database for what a client may read: the rules become further conditions of the query. */
+import { bound } from '#server/graph/bound.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -29,6 +30,8 @@ interface Restriction {
 
 /** The most groups that are read to find the numbers of the largest ones. */
 const groupsMax = 10_000;
+/** A list of up to so many entries is counted by one query, which checks the whole rule for each. */
+const shortList = bound(256, { small: 2 });
 
 export class VisibleQueries {
   readonly #reader: UnfilteredReader;
@@ -77,6 +80,9 @@ export class VisibleQueries {
   *#count(query: IndexedCountQuery, { conditions, where, rule, others }: Restriction): Waiting<StoreResult> {
     const { grants, denials } = rule;
     if (isOpen(rule)) return yield* this.#ask(query, where, others);
+    const { within } = query;
+    if (within !== null && (yield* waitFor(this.#reader.count(within.from, within.association))) <= shortList)
+      return yield* this.#ask(query, where, [...others, ...conditions.ofRule(rule)]);
     const isException = ({ steps, isOfDeletion = false }: Clause): boolean => steps !== null || isOfDeletion;
     const split = (clauses: readonly Clause[]) => ({
       toAll: conditions.ofAny(clauses.filter((each) => !isException(each))),
