@@ -23,7 +23,7 @@ export class UnprotectedRoles {
       if (condition.kind === 'not') return this.in(condition.where, types, !excludes);
       if (condition.kind === 'associated')
         return [...this.#ofAssociation(condition, excludes), ...this.in(condition.where, condition.type, excludes)];
-      return condition.kind === undefined ? typesIn(types).flatMap((type) => this.#ofProperty(condition, type)) : [];
+      return condition.kind === 'value' ? typesIn(types).flatMap((type) => this.#ofProperty(condition, type)) : [];
     });
   }
 

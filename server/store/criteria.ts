@@ -1,7 +1,6 @@
 /** The conditions of a query, as the rows of the tables show whether they hold. Each look-up is by the id of the entity. */
 import { sql, type RawBuilder } from 'kysely';
 import type { AssociationType } from '#server/graph/identifiers.ts';
-import { deletingType } from '#server/graph/query/indexed-query.ts';
 import type {
   AnyIndexedQuery,
   AssociatedCondition,
@@ -18,10 +17,9 @@ export type Expression = RawBuilder<unknown>;
 export type Criterion =
   | ValueCriterion
   | { readonly kind: 'listed' }
-  | { readonly kind: 'deleting' }
   /** The entity has not been deleted, and has one of these types. */
   | { readonly kind: 'exists'; readonly types: readonly string[] }
-  | Extract<Condition, { readonly kind: 'ids' | 'type' | 'time' }>
+  | Extract<Condition, { readonly kind: 'ids' | 'type' | 'deleting' | 'time' }>
   | { readonly kind: 'any'; readonly of: readonly Criteria[] }
   | { readonly kind: 'not'; readonly criteria: Criteria }
   | AssociatedCriterion;
@@ -56,8 +54,8 @@ export function entityRowOf({ within }: Pick<AnyIndexedQuery, 'within'>, id: Exp
 export function criteriaOf(where: Conditions): Criteria {
   const criteria: (Criterion | (ValueCriterion & { readonly conditions: IndexCondition[] }))[] = [];
   for (const condition of where) {
-    const known = condition.kind === undefined ? criteria.find((each) => isOnSameRow(each, condition)) : undefined;
-    if (known?.kind === 'value' && condition.kind === undefined) (known.conditions as IndexCondition[]).push(condition);
+    const known = condition.kind === 'value' ? criteria.find((each) => isOnSameRow(each, condition)) : undefined;
+    if (known?.kind === 'value' && condition.kind === 'value') (known.conditions as IndexCondition[]).push(condition);
     else criteria.push(criterionOf(condition));
   }
   return criteria;
@@ -65,15 +63,15 @@ export function criteriaOf(where: Conditions): Criteria {
 
 function criterionOf(condition: Condition): Criterion {
   switch (condition.kind) {
-    case undefined: {
+    case 'value': {
       const { property, isOfAssociation = false } = condition;
       return { kind: 'value', property, isOfAssociation, conditions: [condition] };
     }
     case 'ids':
     case 'time':
-      return condition;
     case 'type':
-      return condition.type === deletingType ? { kind: 'deleting' } : condition;
+    case 'deleting':
+      return condition;
     case 'any':
       return { kind: 'any', of: condition.of.map(criteriaOf) };
     case 'not':

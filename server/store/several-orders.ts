@@ -55,7 +55,13 @@ function conditionOn(
   operator: '=' | '<' | '>',
   value: string,
 ): IndexCondition {
-  return { property, ...(isOfAssociation === true ? { isOfAssociation } : {}), operator, values: [value] };
+  return {
+    kind: 'value',
+    property,
+    ...(isOfAssociation === true ? { isOfAssociation } : {}),
+    operator,
+    values: [value],
+  };
 }
 
 function orderOf(orders: readonly IndexOrder[]): IndexedQuery['order'] {

@@ -126,11 +126,16 @@ function personPut(number: number): Effect {
 
 async function measure(name: string, store: GraphStore): Promise<readonly BenchRow[]> {
   const is = (property: keyof typeof properties, value: string): IndexCondition => {
-    return { property, operator: '=', values: [indexValue(properties[property], value)] };
+    return { kind: 'value', property, operator: '=', values: [indexValue(properties[property], value)] };
   };
-  const below: IndexCondition = { property: 'size', operator: '<', values: [indexValue(properties.size, 500_000)] };
+  const below: IndexCondition = {
+    kind: 'value',
+    property: 'size',
+    operator: '<',
+    values: [indexValue(properties.size, 500_000)],
+  };
   const plain: StoreQuery = { kind: 'entities-of-type', type: 'Photo', before: null, length: 20 };
-  const ofCity: Condition = { property: 'city', operator: '=', values: [indexValue(city, 'city 7')] };
+  const ofCity: Condition = { kind: 'value', property: 'city', operator: '=', values: [indexValue(city, 'city 7')] };
   const direct = (bound: number): Target => atMost({ goal: ratioGoal, bound });
   const inSteps = (bound: number): Target => atMost({ goal: stepsRatioGoal, bound });
   const pages: readonly (readonly [what: string, query: StoreQuery, target: Target])[] = [

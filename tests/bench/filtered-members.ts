@@ -62,7 +62,7 @@ async function write(store: GraphStore): Promise<void> {
   const claim = { cluster: 'bench', epoch: 1 as Term, owner: 'n1' as NodeId };
   await store.claim(claim);
   // The indexes of an empty database are complete at once. Otherwise the values would be written twice.
-  const role: IndexCondition = { property: 'role', isOfAssociation, operator: '=', values: [''] };
+  const role: IndexCondition = { kind: 'value', property: 'role', isOfAssociation, operator: '=', values: [''] };
   await waitFor('the indexes', async () => {
     const { results } = await store.read({ keys: [], queries: [page([role])], mutations: [] });
     return results.every(({ kind }) => kind === 'ids');
@@ -89,7 +89,13 @@ function roleOf(number: number): string {
 
 async function measure(name: string, store: GraphStore): Promise<readonly BenchRow[]> {
   const is = (role: string): IndexCondition => {
-    return { property: 'role', isOfAssociation, operator: '=', values: [indexValue(properties.role, role)] };
+    return {
+      kind: 'value',
+      property: 'role',
+      isOfAssociation,
+      operator: '=',
+      values: [indexValue(properties.role, role)],
+    };
   };
   const newest = { from: club, type: 'members', after: null, since: null, until: null, length: 20 };
   const plain: StoreQuery = { kind: 'page', ...newest };

@@ -54,7 +54,7 @@ function effectsOf(id: EntityId): readonly Effect[] {
 const found = { kind: 'find', type, text: 'ann', isNear: false, after: null, length } as const;
 const atWord = { by: 0, word: 'ann', id: middle };
 const listed = { kind: 'indexed', type, within: null, where: [], order: null, after: null, length } as const;
-const ofLevel = [{ property: 'level', operator: '=', values: [value] }] as const;
+const ofLevel = [{ kind: 'value', property: 'level', operator: '=', values: [value] }] as const;
 const edges = { kind: 'page', from: owner, type: 'friend', since: null, until: null, length } as const;
 
 const pagesIn = (isDescending: boolean): Readonly<Record<string, StoreQuery>> => {
@@ -103,7 +103,7 @@ const pagesOfFew: Readonly<Record<string, IndexedQuery>> = {
     ...listed,
     within: { from: middle, association: 'friend' },
     order: listOrder,
-    where: [{ property: 'level', operator: '>', values: [value] }],
+    where: [{ kind: 'value', property: 'level', operator: '>', values: [value] }],
   },
   'a condition on associations': { ...listed, where: [friendOf(middle)] },
   'a condition on associations, sorted': { ...listed, where: [friendOf(middle)], order: byLevel },

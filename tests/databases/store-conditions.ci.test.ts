@@ -7,7 +7,6 @@ import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } f
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import {
-  deletingType,
   ordersOf,
   type Condition,
   type Conditions,
@@ -84,7 +83,7 @@ const citiesMade = fc.array(fc.constantFrom(...cities), { minLength: people, max
 
 const is = (of: PropertyDeclaration, operator: '=' | '<' | '>', value: string | number | undefined): Condition => {
   const form = operator === '=' ? valueForm(of) : sortForm(of);
-  return { property: form.key, operator, values: [form.valueOf(value)] };
+  return { kind: 'value', property: form.key, operator, values: [form.valueOf(value)] };
 };
 /** The owner has a tool in this state among the newest ones. */
 const ownerHas = (value: string, newest?: number): Condition => {
@@ -116,7 +115,7 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
       .tuple(operators, fc.integer({ min: 1, max: 5 }))
       .map(([operator, at]) => is(entityTimes.updatedAt, operator, at)),
     fc.constantFrom('sage', 'kku', 'a', '1').map((part): Condition => {
-      return { property: sortForm(name).key, operator: 'contains', values: [part] };
+      return { kind: 'value', property: sortForm(name).key, operator: 'contains', values: [part] };
     }),
     fc
       .array(fc.integer({ min: 1, max: 40 }))
@@ -125,7 +124,7 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
     fc.tuple(fc.oneof(ofPeople, fc.tuple(inTime)), fc.constantFrom('owns', null)).map(([where, inverse]): Condition => {
       return { kind: 'associated', association: 'ownedby', inverse, type: 'Person', where };
     }),
-    fc.constantFrom('Tool', 'Person', deletingType).map((type): Condition => ({ kind: 'type', type })),
+    fc.constantFrom<Condition>({ kind: 'type', type: 'Tool' }, { kind: 'type', type: 'Person' }, { kind: 'deleting' }),
     fc.tuple(fc.constantFrom('NEW', 'USED'), fc.integer({ min: 1, max: 4 })).map((drawn) => ownerHas(...drawn)),
     fc.array(tie('conditions'), { maxLength: 3 }).map((of): Condition => ({ kind: 'any', of })),
     tie('conditions').map((where): Condition => ({ kind: 'not', where })),

@@ -89,6 +89,7 @@ await describeEveryStore('the indexes of texts', (databases) => {
     for (const [nth, letter] of letters.entries()) {
       const condition = {
         property: sortForm(name).key,
+        kind: 'value',
         operator: 'contains',
         values: [textOrder.lettersOf(letter)],
       } as const;

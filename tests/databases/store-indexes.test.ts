@@ -155,7 +155,7 @@ const conditions = fc.array(
           given: fc.array(fc.constantFrom(...values), { minLength: 1, maxLength: 2 }),
         })
         .map(({ operator, given }): IndexCondition => {
-          const condition = { ...property, operator, values: [] };
+          const condition = { kind: 'value', ...property, operator, values: [] } as const;
           return { ...condition, values: given.map((value) => valueOf(condition, value)) };
         }),
     ),
@@ -321,7 +321,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
       type: 'Photo',
       // The photos are not stored, so the count must not look for them.
       within: { ...owner, isIntact: true },
-      where: [{ ...is, operator: '=', values }],
+      where: [{ kind: 'value', ...is, operator: '=', values }],
     } as const;
     const count = await waitFor('the index', async () => {
       const { results } = await store.read({ keys: [], queries: [query], mutations: [] });
@@ -365,7 +365,9 @@ await describeEveryStore('the indexes of a store', (databases) => {
     for (const part of parts)
       for (const isOfAssociation of [false, true]) {
         const values = [textOrder.sortedBeginning(part) ?? ''];
-        const where = [{ property: orderKey('place'), isOfAssociation, operator: 'contains', values }] as const;
+        const where = [
+          { kind: 'value', property: orderKey('place'), isOfAssociation, operator: 'contains', values },
+        ] as const;
         const query = { kind: 'count-indexed', type: 'Photo', within: isOfAssociation ? owner : null, where } as const;
         const found = await waitFor('the index', async () => {
           const [result] = (await store.read({ keys: [], queries: [query], mutations: [] })).results;
@@ -381,7 +383,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
     onTestFinished(() => store.close());
     await store.open();
     await store.claim(claimOf(1));
-    const where = [{ property: 'place', operator: '=', values: ['1Rome'] }] as const;
+    const where = [{ kind: 'value', property: 'place', operator: '=', values: ['1Rome'] }] as const;
     const query = { kind: 'count-indexed', type: 'Photo', within: null, where } as const;
     expect((await store.read({ keys: [], queries: [query], mutations: [] })).results).toEqual([
       { kind: 'index-missing', property: 'place' },

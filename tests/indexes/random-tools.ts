@@ -166,7 +166,7 @@ export class RandomTools {
       const operator = this.pick(['=', '=', '=', '<', '<=', '>', '>='] as const);
       const { key, valueOf } = operator === '=' ? valueForm(of) : sortForm(of);
       const values = this.#some(1, operator === '=' ? 2 : 1, () => valueOf(this.pick(of.drawn)));
-      return { property: key, isOfAssociation: of === stars, operator, values };
+      return { kind: 'value', property: key, isOfAssociation: of === stars, operator, values };
     };
     const ids = (): Condition => ({ kind: 'ids', ids: this.#some(1, 3, () => this.pick(this.#all(type)).id) });
     const associated = (): Condition => {

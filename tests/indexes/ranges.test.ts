@@ -45,7 +45,10 @@ function toolsIn(cache: { readonly bytesMax?: number; readonly isWhole: boolean;
 test('a page is touched only by changes of its range', async () => {
   const { node, set } = toolsIn({ isWhole: true });
   const page = await node.ask(cheapest);
-  const ofNew = await node.ask({ ...cheapest, where: [{ property: 'state', operator: '=', values: ['1NEW'] }] });
+  const ofNew = await node.ask({
+    ...cheapest,
+    where: [{ kind: 'value', property: 'state', operator: '=', values: ['1NEW'] }],
+  });
   expect([page.reason, ofNew.reason, idsIn(ofNew.result)]).toEqual([null, null, [0, 1].map(idOf)]);
   set(900, { price: 100 });
   set(1, { name: 'Saw' });
@@ -58,7 +61,10 @@ test('a page is touched only by changes of its range', async () => {
 test('a comparison beside the order reads no entities', async () => {
   const { node, set } = toolsIn({ isWhole: true });
   const { key, valueOf } = valueForm(entityTimes.updatedAt);
-  const page = await node.ask({ ...cheapest, where: [{ property: key, operator: '>=', values: [valueOf(1)] }] });
+  const page = await node.ask({
+    ...cheapest,
+    where: [{ kind: 'value', property: key, operator: '>=', values: [valueOf(1)] }],
+  });
   set(1, { name: 'Saw' });
   expect([page.reason, idsIn(page.result), page.isTouched()]).toEqual([null, [0, 1, 2].map(idOf), false]);
 });

@@ -62,7 +62,7 @@ interface Stranger {
 function shapeFor({ graph: { declarations } }: IndexRead, type: string, { where, steps }: Stranger): IndexShape {
   const leaves = leafConditions(where);
   const holders = { declarations, type, association: '' };
-  const properties = leaves.flatMap((each) => ('property' in each ? (columnOf(holders, each)?.property ?? []) : []));
+  const properties = leaves.flatMap((each) => (each.kind === 'value' ? (columnOf(holders, each)?.property ?? []) : []));
   return {
     name: `${type} public ${steps.join()} ${JSON.stringify(where)}`,
     type,

@@ -143,7 +143,7 @@ function startAt(read: IndexRead, query: IndexedQuery, condition: Condition, pla
     return { lists: starts.flatMap(({ lists }) => lists), ids: starts.flatMap(({ ids }) => ids) };
   }
   // Few entities may have such values, wherever they are in the order of the query.
-  if (plan === 'few' || condition.kind !== undefined || !isRange(condition)) return null;
+  if (plan === 'few' || condition.kind !== 'value' || !isRange(condition)) return null;
   if (!read.graph.declarations.entities.has(query.type) || isAbout(condition, ordersOf(query)[0])) return null;
   const order = ascending(condition);
   const where = query.where.filter((each) => each === condition || (isComparison(each) && isAbout(each, order)));

@@ -2,6 +2,7 @@ import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-ke
 import { isLongProperty } from '#server/graph/declarations.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
 import type { AnyIndexedQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import { pageInPrefix, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
@@ -38,18 +39,15 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'indexed':
     case 'count-indexed':
       return answerList(graph, query);
-    case 'entities-of-type': {
-      const { type, before, length } = query;
-      const after = before === null ? null : { value: null, id: before };
-      return answerList(graph, { kind: 'indexed', type, within: null, where: [], order: null, after, length });
-    }
+    case 'entities-of-type':
+      return answerList(graph, asIndexed(query));
     case 'count-of-type':
-      return answerList(graph, { kind: 'count-indexed', type: query.type, within: null, where: [] });
+      return answerList(graph, asIndexedCount(query));
     case 'find':
     case 'rank':
       return answerSearch(graph, query);
     case 'search': {
-      const { result, ...rest } = answerSearch(graph, { ...query, kind: 'find', isNear: false, after: null });
+      const { result, ...rest } = answerSearch(graph, asFind(query));
       return { ...rest, result: result && { kind: 'ids', ids: idsIn(result), isPartial: false } };
     }
     case 'count-found': {

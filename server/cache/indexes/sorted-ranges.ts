@@ -155,11 +155,11 @@ export class SortedRanges {
 }
 
 export function isEquality(condition: Condition): condition is IndexCondition {
-  return condition.kind === undefined && condition.operator === '=';
+  return condition.kind === 'value' && condition.operator === '=';
 }
 
 export function isComparison(condition: Condition): condition is IndexCondition {
-  return condition.kind === undefined && condition.operator !== '=' && condition.operator !== 'contains';
+  return condition.kind === 'value' && condition.operator !== '=' && condition.operator !== 'contains';
 }
 
 export function isAbout({ property, isOfAssociation = false }: IndexCondition, order: IndexOrder | undefined): boolean {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { readFillAnswer, readFillRequest, sentFillAnswer } from './fill-protocol.ts';
+import { readFillAnswer, readFillRequest, sentFillAnswer, sentFillRequest } from './fill-protocol.ts';
 import type { FillAnswer, FillRequest } from './fill-protocol.ts';
 
 const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, waitMs: 5 };
@@ -39,4 +39,17 @@ test('an answer is sent and read with labels and stretches', () => {
 test('a search from a node of 0.4.0 asks for the words of that release', () => {
   const query = { kind: 'search', type: 'User', text: 'C++', length: 3 };
   expect(readFillRequest({ ...nothing, queries: [query] }).queries).toEqual([{ ...query, isFormer: true }]);
+});
+
+test('conditions are sent as nodes of 0.4.0 read them', () => {
+  const compared = { property: 'name', operator: '=', values: ['1ada'] } as const;
+  const asking = <const Inner>(inner: Inner) => {
+    const nested = [{ kind: 'not', where: [{ kind: 'any', of: [inner] }] }] as const;
+    return { ...nothing, queries: [{ kind: 'count-indexed', type: 'User', within: null, where: nested }] } as const;
+  };
+  const request = asking([{ kind: 'value', ...compared }, { kind: 'deleting' }]);
+  const sent = asking([compared, { kind: 'type', type: '__Deleting' }]);
+  expect(sentFillRequest(request)).toStrictEqual(sent);
+  expect([readFillRequest(sent), readFillRequest(request)]).toEqual([request, request]);
+  expect(() => readFillRequest(asking([{}]))).toThrow('does not understand');
 });

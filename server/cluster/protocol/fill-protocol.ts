@@ -4,10 +4,11 @@ import type { CacheKey, CacheValue, StoreQuery, StoreResult, ListPrefix } from '
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
-import { indexOperators, type Condition, type Conditions, type Group } from '#server/graph/query/indexed-query.ts';
+import type { Group } from '#server/graph/query/indexed-query.ts';
 import { unparsedProperties, withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import { pagedTables } from '#server/graph/query/table-page.ts';
 import { findStages } from '#server/graph/query/word-search.ts';
+import { isWhere, withReceivedWhere, withSentWhere } from './sent-conditions.ts';
 
 const isIndex = is.branded<LogIndex>(is.count);
 const isEntity = is.branded<EntityId>(is.count);
@@ -37,32 +38,6 @@ const isFindPosition = is.fields({ stage: is.oneOf(findStages), by: is.count, wo
 const isSample = is.fields({ entities: is.count, words: is.count, having: is.listOf(is.count) });
 const isRankPosition = is.fields({ score: is.count, id: isEntity, sample: isSample });
 const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string, isIntact: is.optional(is.flag) }));
-const isIndexCondition = is.fields({
-  kind: (value): value is undefined => value === undefined,
-  property: is.string,
-  isOfAssociation: is.optional(is.flag),
-  operator: is.oneOf(indexOperators),
-  values: is.listOf(is.string),
-});
-const isOtherCondition: is.Check<Exclude<Condition, { kind?: undefined }>> = is.variants('kind', {
-  ids: { ids: is.listOf(isEntity) },
-  type: { type: is.string },
-  time: { since: is.orNull(is.number), until: is.orNull(is.number) },
-  any: { of: is.listOf(isWhere) },
-  not: { where: isWhere },
-  associated: {
-    association: is.string,
-    inverse: is.orNull(is.string),
-    type: is.string,
-    where: isWhere,
-    newest: is.optional(is.count),
-    isShared: is.optional(is.flag),
-  },
-});
-/** Conditions can hold others. */
-export function isWhere(value: unknown): value is Conditions {
-  return Array.isArray(value) && value.every((each) => isIndexCondition(each) || isOtherCondition(each));
-}
 const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), isDescending: is.flag });
 
 const isText = { type: is.string, text: is.string, isFormer: is.optional(is.flag) };
@@ -159,10 +134,16 @@ export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
 const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
 
+export function sentFillRequest(request: FillRequest): unknown {
+  return { ...request, queries: request.queries.map((query) => ('where' in query ? withSentWhere(query) : query)) };
+}
+
 export function readFillRequest(payload: unknown): FillRequest {
   if (hasQueries(payload)) {
     // For mixed nodes of 0.4.0: they send a backward page as a kind of its own, such as `page-reversed`.
-    const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-reversed$/, '') }));
+    const queries = payload.queries.map((query) =>
+      withReceivedWhere({ ...query, kind: query.kind.replace(/-reversed$/, '') }),
+    );
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
     if (isRequest(request)) return { ...request, queries: request.queries.map(withWordsOfSender) };
   }

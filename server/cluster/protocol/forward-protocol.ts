@@ -6,7 +6,7 @@ import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import type { Commit, MutationAnswer, MutationStatusAnswer } from '../node-service.ts';
-import { isWhere } from './fill-protocol.ts';
+import { isWhere, withReceivedWhere, withSentWhere } from './sent-conditions.ts';
 
 const shortCharactersMax = 64;
 const isClient: is.Check<string> = (value): value is string => is.string(value) && value.length <= shortCharactersMax;
@@ -36,7 +36,8 @@ export type ForwardRequest = is.Checked<typeof isRequest>;
 /** A request as it is sent to another node. */
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
-  const { intent: _, ...command } = withDatedKinds(asked.request.command);
+  const { intent: _, matches, ...rest } = withDatedKinds(asked.request.command);
+  const command = matches === undefined ? rest : { ...rest, matches: withSentWhere(matches) };
   return { ...asked, request: { ...asked.request, command } };
 }
 
@@ -69,9 +70,19 @@ const isSender = is.fields({
   session: is.optional(is.fields({ person: is.branded<EntityId>(is.count), number: is.count, name: is.string })),
 });
 
-const hasMatches = is.fields({
-  matches: is.optional(is.fields({ type: is.string, where: isWhere, asOfIndex: is.count, ids: is.listOf(is.count) })),
+const isMatches = is.fields({
+  type: is.string,
+  where: isWhere,
+  asOfIndex: is.branded<LogIndex>(is.count),
+  ids: is.listOf(is.branded<EntityId>(is.count)),
 });
+
+function withReceivedMatches(request: CommandRequest): CommandRequest {
+  if (request.command.matches === undefined) return request;
+  const matches = withReceivedWhere(request.command.matches);
+  if (!isMatches(matches)) throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
+  return { ...request, command: { ...request.command, matches } };
+}
 
 /** For mixed nodes of 0.4.0: they send the operations of a command with an actor under another name. */
 function receivedCommand(request: CommandRequest): CommandRequest {
@@ -79,8 +90,6 @@ function receivedCommand(request: CommandRequest): CommandRequest {
   const { judgedOperations: operations, ...command } = sent;
   if (!isSender(request.command))
     throw new GraphError('BAD_INPUT', 'the subject must be a string, and the session that of a person');
-  if (!hasMatches(request.command))
-    throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
   // `validateCommand` checks them.
   return operations === undefined ? request : { ...request, command: { ...command, operations } };
 }
@@ -140,7 +149,12 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
   const waitMs = Math.max(0, Math.min(60_000, payload.waitMs));
   if (payload.kind === 'status') return { ...payload, waitMs };
   const requestId = payload.requestId?.slice(0, shortCharactersMax) ?? null;
-  return { ...payload, request: receivedCommand(withoutDatedKinds(payload.request)), requestId, waitMs };
+  return {
+    ...payload,
+    request: withReceivedMatches(receivedCommand(withoutDatedKinds(payload.request))),
+    requestId,
+    waitMs,
+  };
 }
 
 export function readCommandAnswer(payload: unknown): CommandAnswer {

@@ -40,7 +40,7 @@ export class IndexedEntries {
   /** Null: indexes would not help, or would find other entries than the walk. */
   static *of(walk: Walk, reader: Reader, wanted: Wanted): Waiting<IndexedEntries | null> {
     const { itemType, repeats, width } = walk.field;
-    const where = wanted.where.filter((each) => each.kind === undefined && each.operator === '=');
+    const where = wanted.where.filter((each) => each.kind === 'value' && each.operator === '=');
     const isSorted = wanted.orders.length > 0;
     if (repeats || (!isSorted && where.length === 0)) return null;
     const ends = yield* waitFor(walk.ends());
@@ -96,6 +96,14 @@ function inTime({ orders, since, until }: Wanted): Conditions {
   const compared = (operator: '>=' | '<', time: number | null): readonly Condition[] =>
     time === null
       ? []
-      : [{ property: edgeTime.name, isOfAssociation: true, operator, values: [indexValue(edgeTime, time)] }];
+      : [
+          {
+            kind: 'value',
+            property: edgeTime.name,
+            isOfAssociation: true,
+            operator,
+            values: [indexValue(edgeTime, time)],
+          },
+        ];
   return [...compared('>=', since), ...compared('<', until)];
 }

@@ -206,7 +206,7 @@ function inListOrder({ value, id }: IndexCursor): ListPosition {
 /** A sorted list lacks entities whose value the client may not read. These conditions hold for all others. */
 function readable({ where, orders }: ListPlan): Conditions {
   const conditions = orders.map(({ property, isOfAssociation = false }): Condition => {
-    return { property, isOfAssociation, operator: '>=', values: [''] };
+    return { kind: 'value', property, isOfAssociation, operator: '>=', values: [''] };
   });
   return [...where, ...conditions];
 }
@@ -269,13 +269,14 @@ export function tooMany(checked: number, where: Conditions): GraphError {
 
 function reasonsOf(condition: Conditions[number]): readonly string[] {
   switch (condition.kind) {
-    case undefined:
+    case 'value':
       return condition.operator === 'contains'
         ? ['no index finds what a string contains, but @search finds its words and their parts']
         : [];
     case 'ids':
     case 'time':
     case 'type':
+    case 'deleting':
       return [];
     case 'any':
       return condition.of.flat().flatMap(reasonsOf);

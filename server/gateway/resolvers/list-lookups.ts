@@ -167,7 +167,7 @@ export function compareSorted(orders: readonly IndexOrder[], left: SortedPositio
 function isAboutEntry(condition: Condition): boolean {
   if (condition.kind === 'any') return condition.of.every((where) => where.every(isAboutEntry));
   if (condition.kind === 'not') return condition.where.every(isAboutEntry);
-  return condition.kind === undefined ? condition.operator !== 'contains' : condition.kind !== 'associated';
+  return condition.kind === 'value' ? condition.operator !== 'contains' : condition.kind !== 'associated';
 }
 
 function excludedBy(where: Conditions): readonly EntityId[] | null {

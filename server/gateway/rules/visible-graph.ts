@@ -9,6 +9,7 @@ import { idsIn, type ListPrefix, type StoreQuery, type StoreResult } from '#serv
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
+import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
 import type { AnyIndexedQuery, Conditions, IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
@@ -154,13 +155,10 @@ export class VisibleGraph implements GraphReader {
     switch (query.kind) {
       case 'page':
         return yield* this.#pageOfEdges(query);
-      case 'entities-of-type': {
-        const { type, before, length } = query;
-        const after = before === null ? null : { value: null, id: before };
-        return answered(yield* this.#page(query, { ...allOfType(type), after, length }));
-      }
+      case 'entities-of-type':
+        return answered(yield* this.#page(query, asIndexed(query)));
       case 'search': {
-        const result = answered(yield* this.#page(query, { ...query, kind: 'find', isNear: false, after: null }));
+        const result = answered(yield* this.#page(query, asFind(query)));
         return result.kind === 'found' ? { kind: 'ids', ids: idsIn(result), isPartial: result.isPartial } : result;
       }
       case 'find':
@@ -169,7 +167,7 @@ export class VisibleGraph implements GraphReader {
       case 'rank':
         return yield* this.#queries.answer(query);
       case 'count-of-type':
-        return answered(yield* this.#queries.answer({ ...query, kind: 'count-indexed', within: null, where: [] }));
+        return answered(yield* this.#queries.answer(asIndexedCount(query)));
       case 'indexed':
       case 'count-indexed':
       case 'groups':

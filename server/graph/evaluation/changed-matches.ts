@@ -110,7 +110,7 @@ function concerned(
     for (const { from, to } of changedEdges(association, changes)) if (ends?.includes(to) !== false) ids.add(from);
     // Edges with an inverse go with the entity to which they lead.
     const hasValues =
-      leafConditions(condition.where).some(({ kind }) => kind === undefined) ||
+      leafConditions(condition.where).some(({ kind }) => kind === 'value') ||
       (inverse === null && changes.some(({ kind }) => kind === 'entity-removed'));
     for (const id of referrers(concerned(condition, changes, graph, hasValues), inverse, graph)) ids.add(id);
   }

@@ -10,7 +10,8 @@ import { absentValue, textOrderSuffix, valuePrefix } from './property-indexes.ts
 import { formerTextOrder, textOrder } from './sorted-text.ts';
 
 /** A replacer for `JSON.stringify`, which writes the conditions of rules as 0.4.0 did. */
-export function asFormerCondition(_key: string, value: unknown): unknown {
+export function asFormerCondition(key: string, value: unknown): unknown {
+  if (key === 'kind' && value === 'value') return undefined;
   return typeof value === 'object' && value !== null && 'former' in value ? value.former : value;
 }
 
@@ -21,7 +22,7 @@ export function withFormerConditions(query: StoreQuery): StoreQuery {
 
 function formerConditions(where: Conditions): Conditions {
   return where.map((condition) => {
-    if (condition.kind === undefined) return condition.former ?? condition;
+    if (condition.kind === 'value') return condition.former ?? condition;
     if (condition.kind === 'any') return { ...condition, of: condition.of.map(formerConditions) };
     return 'where' in condition ? { ...condition, where: formerConditions(condition.where) } : condition;
   });

@@ -5,8 +5,7 @@ export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
-  /** For mixed nodes of 0.4.0: they send and expect such a condition without a kind. */
-  readonly kind?: undefined;
+  readonly kind: 'value';
   /** The key of the index (`IndexForm`). */
   readonly property: string;
   /** The property is that of the association by which the entity is in its list. */
@@ -23,6 +22,8 @@ export type Condition =
   | { readonly kind: 'ids'; readonly ids: readonly EntityId[] }
   /** For lists of several types. The conditions beside it can be about the properties of this one. */
   | { readonly kind: 'type'; readonly type: EntityType }
+  /** A deletion of several commits has marked the entity. */
+  | { readonly kind: 'deleting' }
   /** All conditions of one of the lists hold. */
   | { readonly kind: 'any'; readonly of: readonly Conditions[] }
   /** Not all of the conditions hold. */
@@ -36,12 +37,6 @@ export interface TimeCondition {
   readonly since: TimeMs | null;
   readonly until: TimeMs | null;
 }
-
-/**
- * In a condition on the type, this stands for the entities that a deletion of several commits has marked. For mixed nodes of 0.4.0: it is no kind
- * of its own, which their leader would refuse.
- */
-export const deletingType: EntityType = '__Deleting';
 
 /** All of them must hold. */
 export type Conditions = readonly Condition[];
@@ -156,7 +151,7 @@ export function reversed(query: IndexedQuery): IndexedQuery {
 /** Whether a condition needs the association by which the entity is listed. */
 export function isAboutEdge(condition: Condition): boolean {
   switch (condition.kind) {
-    case undefined:
+    case 'value':
       return condition.isOfAssociation === true;
     case 'time':
       return true;
@@ -166,6 +161,7 @@ export function isAboutEdge(condition: Condition): boolean {
       return condition.where.some(isAboutEdge);
     case 'ids':
     case 'type':
+    case 'deleting':
     case 'associated':
       return false;
   }

@@ -6,7 +6,7 @@ import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { boundIds, type IdParameters } from './id-parameters.ts';
 import { withJoinedSteps } from './joined-steps.ts';
-import { deletingType, isAboutEdge } from './indexed-query.ts';
+import { isAboutEdge } from './indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition, TimeCondition } from './indexed-query.ts';
 import { declaredIndex, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
@@ -195,17 +195,19 @@ function checkOf(condition: Condition): Check {
     case 'associated':
       return new ListSearch(condition).check();
     case 'type':
-      return checkOfType(condition.type);
-    case undefined:
+      return checkOfEntity(({ type }) => type === condition.type);
+    case 'deleting':
+      return checkOfEntity(({ deletingKey }) => deletingKey !== null);
+    case 'value':
       return checkOfValue(condition);
   }
 }
 
-function checkOfType(type: string): Check {
+function checkOfEntity(isMet: (entity: Entity) => boolean): Check {
   return (candidate, { graph }) => {
     const entity = (candidate.entity ??= graph.entity(candidate.id));
     if (!entity) return entity === null ? false : undefined;
-    return type === deletingType ? entity.deletingKey !== null : type === entity.type;
+    return isMet(entity);
   };
 }
 

@@ -1,6 +1,6 @@
 import { typesIn } from '../declarations.ts';
 import type { AssociationType } from '../identifiers.ts';
-import { deletingType, ordersOf } from './indexed-query.ts';
+import { ordersOf } from './indexed-query.ts';
 import type { AnyIndexedQuery, Conditions, IndexCondition } from './indexed-query.ts';
 import { edgeTime } from './property-indexes.ts';
 
@@ -54,15 +54,16 @@ function addTouched(touched: Touched[], where: Conditions, outer: Scope): void {
   const scope = narrowed === outer.type ? outer : { ...outer, type: narrowed };
   for (const condition of where) {
     switch (condition.kind) {
-      case undefined:
+      case 'value':
         touched.push(propertyIn(scope, condition));
         break;
       // The time changes only with the list, on which the query depends anyway.
       case 'time':
       case 'ids':
-        break;
       case 'type':
-        if (condition.type === deletingType) touched.push({ kind: 'deleting', type: scope.type });
+        break;
+      case 'deleting':
+        touched.push({ kind: 'deleting', type: scope.type });
         break;
       case 'any':
         for (const each of condition.of) addTouched(touched, each, scope);

@@ -206,9 +206,13 @@ class WhereReader {
     const { property } = found;
     return membersOf(filter).flatMap(([operator, value]) => {
       if (operator === 'eq' || operator === 'in')
-        return { ...sameValues(property, operator, value), ...indexOf(found, valueForm(property)) };
+        return { kind: 'value', ...sameValues(property, operator, value), ...indexOf(found, valueForm(property)) };
       const conditionsOn = (form: IndexForm): readonly IndexCondition[] =>
-        rangesOf(property, { operator, value, form }).map((range) => ({ ...range, ...indexOf(found, form) }));
+        rangesOf(property, { operator, value, form }).map((range) => ({
+          kind: 'value',
+          ...range,
+          ...indexOf(found, form),
+        }));
       const form = this.#formOf(property);
       // The index of the values cannot answer `contains`.
       const conditions = conditionsOn(

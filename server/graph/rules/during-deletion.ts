@@ -15,7 +15,7 @@ import {
 } from '../declarations.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
-import { deletingType, type Condition, type Conditions } from '../query/indexed-query.ts';
+import type { Condition, Conditions } from '../query/indexed-query.ts';
 import { associated } from '../query/where.ts';
 import {
   allRules,
@@ -178,6 +178,6 @@ function willBeDeleted(declarations: Declarations, types: readonly string[], cas
   const dependsOnDeleted = [...associations]
     .filter(({ onDelete }) => onDelete === 'CASCADE')
     .map((each) => [associated(each, each.inverse, willBeDeleted(declarations, typesIn(each.toType), cascades - 1))]);
-  const isMarked: Condition = { kind: 'type', type: deletingType };
+  const isMarked: Condition = { kind: 'deleting' };
   return anyOf([[isMarked], ...dependsOnDeleted]);
 }

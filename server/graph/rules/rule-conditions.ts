@@ -113,7 +113,7 @@ export class RuleConditions {
       if (condition.kind === 'any') return anyOf(condition.of.map((each) => this.#seen(each, type)));
       if (condition.kind === 'not') return not(this.#seen(condition.where, type));
       if (condition.kind === 'associated') return this.#seenAssociation(condition);
-      return condition.kind === undefined && type !== null ? this.#guarded(type, condition) : [condition];
+      return condition.kind === 'value' && type !== null ? this.#guarded(type, condition) : [condition];
     });
   }
 

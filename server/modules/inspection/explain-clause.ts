@@ -5,7 +5,6 @@ import { declaredAssociation, type Declarations } from '#server/graph/declaratio
 import type { Entity } from '#server/graph/entity.ts';
 import { nameOf } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { deletingType } from '#server/graph/query/indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import { entityTimes, formsOf } from '#server/graph/query/property-indexes.ts';
 import { followedMax, type AccessStep, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
@@ -170,7 +169,7 @@ export class ClauseExplainer {
   *#factsOfOne(entity: Entity, condition: Condition, path: readonly string[]): Waiting<string[]> {
     const it = path.join('.') || 'it';
     switch (condition.kind) {
-      case undefined:
+      case 'value':
         return [[...path, this.#factOfProperty(entity, condition)].join('.')];
       case 'not':
         return yield* this.#facts(entity, condition.where, path);
@@ -179,7 +178,8 @@ export class ClauseExplainer {
       case 'associated':
         return yield* this.#factsOfAssociation(entity, condition, path);
       case 'type':
-        if (condition.type !== deletingType) return [`${it} is ${this.nameOf(entity)}`];
+        return [`${it} is ${this.nameOf(entity)}`];
+      case 'deleting':
         return entity.deletingKey === null ? [] : [`${it} is being deleted`];
       // Rules cannot state these.
       case 'ids':

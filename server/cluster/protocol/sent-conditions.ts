@@ -1,0 +1,63 @@
+/**
+ * Conditions in messages. For mixed nodes of 0.4.0: they know a condition on a value only without a kind, and `deleting` only as a condition on a
+ * pretended type. So both are sent in these forms. Both forms of each are read.
+ */
+import * as is from '#consensus/collections/checks.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { indexOperators, type Condition, type Conditions } from '#server/graph/query/indexed-query.ts';
+
+const deletingType = '__Deleting';
+
+const isCondition: is.Check<Condition> = is.variants('kind', {
+  value: {
+    property: is.string,
+    isOfAssociation: is.optional(is.flag),
+    operator: is.oneOf(indexOperators),
+    values: is.listOf(is.string),
+  },
+  deleting: {},
+  ids: { ids: is.listOf(is.branded<EntityId>(is.count)) },
+  type: { type: is.string },
+  time: { since: is.orNull(is.number), until: is.orNull(is.number) },
+  any: { of: is.listOf(isWhere) },
+  not: { where: isWhere },
+  associated: {
+    association: is.string,
+    inverse: is.orNull(is.string),
+    type: is.string,
+    where: isWhere,
+    newest: is.optional(is.count),
+    isShared: is.optional(is.flag),
+  },
+});
+
+/** Conditions can hold others. */
+export function isWhere(value: unknown): value is Conditions {
+  return Array.isArray(value) && value.every(isCondition);
+}
+
+export function withSentWhere(holder: { readonly where?: Conditions }): object {
+  return holder.where === undefined ? holder : { ...holder, where: holder.where.map(sent) };
+}
+
+function sent(condition: Condition): object {
+  if (condition.kind === 'deleting') return { kind: 'type', type: deletingType };
+  if (condition.kind === 'any') return { ...condition, of: condition.of.map((where) => where.map(sent)) };
+  if (condition.kind !== 'value') return 'where' in condition ? withSentWhere(condition) : condition;
+  const { kind: _, former, ...rest } = condition;
+  return former === undefined ? rest : { ...rest, former: sent(former) };
+}
+
+/** It checks nothing. Call `isWhere` on the result. */
+export function withReceivedWhere(holder: unknown): unknown {
+  return is.record(holder) && 'where' in holder ? { ...holder, where: received(holder['where']) } : holder;
+}
+
+function received(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(received);
+  if (!is.record(value)) return value;
+  const { kind, type, of, former } = value;
+  if (kind === undefined) return { ...value, kind: 'value', ...(former !== undefined && { former: received(former) }) };
+  if (kind === 'type' && type === deletingType) return { kind: 'deleting' };
+  return kind === 'any' ? { ...value, of: received(of) } : withReceivedWhere(value);
+}
