@@ -258,6 +258,12 @@ export class OperationContext {
     return this.#actor ?? { subject, ...(session && { person: session.person }) };
   }
 
+  /** Whether the decisions of the rules are being recorded, so that other people can get what is read now. */
+  get isRecording(): boolean {
+    const { reader, request } = this.#options;
+    return reader.isInPart || request.onVerdicts !== undefined;
+  }
+
   /** Who may get the answer of the last run from the cache. */
   get reuse(): Reuse {
     return this.hasPresentRules ? this.#options.reader.reuse : reuses.formerRules;

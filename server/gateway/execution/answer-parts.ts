@@ -41,7 +41,7 @@ const firstMarks = Array.from({ length: 256 }, (_, position) => [mark, position]
 
 /** A part is replaced when so many clients in a row could not use it. So the cache has the one that most people see. */
 const disagreementsMax = 3;
-/** A selection whose parts can never be shared, as one with `isMe`, soon stops being recorded. */
+/** A selection whose parts can never be shared soon stops being recorded. */
 const benefitOf = oncePer((_selection: Complete) => new CacheBenefit(Infinity));
 const noDecisions: readonly Decision[] = [];
 

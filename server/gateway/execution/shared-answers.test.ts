@@ -20,6 +20,8 @@ const queries = [
   '{ person(login: "bob") { phone } }',
   '{ person(login: "bob") { news { nodes { stars author { phone } } } } }',
   '{ clubs { nodes { members(where: { id: { isMe: true } }) { nodes { login } } } } }',
+  '{ clubs { nodes { members(where: { id: { isMe: false } }) { totalCount } } } }',
+  '{ clubs { nodes { members(where: { id: { isMe: false }, blocked: { none: { id: { isMe: true } } } }) { totalCount } } } }',
 ];
 
 /** The queries to which somebody got a wrong answer. */
@@ -129,4 +131,14 @@ test('an answer that depends on who asks is cached for that person, and operator
   expect(await shared.execute(query)).not.toHaveProperty('extensions.instaface.notShared');
   shared.subject = undefined;
   expect(await shared.execute(query)).toHaveProperty('extensions.instaface.notShared', 'it depends on who asks');
+});
+
+test('a page with "voted by me" is shared by all who have not voted', async () => {
+  const { shared, change, people, notes } = await forum();
+  const query = `{ note(id: "${notes[0]}") { voters(where: { id: { isMe: true } }) { totalCount } } }`;
+  markShared(shared);
+  await change({ addAssociation: { from: notes[0], type: 'votedby', to: people[2], properties: { value: 1 } } });
+  for (let times = 0; times < 3; times++) await ask(shared, 'ada', query);
+  for (const subject of ['bob', null]) expect(await ask(shared, subject, query)).toEqual({ isShared: true });
+  expect(await ask(shared, 'cyd', query)).toEqual({ note: { voters: { totalCount: 1 } } });
 });

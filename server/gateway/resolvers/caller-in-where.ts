@@ -1,4 +1,7 @@
 /** Lets `where` name the caller with `isMe`. Their entity may have to be loaded, so it is put into the conditions before a resolver reads them. */
+import type { Entity } from '#server/graph/entity.ts';
+import type { AssociationType } from '#server/graph/identifiers.ts';
+import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { IsCaller, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { oncePerRun } from '../context/once-per-run.ts';
@@ -12,16 +15,35 @@ interface Arguments {
 
 /** For the resolver of a field with the argument `where`. */
 export function knowingCaller(resolver: Resolver): Resolver {
-  return withTraits(resolver, (parent, args: Arguments, context, info) => {
+  const isListed = resolver.listsPeople === undefined ? null : leadingToCaller(resolver.listsPeople);
+  const personal: Resolver = (parent, args: Arguments, context, info) =>
+    andThen(forClient(args, context, context.client), (own) => resolver(parent, own, context, info));
+  return withTraits(resolver, (parent: Entity, args: Arguments, context, info) => {
     if (!args.where || !isAboutCaller(args.where, context)) return resolver(parent, args, context, info);
-    // Reading the client marks each row as personal.
-    return andThen(forClient(args, context, context.client), (own) => resolver(parent, own, context, info));
+    const ofOthers = isListed !== null && context.isRecording && forUnlisted(args, context);
+    if (!ofOthers) return personal(parent, args, context, info);
+    // "Liked by me" is the same for all who are not in the list. Asked as a rule, that becomes a decision which others can repeat.
+    return andThen(context.allows(isListed, parent.id), (yes) =>
+      yes ? personal(parent, args, context, info) : resolver(parent, ofOthers, context, info),
+    );
   });
 }
 
+/** Holds as long as the association exists, also during a deletion. */
+function leadingToCaller(type: AssociationType): Rule {
+  const grant = { text: type, isFromTarget: false, steps: [{ type, single: false }], where: [] };
+  return { grants: [grant], denials: [], isAdapted: true };
+}
+
+/** The arguments for a caller who is not in the list. False: they say more about the caller than `id: { isMe }`. */
+const forUnlisted = oncePerRun(
+  (args: Arguments): Arguments | false =>
+    !namesCaller({ ...args.where, id: null }) && { ...args, where: replaced(args.where ?? {}, null) },
+);
+
 const isAboutCaller = oncePerRun(namesCaller);
 
-/** All rows get the same object, so that they share its plan. */
+/** All rows get the same object, so that they share its plan. Each must still read `context.client`, which marks it as personal. */
 const forClient = oncePerRun((args: Arguments, { unfiltered, declarations }, client: OperationContext['client']) =>
   andThen(idOfCaller(client, unfiltered, declarations), (id) => ({ ...args, where: replaced(args.where ?? {}, id) })),
 );

@@ -32,7 +32,7 @@ import { declaredAssociation } from './arguments.ts';
 import { associationConnection, twoWayConnection } from './connections.ts';
 import { filteredAssociations } from './filtered-list.ts';
 import type { ListArguments } from './list-plan.ts';
-import type { FieldInfo, FieldResolvers, Resolver } from './resolver.ts';
+import { withTraits, type FieldInfo, type FieldResolvers, type Resolver } from './resolver.ts';
 
 /** The resolvers that follow from the declaration of an entity type: for properties, associations, and the fields of every entity. */
 export function entityResolvers(
@@ -82,9 +82,10 @@ export function entityResolvers(
     const name = directiveText(directiveOf(field, 'association'), 'type');
     if (name === null) continue;
     const association = storedAssociation(name, declarations);
+    const isOfPeople = declarations.associations.get(association)?.toType === declarations.rules?.subject?.type;
     const isRequired = field.type.kind === Kind.NON_NULL_TYPE;
     resolvers[field.name.value] = namedType(field.type).name.value.endsWith('Connection')
-      ? associationList(association)
+      ? withTraits(isOfPeople ? { listsPeople: association } : {}, associationList(association))
       : onlyAssociation(association, isRequired ? field.name.value : null);
   }
   return resolvers;

@@ -32,6 +32,8 @@ export interface FieldTraits {
   readonly readInput?: ReadInput;
   /** A function of the app answers the field. */
   readonly callsFunction?: true;
+  /** The field lists the people to whom associations of this type lead from its entity. */
+  readonly listsPeople?: string;
   /** The root field waits for work outside the graph (`context.once`). That is done before the first run of a query, which cannot be live. */
   readonly isAsync?: true;
 }
