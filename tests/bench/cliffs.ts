@@ -38,7 +38,7 @@ export async function run(): Promise<readonly BenchRow[]> {
       name,
       measured: perRow(cost),
       unit: 'µs for a row',
-      target: atMost({ goal: 50, bound: 5_000 }),
+      target: atMost({ goal: 50, bound: 3_500 }),
       note: `${shown(cost)}; at a tenth of the size ${shown(small.get(name))}`,
     }));
 }

@@ -7,8 +7,8 @@ export const postingBytesMax = 2 ** 31;
 const pageBits = bound(14, { small: 6 });
 const pageBytes = 2 ** pageBits;
 /** A block ends with the address of the next one. */
-const blockBytes = 16;
-const linkOffset = 12;
+const blockBytes = 32;
+const linkOffset = blockBytes - 4;
 /** The first block of a list begins with the address after its last byte, and with the number of its last text. */
 const header = { end: 0, lastText: 4, bytes: 8 };
 
