@@ -67,6 +67,7 @@ class LiveQuery implements LiveProgress {
   #read: WhatWasRead | null = null;
   /** The digest of the last answer that the client got. */
   #sentDigest = '';
+  #period: { readonly atMs: number | undefined; readonly ended: AbortController } | null = null;
   #madeAtMs = 0;
   #failures = 0;
 
@@ -80,7 +81,7 @@ class LiveQuery implements LiveProgress {
   async next(): Promise<ExecutionResult | null> {
     const { signal } = this.#ended;
     while (!signal.aborted) {
-      if (this.#read !== null) await this.#untilOutdated(this.#read);
+      if (this.#read !== null) await this.#untilChanged(this.#read, this.#signalUntil(this.#read.outdatedAtMs));
       if (signal.aborted) break;
       const result = await this.#answer();
       if (result === null || signal.aborted) continue;
@@ -91,14 +92,18 @@ class LiveQuery implements LiveProgress {
     return null;
   }
 
-  #untilOutdated(read: WhatWasRead): Promise<void> {
-    if (read.outdatedAtMs === undefined) return this.#untilChanged(read, this.#ended.signal);
-    const outdated = endedWith(this.#ended.signal);
-    const timer = setTimeout(() => outdated.abort(), Math.max(0, read.outdatedAtMs - Date.now()));
-    return this.#untilChanged(read, outdated.signal).finally(() => {
-      clearTimeout(timer);
-      outdated.abort();
-    });
+  /** Aborts at that time, or with the stream. It is kept for all answers of one period, since the node keeps the dependencies of a signal between its waits. */
+  #signalUntil(atMs: number | undefined): AbortSignal {
+    if (this.#period !== null && this.#period.atMs === atMs && !this.#period.ended.signal.aborted)
+      return this.#period.ended.signal;
+    this.#period?.ended.abort();
+    const ended = endedWith(this.#ended.signal);
+    this.#period = { atMs, ended };
+    if (atMs !== undefined) {
+      const timer = setTimeout(() => ended.abort(), Math.max(0, atMs - Date.now()));
+      ended.signal.addEventListener('abort', () => clearTimeout(timer), { once: true });
+    }
+    return ended.signal;
   }
 
   async #untilChanged({ dependencies, trueSince: after }: WhatWasRead, signal: AbortSignal): Promise<void> {
