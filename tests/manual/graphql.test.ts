@@ -77,6 +77,15 @@ describePage('docs/queries.md', (page) => {
 });
 
 describePage('docs/types.md', (page) => {
+  test('refuses a second reaction of the same kind', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', `${page.take('type Reaction')} { message: Int person: Int emoji: String }`);
+    await machine.up();
+    const react = (emoji: string) => machine.create('Reaction', { message: 1, person: 2, emoji });
+    for (const emoji of ['👍', '🎉']) await react(emoji);
+    await expect(react('👍')).rejects.toThrow('another Reaction already has the same message, person and emoji');
+  });
+
   test('declares types, uses them, and renames them while the node runs', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.takeAll('Declare', 'graphql').join('\n'));
