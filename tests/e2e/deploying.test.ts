@@ -88,7 +88,10 @@ async function onThreeMachines(app: App): Promise<void> {
   writeFileSync(join(folder, 'deploy.sh'), ssh + local(script).replace(/.*docker load\n/, ''));
   const file = join(folder, 'instaface.graphql');
   const schema = readFileSync(file, 'utf8');
-  appendFileSync(file, 'type Pin @entity { note: Note @association(type: "pins", inverse: "pinnedby") }');
+  appendFileSync(
+    file,
+    'type Pin @entity @access(read: ["mayRead(note)"], write: ["mayUpdate(note)"]) { note: Note @association(type: "pins", inverse: "pinnedby") }',
+  );
   const mail = 'export async function sendAccountLink({ link }) { console.log(link); }';
   appendFileSync(join(folder, 'instaface.functions.mts'), mail);
   const visitProvider = await addProvider(app);
