@@ -17,8 +17,8 @@ export const readPathMutants: readonly Mutant[] = [
       // The session checks its minimum index again before it answers, so this check is removed too.
       {
         file: 'server/cluster/read-view/read-session.ts',
-        find: '!this.#hasLeftIndex && this.#runIndex >= this.#floor',
-        replace: '!this.#hasLeftIndex',
+        find: '!this.hasLeftIndex() && this.#runIndex >= this.#floor',
+        replace: '!this.hasLeftIndex()',
       },
     ],
   },
