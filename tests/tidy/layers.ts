@@ -95,7 +95,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'server/gateway',
       'server/observability',
     ],
-    packages: ['node:', '@0no-co/graphql.web', 'birpc', 'croner', 'graphql'],
+    packages: ['node:', '@0no-co/graphql.web', 'birpc', 'croner', 'graphql', 'lru-cache'],
   },
 
   // Features on top of the engine.
