@@ -1,5 +1,5 @@
 /** Finds what a `caller` depends on and people can change. They would make themselves moderators, or lift their own ban. */
-import { declaredAssociation, declaredInverse, typesIn } from '#server/graph/declarations.ts';
+import { declaredAssociation, declaredInverse, owningEnds, typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { AssociatedCondition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
@@ -59,11 +59,10 @@ export class UnprotectedRoles {
     ];
   }
 
-  /** Like a foreign key, an association belongs to its single end. */
   #ownersOf(declaration: AssociationDeclaration): readonly string[] {
-    const { fromType, toType, single } = declaration;
-    const inverse = declaredInverse(this.#declared, declaration);
-    return inverse?.single === single ? [fromType, toType] : [inverse === null || single ? fromType : toType];
+    return owningEnds(declaration, declaredInverse(this.#declared, declaration)).map(
+      (end) => declaration[`${end}Type`],
+    );
   }
 
   /** Whether people without a role have one of these rights to some entities. */

@@ -322,3 +322,12 @@ export function allKeySpaces(declaration: EntityDeclaration): readonly KeySpace[
 export function isLongProperty({ constraint }: Pick<PropertyDeclaration, 'constraint'>): boolean {
   return (constraint?.maxLength ?? 0) > stringCharactersMax;
 }
+
+/** The ends to which an association belongs. Like a foreign key, it belongs to its single end, or to both if they are alike. */
+export function owningEnds(
+  association: AssociationDeclaration,
+  inverse: AssociationDeclaration | null,
+): readonly ('from' | 'to')[] {
+  if (inverse?.single === association.single) return ['from', 'to'];
+  return [inverse === null || association.single ? 'from' : 'to'];
+}

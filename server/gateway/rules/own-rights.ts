@@ -6,6 +6,7 @@ import {
   associationsFrom,
   declaredAssociation,
   declaredInverse,
+  owningEnds,
   typesIn,
   type Declarations,
 } from '#server/graph/declarations.ts';
@@ -95,11 +96,9 @@ export class OwnRights {
       (where.length === 0 || !isStatedBack);
     const rule = { grants: grants?.every(isAboutThis) === true ? grants : null, denials: denials.filter(isAboutThis) };
     if (grants !== null) return this.#allows(rule, from.id);
-    // Like a foreign key, an association belongs to its single end.
-    const isOfBoth = inverse !== null && inverse.single === declaration.single;
-    const isOfOther = isOfBoth || (inverse !== null && !declaration.single);
+    const ends = owningEnds(declaration, inverse);
     const isOtherOpen = typesIn(declaration.toType).some((type) => rules.types.get(type)?.update.grants?.length !== 0);
-    if (isOfOther && !isOtherOpen) return false;
-    return andThen(this.#allows(rule, from.id), (may) => may && ((isOfOther && !isOfBoth) || this.may('update', from)));
+    if (ends.includes('to') && !isOtherOpen) return false;
+    return andThen(this.#allows(rule, from.id), (may) => may && (!ends.includes('from') || this.may('update', from)));
   }
 }

@@ -4,7 +4,7 @@
  * another's name, or give one away. All consequences of an allowed deletion are allowed.
  */
 import { instantOf, isDateTime } from '../date-time.ts';
-import { declaredAssociation, declaredInverse, type PropertyDeclaration } from '../declarations.ts';
+import { declaredAssociation, declaredInverse, owningEnds, type PropertyDeclaration } from '../declarations.ts';
 import { clausesOf, explained, isOpen, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
 import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
@@ -283,9 +283,7 @@ export class CommandAuthorization {
     if (inverse === declaration && rule.denials.length > 0)
       this.#authorizeStated({ ...edge, from: to, to: from }, { grants: null, denials: rule.denials });
     if (rule.grants !== null) return;
-    // Like a foreign key, an association belongs to its single end.
-    const isOfBoth = inverse !== null && inverse.single === declaration.single;
-    const owners = isOfBoth ? [from, to] : [inverse === null || declaration.single ? from : to];
+    const owners = owningEnds(declaration, inverse).map((end) => edge[end]);
     for (const owner of owners) this.#change(owner, 'update', type);
     // Otherwise the evaluation refuses with NOT_FOUND.
     if (edge.mayBeHidden === true && owners.some((owner) => this.#isHidden(owner))) this.#refuseEdge(edge);
