@@ -147,3 +147,13 @@ test('a fetch that throws at once leaves nothing under way', async () => {
   await expect(flights.load([count(1)], at(0))).rejects.toThrow('closed');
   expect(flights.size).toBe(0);
 });
+
+test('a fetch is as urgent as its most urgent caller, and is wanted until the last one gives up', () => {
+  const demands: unknown[] = [];
+  const flights = new SingleFlight({ fetch: (_keys, _min, demand) => new Promise(() => void demands.push(demand)) });
+  const keys: CacheKey[] = [{ kind: 'unique', type: 'User', key: 'ada' }];
+  void flights.load(keys, 0 as LogIndex, { deadline: 5, isPreload: true });
+  expect(demands).toEqual([{ deadline: 5, isPreload: true }]);
+  for (const deadline of [9, 7]) void flights.load(keys, 0 as LogIndex, { deadline });
+  expect(demands).toEqual([{ deadline: 9, isPreload: false }]);
+});

@@ -2,6 +2,7 @@ import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { cacheKeyText, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { SharedDemand, withoutDeadline, type Demand } from './demand.ts';
 import type { ValueAsOf } from './graph-cache.ts';
 
 /** Values in the order of the keys, all true at `asOfIndex`. */
@@ -10,8 +11,8 @@ export interface Fetched {
   readonly values: readonly CacheValue[];
 }
 
-/** Asks the next level: the leader, or the database. The `asOfIndex` must be at least `min`. */
-export type Fetch = (keys: readonly CacheKey[], min: LogIndex) => Promise<Fetched>;
+/** Asks the next level: the leader, or the database. The `asOfIndex` must be at least `min`. `demand` grows when further callers join. */
+export type Fetch = (keys: readonly CacheKey[], min: LogIndex, demand: Demand) => Promise<Fetched>;
 
 /** Values and indexes in the order of the keys. Different fetches may have brought them, so each value has its own `asOfIndex`. */
 export interface Loaded {
@@ -25,6 +26,7 @@ interface Flight {
   readonly position: number;
   /** The answer to the fetch, which all of its keys share. */
   readonly fetched: PromiseWithResolvers<Fetched>;
+  readonly demand: SharedDemand;
 }
 
 /** The most fetches that one call waits for: while the `asOfIndex` of an answer is too old, it joins or starts the next one. */
@@ -51,7 +53,7 @@ export class SingleFlight {
    * Values with their indexes, none below `min`, in the order of the keys. Rejects with the error of the fetch or of `failAll`, or with BUSY
    * after `roundsMax` answers that did not suffice.
    */
-  async load(keys: readonly CacheKey[], min: LogIndex): Promise<Loaded> {
+  async load(keys: readonly CacheKey[], min: LogIndex, demand = withoutDeadline): Promise<Loaded> {
     const values: CacheValue[] = [];
     const asOfIndexes: LogIndex[] = [];
     let missing = keys.map((key, position) => ({ key, position }));
@@ -62,6 +64,7 @@ export class SingleFlight {
       const flights = this.#joinOrStart(
         missing.map(({ key }) => key),
         min,
+        demand,
       );
       const fetches = [...new Set(flights.map(({ fetched }) => fetched))];
       const landed = await Promise.all(fetches.map(({ promise }) => promise));
@@ -84,7 +87,7 @@ export class SingleFlight {
     for (const { fetched } of flights) fetched.reject(error);
   }
 
-  #joinOrStart(keys: readonly CacheKey[], min: LogIndex): Flight[] {
+  #joinOrStart(keys: readonly CacheKey[], min: LogIndex, demand: Demand): Flight[] {
     const starting = new Map<string, CacheKey>();
     const texts = keys.map((key) => {
       const text = cacheKeyText(key);
@@ -93,21 +96,22 @@ export class SingleFlight {
         starting.set(text, key);
       return text;
     });
-    if (starting.size > 0) this.#start(starting, min);
+    if (starting.size > 0) this.#start(starting, min, new SharedDemand().add(demand));
     return texts.map((text) => {
       const flight = this.#flights.get(text);
       assert(flight !== undefined, 'a flight was not started');
+      flight.demand.add(demand);
       return flight;
     });
   }
 
-  #start(keys: ReadonlyMap<string, CacheKey>, min: LogIndex): void {
+  #start(keys: ReadonlyMap<string, CacheKey>, min: LogIndex, demand: SharedDemand): void {
     const fetched = Promise.withResolvers<Fetched>();
     // Callers that wait get the error. If there are none left, it must not count as an unhandled rejection.
     fetched.promise.catch(() => undefined);
     const texts = [...keys.keys()];
     [...keys.values()].forEach((key, position) => {
-      this.#flights.set(texts[position] ?? '', { length: lengthOf(key), position, fetched });
+      this.#flights.set(texts[position] ?? '', { length: lengthOf(key), position, fetched, demand });
     });
     // The flights are removed before their callers continue, so that these can start the next ones.
     const end = (): void => {
@@ -122,7 +126,7 @@ export class SingleFlight {
       fetched.reject(error);
     };
     try {
-      this.#fetch([...keys.values()], min).then(land, fail);
+      this.#fetch([...keys.values()], min, demand).then(land, fail);
     } catch (error) {
       fail(error);
       throw error;

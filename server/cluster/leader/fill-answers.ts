@@ -3,7 +3,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
 import { readFillRequest, sentFillAnswer, type SentFillAnswer } from '../protocol/fill-protocol.ts';
-import { behind, type FetchCost, type Fills } from '../read-view/fills.ts';
+import { behind, type FetchCost, type FetchOptions, type Fills } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 
 interface FillAnswersOptions extends Pick<NodeCore, 'cache' | 'clock' | 'raftStatus' | 'progress'> {
@@ -26,7 +26,7 @@ export class FillAnswers {
   async answer(payload: unknown): Promise<SentFillAnswer> {
     const { raftStatus, clock, progress, fills, cache } = this.#options;
     const request = readFillRequest(payload);
-    const { keys, queries, min, waitMs } = request;
+    const { keys, queries, min, waitMs, isPreload } = request;
     if (raftStatus.now.role !== 'leader') throw new GraphError('NO_LEADER', 'this node is not the leader');
     const deadline = clock.monotonicMs() + waitMs;
     const cost: FetchCost = { leaderFetches: 0, databaseFetches: 0 };
@@ -35,8 +35,8 @@ export class FillAnswers {
     await this.#tickFor(weight);
     const pinned = new PinnedValues(cache);
     const [asked, isLoaded] = await Promise.all([
-      fills.query(queries, { min, deadline, cost }),
-      this.#loadMissing(pinned, keys, { min, deadline, cost }),
+      fills.query(queries, { min, deadline, isPreload, cost }),
+      this.#loadMissing(pinned, keys, { min, deadline, isPreload, cost }),
     ]);
     if (isLoaded) await this.#tickFor(weight);
     // From here to the return nothing waits, so all values are true at the applied index.
@@ -63,11 +63,7 @@ export class FillAnswers {
   }
 
   /** Resolves to false if all of them were known. */
-  async #loadMissing(
-    pinned: PinnedValues,
-    keys: readonly CacheKey[],
-    options: { readonly min: LogIndex; readonly deadline: number; readonly cost: FetchCost },
-  ): Promise<boolean> {
+  async #loadMissing(pinned: PinnedValues, keys: readonly CacheKey[], options: FetchOptions): Promise<boolean> {
     const { fills, cache } = this.#options;
     for (let round = 0; round < roundsMax; round++) {
       const known = keys.map((key) => ({ key, value: pinned.valueOf(key) }));

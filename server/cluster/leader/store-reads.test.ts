@@ -1,5 +1,6 @@
 // Goal: a read notices a database that is away, or holds less than it did, and long reads hold up no others. Method: a store that answers what the test says.
 import { expect, test } from 'vitest';
+import type { Demand } from '#server/cache/demand.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { StatementTooLarge, StoreError, type GraphStore } from '#server/graph/store-port.ts';
@@ -150,7 +151,9 @@ function withHeldCounts() {
   });
   const count = (...types: string[]) =>
     reads.read({ keys: [], queries: types.map((type) => ({ kind: 'count-of-type', type })), mutations: [] });
-  return { database, clock, count };
+  const countFor = (type: string, demand: Demand) =>
+    reads.read({ keys: [], queries: [{ kind: 'count-of-type', type }], mutations: [] }, demand);
+  return { database, clock, count, countFor };
 }
 
 test('a query that several callers have is sent once', async () => {
@@ -187,6 +190,31 @@ test('a query that runs is shared only until the database has a later commit', a
   database.answer();
   expect((await Promise.all(answers)).map(({ asOfIndex }) => asOfIndex)).toEqual([7, 7, 9, 9]);
   expect(database.sent).toEqual([['A'], ['A']]);
+});
+
+test('clients go before a preload, but only three times in a row', async () => {
+  const { database, clock, count, countFor } = withHeldCounts();
+  void countFor('preload', { deadline: Infinity, isPreload: true });
+  for (const type of 'ABCDE') {
+    void count(type);
+    database.answer();
+    await clock.advance(1);
+  }
+  expect(database.sent).toEqual([['A'], ['B'], ['C'], ['preload'], ['D', 'E']]);
+});
+
+test('a query is dropped once all of its callers have given up', async () => {
+  const { database, clock, count, countFor } = withHeldCounts();
+  void count('A');
+  await clock.advance(1);
+  const soon = { deadline: clock.monotonicMs() + 5 };
+  const dropped = Promise.allSettled([countFor('B', soon)]);
+  void Promise.all([countFor('C', soon), count('C')]);
+  await clock.advance(10);
+  database.answer();
+  await clock.advance(1);
+  expect(database.sent).toEqual([['A'], ['C']]);
+  expect(await dropped).toMatchObject([{ reason: { code: 'DEADLINE_EXCEEDED' } }]);
 });
 
 /** Sums are long reads. They end when the test says so. */

@@ -1,5 +1,6 @@
 import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
+import { SharedDemand, withoutDeadline, type Demand } from '#server/cache/demand.ts';
 import {
   fillWeightMax,
   weightOf,
@@ -27,6 +28,9 @@ const answerMsMax = 1_000;
 /** The longest that a read waits for more callers. */
 const gatherMsMax = 20;
 
+/** Preloading gives way to so many reads in a row. It must go on, since it ends the misses. */
+const overtakingMax = 3;
+
 /** The queries that read one short range of an index. */
 const quickKinds: ReadonlySet<StoreQuery['kind']> = new Set(['page', 'deleting', 'table-page', 'lists-page']);
 
@@ -53,6 +57,7 @@ interface LookedUp {
 /** The look-ups of one caller, or of several who ask for the same. */
 interface Waiting extends PromiseWithResolvers<LookedUp> {
   readonly lookups: Lookups;
+  demand: Demand;
   /** When the last of them asked. */
   sinceMs: number;
   /** The answer is true at this index or later. Null: the read has not begun. */
@@ -73,6 +78,7 @@ interface StoreReadsOptions {
  * The leader's reads from the database. There are three queues, each with one read at a time for many callers. Quick look-ups (by key) do not
  * wait behind searches and sorted lists. These do not wait behind long reads, such as a sum over a million entities, which take seconds. Only the
  * database can tell that a read is long, so each one is tried in the slow queue first. Equal queries are sent once.
+ * In each queue, clients go before preloading, and nothing is read for callers that have given up.
  */
 export class StoreReads {
   readonly #options: StoreReadsOptions;
@@ -158,8 +164,8 @@ export class StoreReads {
     }
   }
 
-  /** Rejects with DATABASE_UNAVAILABLE, OVERLOADED, or NO_LEADER when this node does not lead. */
-  async read(lookups: Lookups): Promise<LookedUp> {
+  /** Rejects with DATABASE_UNAVAILABLE, OVERLOADED, DEADLINE_EXCEEDED, or NO_LEADER when this node does not lead. */
+  async read(lookups: Lookups, demand = withoutDeadline): Promise<LookedUp> {
     // The claim of a new leader usually takes milliseconds.
     if (this.#state.kind === 'claiming') await this.#claimed.wait({ withinMs: this.#options.timeoutMs });
     switch (this.#state.kind) {
@@ -173,8 +179,8 @@ export class StoreReads {
         throw databaseUnavailable();
       case 'ready':
         return lookups.queries.some(({ kind }) => !quickKinds.has(kind))
-          ? this.#readAtAnyLength(lookups)
-          : this.#enqueue(this.#queues.quick, lookups);
+          ? this.#readAtAnyLength(lookups, demand)
+          : this.#enqueue(this.#queues.quick, lookups, demand);
     }
   }
 
@@ -202,19 +208,19 @@ export class StoreReads {
     return sinceMs !== null && this.#options.clock.monotonicMs() - sinceMs > answerMsMax;
   }
 
-  async #readAtAnyLength(lookups: Lookups): Promise<LookedUp> {
+  async #readAtAnyLength(lookups: Lookups, demand: Demand): Promise<LookedUp> {
     const { slow, long } = this.#queues;
-    const short = await this.#enqueue(slow, lookups);
+    const short = await this.#enqueue(slow, lookups, demand);
     if (!short.results.some(({ kind }) => kind === 'too-many')) return short;
     if (this.#state.kind === 'not-leading') throw notLeading();
-    const whole = await this.#enqueue(long, lookups);
+    const whole = await this.#enqueue(long, lookups, demand);
     return { ...whole, statements: short.statements + whole.statements };
   }
 
-  #enqueue(queue: ReadQueue, lookups: Lookups): Promise<LookedUp> {
+  #enqueue(queue: ReadQueue, lookups: Lookups, demand = withoutDeadline): Promise<LookedUp> {
     if (queue.size + sizeOf(lookups) > lookupsWaitingMax)
       return Promise.reject(new GraphError('OVERLOADED', `${queue.size} look-ups are waiting for the database`));
-    const answer = queue.add(lookups, { nowMs: this.#options.clock.monotonicMs(), least: this.materialized });
+    const answer = queue.add(lookups, demand, { nowMs: this.#options.clock.monotonicMs(), least: this.materialized });
     this.#schedule(queue);
     return answer;
   }
@@ -247,8 +253,10 @@ export class StoreReads {
   async #readOnce(queue: ReadQueue): Promise<void> {
     const { timeoutMs, clock } = this.#options;
     const isLong = queue === this.#queues.long;
-    // Their clients have given up. If these were read, later ones would wait too long as well.
-    if (isLong) queue.failWaiting(tooBusy, clock.monotonicMs() - timeoutMs);
+    const nowMs = clock.monotonicMs();
+    // If these were read, later ones would wait too long as well.
+    if (isLong) queue.failWaiting(tooBusy, ({ sinceMs }) => sinceMs < nowMs - timeoutMs);
+    queue.failWaiting(tooLate, ({ demand }) => demand.deadline < nowMs);
     const asked = isLong ? queue.takeFirst() : queue.take();
     if (asked.length > 0) await this.#readFor(asked, queue);
   }
@@ -328,6 +336,8 @@ class ReadQueue {
   readFrom: number = Number.POSITIVE_INFINITY;
   #waiting: Waiting[] = [];
   #size = 0;
+  /** How many reads in a row have gone before waiting preloads. */
+  #overtaking = 0;
   /** The latest read of queries that waits or runs, by the text of its look-ups. */
   readonly #unanswered = new BriefMap<string, Waiting>();
 
@@ -336,15 +346,20 @@ class ReadQueue {
   }
 
   /** A caller shares an equal read that waits, and also one that runs if the database was at `least` when it began. */
-  add(lookups: Lookups, { nowMs, least }: { readonly nowMs: number; readonly least: LogIndex }): Promise<LookedUp> {
+  add(
+    lookups: Lookups,
+    demand: Demand,
+    { nowMs, least }: { readonly nowMs: number; readonly least: LogIndex },
+  ): Promise<LookedUp> {
     // Equal keys are joined before they get here.
     const text = lookups.queries.length === 0 ? null : JSON.stringify(lookups);
     const equal = text === null ? undefined : this.#unanswered.get(text);
     if (equal !== undefined && (equal.readFrom ?? least) === least) {
       equal.sinceMs = nowMs;
+      equal.demand = new SharedDemand().add(equal.demand).add(demand);
       return equal.promise;
     }
-    const waiting: Waiting = { lookups, sinceMs: nowMs, readFrom: null, ...Promise.withResolvers<LookedUp>() };
+    const waiting: Waiting = { lookups, demand, sinceMs: nowMs, readFrom: null, ...Promise.withResolvers<LookedUp>() };
     this.#waiting.push(waiting);
     this.#size += sizeOf(lookups);
     if (text !== null) {
@@ -358,25 +373,35 @@ class ReadQueue {
   /** Takes the waiting callers whose look-ups fit into one read (`fillWeightMax`), but at least one. The rest waits for the next read. */
   take(): readonly Waiting[] {
     let weight = 0;
-    let count = 0;
-    for (const { lookups } of this.#waiting) {
+    const taken = new Set<Waiting>();
+    for (const waiting of this.#nextInTurn()) {
+      const { lookups } = waiting;
       weight += lookups.queries.length + lookups.mutations.length;
       for (const key of lookups.keys) weight += weightOf(key);
       for (const query of lookups.queries)
         if (query.kind === 'table-page' || query.kind === 'lists-page') weight += query.length;
-      if (count > 0 && weight > fillWeightMax) break;
-      count += 1;
+      if (taken.size > 0 && weight > fillWeightMax) break;
+      taken.add(waiting);
     }
-    return this.#remove((_, position) => position < count);
+    return this.#remove((waiting) => taken.has(waiting));
+  }
+
+  /** Either the clients or the preloads. In a shared read, clients would wait for the rows of a whole page. */
+  #nextInTurn(): readonly Waiting[] {
+    const { clients, preloads } = Object.groupBy(this.#waiting, ({ demand }) =>
+      demand.isPreload === true ? 'preloads' : 'clients',
+    );
+    const overtakes = clients !== undefined && preloads !== undefined && this.#overtaking < overtakingMax;
+    this.#overtaking = overtakes ? this.#overtaking + 1 : 0;
+    return overtakes ? clients : (preloads ?? clients ?? []);
   }
 
   takeFirst(): readonly Waiting[] {
     return this.#remove((_, position) => position === 0);
   }
 
-  /** `beforeMs`: only those who have waited since before this time. */
-  failWaiting(error: () => Error, beforeMs = Number.POSITIVE_INFINITY): void {
-    for (const { reject } of this.#remove(({ sinceMs }) => sinceMs < beforeMs)) reject(error());
+  failWaiting(error: () => Error, isFailed: (waiting: Waiting) => boolean = () => true): void {
+    for (const { reject } of this.#remove(isFailed)) reject(error());
   }
 
   #remove(isTaken: (waiting: Waiting, position: number) => boolean): readonly Waiting[] {
@@ -421,6 +446,10 @@ function handOut(asked: readonly Waiting[], answer: StoreAnswer, statements: num
 
 function tooBusy(): GraphError {
   return new GraphError('OVERLOADED', 'the database is busy with other queries about many entities');
+}
+
+function tooLate(): GraphError {
+  return new GraphError('DEADLINE_EXCEEDED', 'the database was busy with other reads for too long');
 }
 
 function notLeading(): GraphError {

@@ -102,6 +102,8 @@ const isRequest = is.fields({
   /** The answer must be true at this index or a later one. */
   min: isIndex,
   waitMs: is.number,
+  /** See `Demand`. */
+  isPreload: is.optional(is.flag),
 });
 export type FillRequest = is.Checked<typeof isRequest>;
 

@@ -1,5 +1,6 @@
 import { type Links, LinkError } from '#consensus/transport/links.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
+import type { Demand } from '#server/cache/demand.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { SingleFlight, type Loaded } from '#server/cache/single-flight.ts';
 import type { Tail } from '#server/cache/tail.ts';
@@ -36,11 +37,9 @@ export interface FetchCost {
   databaseFetches: number;
 }
 
-export interface FetchOptions {
+export interface FetchOptions extends Demand {
   /** Fetched values must be true at this index or later. */
   readonly min: LogIndex;
-  /** Monotonic milliseconds. */
-  readonly deadline: number;
   /** Default: none is charged. */
   readonly cost?: FetchCost;
 }
@@ -64,7 +63,7 @@ interface Fetched {
   readonly values: readonly CacheValue[];
 }
 
-type Wanted = Pick<FillRequest, 'keys' | 'queries' | 'min'>;
+type Wanted = Pick<FillRequest, 'keys' | 'queries' | 'min' | 'isPreload'>;
 
 /** Some of the keys of a fill, and the leader's answer to them. */
 interface Part {
@@ -101,7 +100,7 @@ export class Fills {
   constructor(options: FillsOptions) {
     this.#options = options;
     this.#edgeMisses = new EdgeMisses(options.cache);
-    this.#flights = new SingleFlight({ fetch: (keys, min) => this.#fetch(keys, min) });
+    this.#flights = new SingleFlight({ fetch: (keys, min, demand) => this.#fetch(keys, min, demand) });
     options.raftStatus.onChange((now, before) => {
       if (now.leader === before.leader && now.term === before.term && now.role === before.role) return;
       if (now.leader !== null) this.#missedSinceMs = null;
@@ -126,7 +125,7 @@ export class Fills {
     // A second round loads the lists for which the first try was too short.
     for (let asked = first; wanted.length > 0; asked = wanted) {
       const loading = this.#joinFlights(asked, options);
-      this.#prefetch(this.#edgeMisses.note(asked));
+      this.#prefetch(this.#edgeMisses.note(asked), options);
       const { values, asOfIndexes } = await loading;
       wanted = wanted.filter((key, position) => {
         const [value, asOfIndex] = [values[position], asOfIndexes[position]];
@@ -143,13 +142,14 @@ export class Fills {
   /** As `load`, only into the cache. Operations seldom miss these keys meanwhile, so they are not noted one by one for others to join. */
   async preload(keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
     if (keys.length === 0) return 0 as LogIndex;
-    const { asOfIndex } = await this.#retrying(options, () => this.#untilLeaderChanges(this.#fetch(keys, options.min)));
+    const fetch = () => this.#fetch(keys, options.min, { deadline: options.deadline, isPreload: true });
+    const { asOfIndex } = await this.#retrying(options, () => this.#untilLeaderChanges(fetch()));
     return asOfIndex;
   }
 
   /** Loads values into the cache for later operations. Nobody waits for them, so a failure does no harm. */
-  #prefetch(keys: readonly CacheKey[]): void {
-    if (keys.length > 0) this.#flights.load(keys, this.#options.cache.horizon).catch(() => undefined);
+  #prefetch(keys: readonly CacheKey[], demand: Demand): void {
+    if (keys.length > 0) this.#flights.load(keys, this.#options.cache.horizon, demand).catch(() => undefined);
   }
 
   #joinFlights(keys: readonly CacheKey[], options: FetchOptions): Promise<Loaded> {
@@ -158,7 +158,7 @@ export class Fills {
       this.#paying = options.cost ?? null;
       try {
         // The leader can bring values from its database up to date, so any `asOfIndex` within the tail will do.
-        return this.#flights.load(keys, raftStatus.now.role === 'leader' ? cache.tail.horizon : options.min);
+        return this.#flights.load(keys, raftStatus.now.role === 'leader' ? cache.tail.horizon : options.min, options);
       } finally {
         this.#paying = null;
       }
@@ -173,15 +173,16 @@ export class Fills {
     const queries = this.#options.hasFormerTexts?.() === true ? wanted.map(withFormerConditions) : wanted;
     if (queries.length === 0) return { asOfIndex: 0 as LogIndex, results: [] };
     const isCounting = queries.some(({ kind }) => kind === 'groups' || kind === 'count-indexed');
+    const { min, deadline, isPreload = queries.every(isPageOfTable) } = options;
     return this.#retrying({ ...options, late: isCounting ? tooLongRead : notArrived }, async () => {
       if (this.#options.raftStatus.now.role !== 'leader') {
-        const asked = this.#ask({ keys: [], queries, min: options.min }, options.cost ?? null, options.deadline);
+        const asked = this.#ask({ keys: [], queries, min, isPreload }, options.cost ?? null, deadline);
         const answer = await this.#untilLeaderChanges(asked);
         return { asOfIndex: answer.resultsAsOfIndex, results: answer.results };
       }
       const { storeReads } = this.#options;
-      await storeReads.reached(options.min, options.deadline);
-      const answer = await storeReads.read({ keys: [], queries, mutations: [] });
+      await storeReads.reached(min, deadline);
+      const answer = await storeReads.read({ keys: [], queries, mutations: [] }, { deadline, isPreload });
       this.#pay(options.cost ?? null, { leaderFetches: 0, databaseFetches: answer.statements });
       return answer;
     });
@@ -238,7 +239,7 @@ export class Fills {
     }
   }
 
-  async #fetch(keys: readonly CacheKey[], min: LogIndex): Promise<Fetched> {
+  async #fetch(keys: readonly CacheKey[], min: LogIndex, demand: Demand): Promise<Fetched> {
     const { cache, clock, isSingle, raftStatus, storeReads } = this.#options;
     const cost = this.#paying;
     if (raftStatus.now.role === 'leader') {
@@ -253,13 +254,15 @@ export class Fills {
           ? { ...key, isShort: true }
           : withSpareEdges(key, cache.tail, storeReads.materialized),
       );
-      const answer = await storeReads.read({ keys: wanted, queries: [], mutations: [] });
+      const answer = await storeReads.read({ keys: wanted, queries: [], mutations: [] }, demand);
       this.#pay(cost, { leaderFetches: 0, databaseFetches: answer.statements });
       if (answer.asOfIndex < cache.tail.horizon) throw behind();
       this.#remember(keys, answer);
       return answer;
     }
-    const asked = portionsOf(keys, weightOf).map((part) => this.#askInParts({ keys: part, queries: [], min }, cost));
+    const asked = portionsOf(keys, weightOf).map((part) =>
+      this.#askInParts({ keys: part, queries: [], min, isPreload: demand.isPreload === true }, cost),
+    );
     const parts = (await Promise.all(asked)).flat();
     for (const part of parts) this.#remember(part.keys, part.answer);
     const [first] = parts;
@@ -369,6 +372,10 @@ function withSpareEdges(key: CacheKey, tail: Tail, materialized: LogIndex): Cach
     .touched(key, materialized)
     .filter((effect) => effect.kind !== 'association-put' || effect.created !== true);
   return changed.length === 0 ? key : { ...key, length: key.length + 2 * changed.length };
+}
+
+function isPageOfTable({ kind }: StoreQuery): boolean {
+  return kind === 'table-page' || kind === 'lists-page';
 }
 
 function notArrived(): GraphError {
