@@ -1,4 +1,4 @@
-/** How a node divides its memory. `docs/scaling.md` has the same in a table. */
+/** How a node divides its memory. `docs/scaling.md` has examples. */
 import { getHeapStatistics } from 'node:v8';
 import { indexShare } from '#server/graph/limits.ts';
 import type { MachineShare } from '#server/observability/machine.ts';
@@ -6,41 +6,62 @@ import { type Config } from './config.ts';
 import { limitSettings } from './number-settings.ts';
 
 const mebibyte = 2 ** 20;
-/** The share of its memory that a node gives to all its caches together by default. Their heaps may take twice as much. */
-const cachesShare = 1 / 8;
+/** The share of its memory that a node gives to one cache by default. It has one, and one for each gateway thread. */
+const cacheShare = 1 / 8;
+/** The share for the heaps of all gateway threads, so that none takes what the consensus needs. */
+const threadsShare = 1 / 2;
 /** A larger cache makes the pauses of the garbage collector longer, and holds no more small values. So only an operator chooses it. */
 const usualCacheBytes = { min: limitSettings.cacheBytesMax.fallback, max: 2_048 * mebibyte };
 /** The heap has space for requests and the log, and for the garbage that a full cache leaves. */
 const heap = { baseBytes: 192 * mebibyte, perCacheByte: 2, youngBytes: 48 * mebibyte };
 /** Cached answers fill whatever they get, also for a small graph. So the rest of a large cache is for the graph. */
 const answerBytesMax = 256 * mebibyte;
-/** The memory of a gateway thread besides its cache. */
-const threadBytes = 100 * mebibyte;
+/** The smallest heap of a gateway thread. It is enough for the largest query that the limits allow. */
+const threadHeapBytesMin = 256 * mebibyte;
 const verifiedTokens = { min: 10_000, cacheBytesEach: 16_384 };
 const smallProcessBytes = 512 * mebibyte;
 /** Garbage may fill the memory up to this share. The rest is for what comes during a collection. */
 const plannedShare = 7 / 8;
 
+type MemoryPlan = Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads'>;
+
 /**
- * How many gateway threads a node should have. One core is left to its consensus and one to the database and garbage collection. With fewer
- * than four, threads would only take time from each other. They may use half of the memory.
+ * Chooses the size of each cache and the number of gateway threads, where the operator has not. The cache comes first,
+ * and does not depend on the cores: a graph that fits gains more than threads do. `heapBytes`: the limit of the heap.
  */
-export function gatewayThreadsFor(
+export function planMemory(
   machine: MachineShare,
-  { cacheBytesMax, gatewayThreads }: Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads'>,
-): number {
-  const inMemory = Math.floor(machine.memoryBytes / 2 / (cacheBytesMax + threadBytes));
-  return machine.cores < 4 ? 0 : Math.min(gatewayThreads, Math.floor(machine.cores) - 2, inMemory);
+  given: { readonly [Name in keyof MemoryPlan]?: number | null },
+  heapBytes = getHeapStatistics().heap_size_limit,
+): MemoryPlan {
+  const cacheBytesMax =
+    given.cacheBytesMax ?? cacheBytesFor({ ...machine, gatewayThreads: given.gatewayThreads ?? 0 }, heapBytes);
+  return { cacheBytesMax, gatewayThreads: given.gatewayThreads ?? gatewayThreadsFor(machine, cacheBytesMax) };
 }
 
-/** The default size of a cache. A node has one, and one for each gateway thread. `heapBytes`: the limit of the heap, if it is set already. */
+/**
+ * As many threads as have space for such a cache. One core is left to the consensus, and one to the database and
+ * garbage collection. With fewer than four, threads would only take time from each other.
+ */
+function gatewayThreadsFor({ cores, memoryBytes }: MachineShare, cacheBytes: number): number {
+  const inMemory = (memoryBytes * threadsShare) / Math.max(threadHeapBytesMin, heap.perCacheByte * cacheBytes);
+  return cores < 4 ? 0 : Math.floor(Math.min(limitSettings.gatewayThreads.fallback, cores - 2, inMemory));
+}
+
+/** The default size of each cache of a node that must have so many threads. */
 export function cacheBytesFor(
   { memoryBytes, gatewayThreads }: Pick<Config['limits'], 'memoryBytes' | 'gatewayThreads'>,
-  heapBytes = getHeapStatistics().heap_size_limit,
+  heapBytes: number,
 ): number {
-  const inMemory = (memoryBytes * cachesShare) / (1 + gatewayThreads);
+  const inMemory = memoryBytes * Math.min(cacheShare, threadsShare / gatewayThreads / heap.perCacheByte);
   const inHeap = (heapBytes - heap.youngBytes - heap.baseBytes) / heap.perCacheByte;
   return Math.floor(Math.max(usualCacheBytes.min, Math.min(inMemory, inHeap, usualCacheBytes.max)));
+}
+
+/** The size of the old generation of each gateway thread, in MiB. */
+export function threadHeapMbFor({ memoryBytes, gatewayThreads }: Config['limits']): number {
+  const share = Math.max(threadHeapBytesMin, (memoryBytes * threadsShare) / gatewayThreads);
+  return Math.floor(Math.min(getHeapStatistics().heap_size_limit, share) / mebibyte);
 }
 
 /** The size of the old generation, in MiB, for a process with a cache of this size. */

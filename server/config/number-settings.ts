@@ -54,17 +54,24 @@ export const timingSettings = {
 } as const satisfies Record<string, NumberSetting>;
 
 export const limitSettings = {
+  nodesPerMachine: {
+    fallback: 1,
+    min: 1,
+    max: 64,
+    about: 'nodes that share the memory and the cores of this machine; `up` sets it',
+  },
   memoryBytes: {
     fallback: 0,
     min: 0,
     max: 65_536 * gibibyte,
-    about: 'memory that a node plans with, for caches, threads and garbage; 0: that of the machine or container',
+    about:
+      'memory that a node plans with, for caches, threads and garbage; 0: its share of the machine, or its container',
   },
   cacheBytesMax: {
     fallback: 128 * mebibyte,
     min: mebibyte,
     max: 64 * gibibyte,
-    about: 'memory of each cache, by default more where the node has more than 1 GiB',
+    about: 'memory of each cache; the default is computed: an eighth of the memory, from this value up to 2 GiB',
   },
   preloadPercent: {
     fallback: 75,
@@ -160,8 +167,7 @@ export const limitSettings = {
     fallback: 16,
     min: 0,
     max: 64,
-    about:
-      'threads that serve clients, by default fewer where the machine has fewer cores; 0: one thread does everything',
+    about: 'threads that serve clients; the default is computed from cores and memory, up to this value; 0: none',
   },
   operationsPerSecondMax: {
     fallback: 1_000,

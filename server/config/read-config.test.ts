@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -187,6 +188,12 @@ describe('a configuration', () => {
     expect(several.databaseUrl).toBe(`mysql://graph:${encodeURIComponent(password)}@db1:3306,db2:3306/graph`);
     const { databaseUrl: local } = read({ database: 'sqlite:/graph.db' }, { DATABASE_PASSWORD_FILE: file });
     expect(local).toBe('sqlite:/graph.db');
+  });
+
+  it('divides the machine between its nodes, unless their memory is set', () => {
+    const env = { INSTAFACE_NODES_PER_MACHINE: '64' };
+    expect(64 * read({}, env).limits.memoryBytes).toBeLessThanOrEqual(totalmem());
+    expect(read({}, { ...env, INSTAFACE_MEMORY_BYTES: '2 GiB' }).limits.cacheBytesMax).toBe(2 ** 28);
   });
 
   it('reads sizes with their units', () => {

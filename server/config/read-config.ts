@@ -24,7 +24,7 @@ import { readClusterSecret } from './credentials/secret-files.ts';
 import { signingSecretProblem } from './module-settings.ts';
 import { checkDates, readPeerTls } from './credentials/peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
-import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
+import { planMemory } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
 import { readTokens } from './credentials/token-file.ts';
 import { readTraces } from './traces.ts';
@@ -197,12 +197,13 @@ function dialable(host: string): string {
 /** `isOpen`: untrusted clients can reach the node. Only then is there a rate limit by default. Threads and caches depend on the machine. */
 function readLimits(source: ConfigSource, { isOpen }: { readonly isOpen: boolean }): Config['limits'] {
   const limits = readNumbers(source, limitSettings);
-  const { cores, memoryBytes } = machineShare();
+  const { cores, memoryBytes } = machineShare(limits.nodesPerMachine);
   limits.memoryBytes ||= memoryBytes;
-  if (source.number('gatewayThreads') === null) limits.gatewayThreads = gatewayThreadsFor({ ...limits, cores }, limits);
-  if (source.number('cacheBytesMax') === null) limits.cacheBytesMax = cacheBytesFor(limits);
+  const ifSet = (name: keyof typeof limits): number | null => (source.number(name) === null ? null : limits[name]);
+  const given = { cacheBytesMax: ifSet('cacheBytesMax'), gatewayThreads: ifSet('gatewayThreads') };
   return {
     ...limits,
+    ...planMemory({ cores, memoryBytes: limits.memoryBytes }, given),
     ...(isOpen || source.number('operationsPerSecondMax') !== null ? {} : { operationsPerSecondMax: 0 }),
   };
 }

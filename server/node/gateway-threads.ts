@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { extname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { BirpcReturn } from 'birpc';
 import { retry } from '#consensus/collections/retry.ts';
@@ -9,6 +8,7 @@ import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MemberCalls, ReadViewCalls } from '#server/cluster/read-view/remote-member.ts';
 import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
+import { threadHeapMbFor } from '#server/config/memory.ts';
 import type { ExecuteOperation } from '#server/functions/function-operations.ts';
 import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
 import type { AsyncFunctions, FunctionRoute } from '#server/gateway/context/async-functions.ts';
@@ -78,8 +78,6 @@ const stopMsMax = 5_000;
 const metricsMsMax = 1_000;
 /** How long `/health/ready` mentions that a thread has ended. */
 const mentionedMs = 10 * 60_000;
-/** Enough for the largest query that the limits allow. */
-const heapBytesMin = 256 * 1_024 * 1_024;
 
 interface Thread {
   readonly calls: BirpcReturn<ThreadCalls>;
@@ -174,7 +172,7 @@ export class GatewayThreads {
       workerData,
       name: `gateway ${position}`,
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: heapMbOfEach(config.limits), maxYoungGenerationSizeMb: 48 },
+      resourceLimits: { maxOldGenerationSizeMb: threadHeapMbFor(config.limits), maxYoungGenerationSizeMb: 48 },
     });
     const own: Partial<HostCalls> = {
       mayListen: () => this.#freePort(),
@@ -242,10 +240,4 @@ export class GatewayThreads {
     const running = [...this.#threads.values()].map((thread) => thread.metrics);
     return mergedMetrics([own, ...running, ...this.#totalsOfEnded]).metrics();
   }
-}
-
-/** All threads together may use half of the memory, so that none takes what the consensus needs. */
-function heapMbOfEach({ memoryBytes, gatewayThreads }: Config['limits']): number {
-  const share = Math.max(heapBytesMin, memoryBytes / 2 / gatewayThreads);
-  return Math.floor(Math.min(getHeapStatistics().heap_size_limit, share) / 2 ** 20);
 }

@@ -6,5 +6,5 @@ it('a process without a memory limit has the memory of the machine, and several 
   const { cores, memoryBytes } = machineShare();
   expect(memoryBytes).toBeGreaterThan(0);
   expect(memoryBytes).toBeLessThanOrEqual(totalmem());
-  expect(machineShare(4)).toEqual({ cores: cores / 4, memoryBytes: memoryBytes / 4 });
+  expect(machineShare(4)).toEqual({ cores: cores / 4, memoryBytes: Math.min(memoryBytes, totalmem() / 4) });
 });

@@ -5,9 +5,9 @@ export interface MachineShare {
   readonly memoryBytes: number;
 }
 
-/** What this process may use of the machine, or one of several nodes on it. */
+/** What this process may use as one of so many nodes on the machine, within the memory limit of its container. */
 export function machineShare(nodes = 1): MachineShare {
   // 0: unknown. Without a limit, it is more than the machine has.
-  const memoryBytes = Math.min(process.constrainedMemory() || Infinity, totalmem());
-  return { cores: availableParallelism() / nodes, memoryBytes: memoryBytes / nodes };
+  const memoryBytes = Math.min(process.constrainedMemory() || Infinity, Math.floor(totalmem() / nodes));
+  return { cores: availableParallelism() / nodes, memoryBytes };
 }

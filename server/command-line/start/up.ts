@@ -1,13 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
-import { limitSettings } from '#server/config/number-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
 import type { FolderLock } from '#server/node/folder-lock.ts';
 import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process/stop-signals.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { gatewayThreadsFor } from '#server/config/memory.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';
 import { followDegraded } from './follow-degraded.ts';
 import { SchemaFollower } from './follow-schema.ts';
@@ -103,15 +101,11 @@ function isWatchUsual({ databaseUrl }: UpCommand): boolean {
 
 /** The nodes share this machine. What is set for all nodes counts. */
 function shareOfEach(nodes: number): Readonly<Record<string, string>> {
-  const share = machineShare(nodes);
-  const { cacheBytesMax, gatewayThreads } = limitSettings;
-  const threads = gatewayThreadsFor(share, {
-    cacheBytesMax: cacheBytesMax.fallback,
-    gatewayThreads: gatewayThreads.fallback,
-  });
+  // They also share the memory limit of this container.
+  const memoryBytes = Math.floor(machineShare().memoryBytes / nodes);
   return {
-    INSTAFACE_GATEWAY_THREADS: process.env['INSTAFACE_GATEWAY_THREADS'] ?? String(threads),
-    INSTAFACE_MEMORY_BYTES: process.env['INSTAFACE_MEMORY_BYTES'] ?? String(Math.floor(share.memoryBytes)),
+    INSTAFACE_NODES_PER_MACHINE: process.env['INSTAFACE_NODES_PER_MACHINE'] ?? String(nodes),
+    INSTAFACE_MEMORY_BYTES: process.env['INSTAFACE_MEMORY_BYTES'] ?? String(memoryBytes),
   };
 }
 

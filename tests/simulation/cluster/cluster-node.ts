@@ -256,6 +256,7 @@ export function timingsOf(profile: ClusterProfile): InstafaceNodeOptions['config
 export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config']['limits'] {
   const { batchCommandsMax, behindEntriesMax, cacheBytesMax, recentKeysMax, retainedEntries } = profile;
   return {
+    nodesPerMachine: 1,
     memoryBytes: 0,
     cacheBytesMax,
     preloadPercent: profile.preloadPercent,
