@@ -109,6 +109,11 @@ export class GraphCache implements GraphView {
     return Math.max(0, this.bytesMax - this.#records.eviction.bytes);
   }
 
+  /** See `S3Fifo.filledShare`. */
+  get filledShare(): number {
+    return this.#records.eviction.filledShare;
+  }
+
   stats(): CacheStats {
     const { table, eviction } = this.#records;
     return { entries: table.size, bytes: eviction.bytes, hits: this.#hits, misses: this.#misses };

@@ -60,6 +60,11 @@ export class S3Fifo {
     return this.#smallBytes + this.#mainBytes + this.#ghosts.bytes;
   }
 
+  /** How near the cache is to being full for the first time, from 0 to 1. Expendable records do not count. */
+  get filledShare(): number {
+    return this.#hasBeenFull ? 1 : Math.max(this.#smallBytes / this.#bytesMax, this.#table.size / recordsMax);
+  }
+
   get hasBeenFull(): boolean {
     return this.#hasBeenFull;
   }

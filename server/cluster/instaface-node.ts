@@ -23,6 +23,7 @@ import type {
   NodeService,
 } from './node-service.ts';
 import { appWarnings, functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
+import { cacheWarning } from './telemetry/cache-warning.ts';
 import { isProbeRequest } from './protocol/monitor-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
@@ -76,6 +77,7 @@ export class InstafaceNode implements NodeService {
   /** This node's report about itself. */
   readonly report = (): NodeReport => this.#parts.report.build();
   readonly cacheStats = () => this.#parts.readView.cacheStats;
+  readonly cacheFill = () => this.#parts.readView.cacheFill;
   readonly databaseReport = (): DatabaseReport => this.#parts.database();
   readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
 
@@ -238,12 +240,13 @@ export class InstafaceNode implements NodeService {
     const { appDigests, config, version, warnings } = this.#options;
     const others = this.#parts.monitor.reachableReports();
     const own = { id: this.nodeId, appDigests, hasFunctions: config.schema?.functions !== undefined };
-    const ofOthers = [
+    const found = [
+      cacheWarning(this.cacheFill(), config.limits.cacheBytesMax),
       mixtureWarning(version, others),
       functionsWarning([own, ...others]),
       ...appWarnings([own, ...others]),
     ];
-    return [...(warnings?.() ?? []), ...ofOthers.filter((text) => text !== null)];
+    return [...(warnings?.() ?? []), ...found.filter((text) => text !== null)];
   }
 
   /**

@@ -22,13 +22,16 @@ import { FlushQueue } from '#consensus/transport/frame-writer.ts';
 import { defaultLinkLimits } from '#consensus/transport/link-limits.ts';
 import { dial } from '#consensus/transport/sockets.ts';
 import { certificateMistakes } from '#server/cluster/telemetry/health.ts';
+import { SchemaError } from '#server/declarations/schema-errors.ts';
+import { pictureChecks, type PictureCheck } from '#server/modules/pictures/picture-checks.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 
 const answerMsMax = 3_000;
 /** The `Date` header has a resolution of one second. */
 const grainMs = 1_000;
 const farMsMax = 5_000;
 
-/** All findings, in the order in which a node would meet them. Takes a few seconds at most. An invalid configuration ends it early. */
+/** All findings, in the order in which a node would meet them. An invalid configuration ends it early. */
 export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
   const unknown = unknownVariables(input.env).map((name) =>
     warning('CONFIG', name, {
@@ -44,6 +47,8 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
     const advice = 'correct the setting, then run doctor again';
     return [...error.problems.map((message) => problem('CONFIG', error.code, { message, advice })), ...unknown];
   }
+  // Reading the schema blocks the thread, so it comes before the checks that measure time.
+  const ofApp = checkApp(config);
   const nodeRuns = await answersAs(config.nodeId, config.listen);
   const others = [...config.peers].filter(([id]) => id !== config.nodeId);
   const otherUrls = [...config.publicUrls].filter(([id]) => id !== config.nodeId);
@@ -54,6 +59,7 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
     checkDatabase(config.databaseUrl, config.timings.databaseTimeoutMs),
     checkEachServer(config.databaseUrl, config.timings.databaseTimeoutMs),
     checkDatabaseHolder(input, config),
+    ofApp,
     ...others.map(([id, address]) => checkPeer(id, address, config)),
     ...otherUrls.map(([id, url]) => checkClock(id, url)),
   ]);
@@ -61,6 +67,22 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
     warning('CONFIG', config.nodeId, { message, advice: 'correct the setting, or remove it' }),
   );
   return [fine('CONFIG', config.nodeId, 'can be used'), ...unknown, ...ignored, ...findings.flat()];
+}
+
+/** Checks the schema, and what its pictures need. */
+async function checkApp(config: Config): Promise<readonly Finding[]> {
+  try {
+    return await Promise.all(pictureChecks(config, readNodeSchema(config.schema).declarations).map(checkPictures));
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    return [problem('CONFIG', 'schema', { message: error.message, advice: 'correct it, then run doctor again' })];
+  }
+}
+
+async function checkPictures({ part, message, advice, run }: PictureCheck): Promise<Finding> {
+  const cause = await run();
+  if (cause === null) return fine('PICTURES', part, 'works');
+  return problem('PICTURES', part, { message: `${message} (${cause})`, advice });
 }
 
 /** Checks whether the node could listen at this address. If it already runs there, that is fine. Leaves nothing open. */
@@ -338,7 +360,7 @@ export async function checkDatabaseHolder(input: ConfigInput, config: Config): P
 }
 
 /**
- * Checks whether the node at this address accepts the cluster secret. The doctor uses its own node name, so that it repaths no link
+ * Checks whether the node at this address accepts the cluster secret. The doctor uses its own node name, so that it replaces no link
  * between two nodes. It says that it belongs to no cluster yet, so that it may do nothing but authenticate. Waits three seconds at most.
  */
 async function checkPeer(id: string, address: PeerAddress, config: Config): Promise<Finding> {
@@ -415,7 +437,16 @@ function shakeHands(to: NodeId, address: PeerAddress, config: Config): Promise<C
 /** The result of one check. `code` is stable. `advice` explains how to fix the problem; null if there is none. */
 export interface Finding {
   readonly level: 'ok' | 'warning' | 'problem';
-  readonly code: 'CONFIG' | 'PORT' | 'DISK_ACCESS' | 'DISK_SPACE' | 'DISK_SPEED' | 'DATABASE' | 'PEER' | 'CLOCK';
+  readonly code:
+    | 'CONFIG'
+    | 'PORT'
+    | 'DISK_ACCESS'
+    | 'DISK_SPACE'
+    | 'DISK_SPEED'
+    | 'DATABASE'
+    | 'PICTURES'
+    | 'PEER'
+    | 'CLOCK';
   /** The checked address, folder or node. */
   readonly subject: string;
   readonly message: string;

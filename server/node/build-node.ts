@@ -275,6 +275,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
 function statsOf(service: InstafaceNode, config: Config, { archive, links, options }: Parts): MetricSources {
   return {
     cache: service.cacheStats,
+    cacheFill: service.cacheFill,
     log: () => {
       const { role, ...report } = service.report();
       return { ...report, leading: role === 'LEADER', hasQuorum: service.hasQuorum() };

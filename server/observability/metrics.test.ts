@@ -41,6 +41,7 @@ const quiet: MetricSources = {
   }),
   links: () => [],
   database: () => ({ available: false, materializedIndex: 5, behind: 3 }),
+  cacheFill: () => null,
   certificate: () => ({ endMs: null }),
   disk: () => null,
   archive: () => null,

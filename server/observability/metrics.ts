@@ -46,6 +46,8 @@ export function createMetrics(options: MetricsOptions) {
     database: databaseMetrics(registry),
     /** Connects the stats that are only read on request. Call it once, when the parts of the node exist. */
     expose: (sources: MetricSources): void => exposeSources(registry, sources),
+    exposePictures: (read: () => StatsOf<typeof ofPictures, boolean | null>): void =>
+      exposeStats(registry, ofPictures, read),
   };
 }
 
@@ -298,6 +300,11 @@ const ofArchive = {
   gapMs: ['instaface_archive_last_gap_seconds', 'Unix time at which this node last found a gap in its archive', 1_000],
 } as const satisfies MetricTable;
 
+const ofPictures = {
+  decoder: ['instaface_picture_decoder_available', '1 while this node can decode pictures; absent if the app has none'],
+  store: ['instaface_picture_store_writable', '1 while this node can store large pictures; absent if it need not'],
+} as const satisfies MetricTable;
+
 export type DiskStats = StatsOf<typeof ofDisk>;
 
 export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {
@@ -310,6 +317,8 @@ export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {
 /** Functions that read the stats of the node's parts. They are called only when `/metrics` is requested, and cost nothing until then. */
 export interface MetricSources {
   readonly cache: () => StatsOf<typeof ofCache>;
+  /** Null: it is not known. Gateway threads do not report it, since their caches are equally large. */
+  readonly cacheFill: () => number | null;
   readonly log: () => StatsOf<Omit<typeof ofLog, 'repairing'>, number | boolean> & { readonly repairing?: boolean };
   readonly links: () => readonly { readonly to: string; readonly open: boolean; readonly roundTripMs: number | null }[];
   /** `available`: null unless this node leads. */
@@ -325,6 +334,8 @@ export interface MetricSources {
 /** Registers gauges and counters that read the parts of the node at each scrape. */
 function exposeSources(registry: Registry, sources: MetricSources): void {
   exposeStats(registry, ofCache, sources.cache);
+  const fillHelp = 'How much of its space in the cache the graph takes; 1 if it has outgrown the cache';
+  exposeValue(registry, 'instaface_cache_fill_ratio', fillHelp, sources.cacheFill);
   exposeStats(registry, ofLog, () => ({ repairing: false, ...sources.log() }));
   exposeStats(registry, ofDatabase, sources.database);
   exposeStats(registry, ofCertificate, sources.certificate);

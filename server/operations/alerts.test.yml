@@ -176,3 +176,29 @@ tests:
         eval_time: 20m
         exp_samples: [{ value: 1, labels: '{alertname="InstafaceArchiveGap"}' }]
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }
+  - name: the decoder and the store of pictures are reported until they work
+    interval: 1m
+    input_series:
+      - { series: 'instaface_picture_decoder_available{cluster="c", node="n1"}', values: '0x5 1x20' }
+      - { series: 'instaface_picture_store_writable{cluster="c", node="n1"}', values: '1x9 0x5 1x10' }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafacePictureDecoderFails"}' }]
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 14m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafacePictureStoreFails"}' }]
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [] }
+  - name: a growing graph is reported before and after it outgrows the cache
+    interval: 1m
+    input_series:
+      - { series: 'instaface_cache_fill_ratio{cluster="c", node="n1"}', values: '0.7x9 0.8x9 1x9 0.5x9' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 19m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceCacheNearlyFull"}' }]
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 29m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceCacheOutgrown"}' }]
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 35m, exp_samples: [] }

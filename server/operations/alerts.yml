@@ -86,3 +86,31 @@ groups:
         annotations:
           summary: 'The archive of {{ $labels.node }} lacks commits.'
           action: Make a backup, unless another node has archived them. The log of the node names them (ARCHIVE_GAP).
+      - alert: InstafacePictureDecoderFails
+        expr: instaface_picture_decoder_available == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.node }} cannot decode pictures.'
+          action: Install the optional package sharp for its platform.
+      - alert: InstafacePictureStoreFails
+        expr: instaface_picture_store_writable == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.node }} cannot store large pictures.'
+          action: Check that INSTAFACE_PICTURE_STORE is set, is writable and has space. `instaface doctor` and the log name the cause.
+      - alert: InstafaceCacheNearlyFull
+        expr: instaface_cache_fill_ratio >= 0.75 < 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The graph takes {{ $value | humanizePercentage }} of its space in the cache of {{ $labels.node }}. From 90% on, it does not fit after a restart.'
+          action: Raise INSTAFACE_CACHE_BYTES_MAX, up to a third of the node's memory (docs/scaling.md).
+      - alert: InstafaceCacheOutgrown
+        expr: instaface_cache_fill_ratio >= 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The graph has outgrown the cache of {{ $labels.node }}, so more reads need the database.'
+          action: Raise INSTAFACE_CACHE_BYTES_MAX, up to a third of the node's memory (docs/scaling.md). If reads are fast enough, silence this alert.

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createTcpServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
@@ -39,6 +40,24 @@ test('an invalid setting and a misspelt variable are reported with advice', asyn
   const findings = await examineWith({ port: 'http' }, { INSTAFACE_TYPO: '1' });
   expect(troubles(findings)).toEqual(['problem CONFIG', 'warning CONFIG']);
   expect(findings.every(({ advice }) => advice !== null)).toBe(true);
+});
+
+/** The levels of the findings about the pictures of an app with this property. */
+async function pictureLevels(property: string, env: Readonly<Record<string, string>>): Promise<readonly string[]> {
+  const schema = join(testFolder(), 'instaface.graphql');
+  writeFileSync(schema, `type Note @entity { ${property} }`);
+  const findings = await examineWith({ schema }, { INSTAFACE_SOCIAL: '0', ...env });
+  return findings.flatMap(({ code, subject, level }) =>
+    code === 'PICTURES' || subject === 'schema' ? `${subject} ${level}` : [],
+  );
+}
+
+test('a store that cannot be written is a problem only for an app with pictures', async () => {
+  const env = { INSTAFACE_PICTURE_STORE: join(testFolder(), 'file') };
+  writeFileSync(env.INSTAFACE_PICTURE_STORE, '');
+  expect(await pictureLevels('photo: Picture', env)).toEqual(['decoder ok', 'store problem']);
+  expect(await pictureLevels('text: String', env)).toEqual([]);
+  expect(await pictureLevels('text: Unknown', env)).toEqual(['schema problem']);
 });
 
 test('a port that another process uses is a problem', async () => {

@@ -158,6 +158,13 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     });
   }
 
+  /** How much of its space in the cache the graph takes: 1 if it does not fit. Null: it has not been preloaded. */
+  get cacheFill(): number | null {
+    const { cache } = this.#options;
+    if (cache.coverage.isWhole) return cache.filledShare;
+    return this.#preloader?.isLoading === false ? 1 : null;
+  }
+
   /** The state of the cache, for metrics. */
   get cacheStats() {
     const { cache } = this.#options;

@@ -7,6 +7,9 @@ import { WorkQueue } from './store/work-queue.ts';
 const program = join(import.meta.dirname, `decoder-process${extname(import.meta.filename)}`);
 const taskMsMax = 60_000;
 const idleMsMax = 30_000;
+/** A process that fails is replaced at this age, since only a new one finds a package that was installed meanwhile. */
+const failingMsMax = 10_000;
+const onePixelGif = 'R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
 
 /**
  * Decodes one picture at a time in a child process, which runs only while it is needed. In the process of the node, native code that crashes on a file would end
@@ -15,6 +18,7 @@ const idleMsMax = 30_000;
 class Decoder {
   readonly #queue = new WorkQueue();
   #child: ChildProcess | null = null;
+  #startedMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #onAnswer: ((answer: DecoderAnswer) => void) | null = null;
 
@@ -29,12 +33,19 @@ class Decoder {
       });
       this.#onAnswer = null;
       this.#endAfter(child, idleMsMax).unref();
-      if ('code' in answer) throw new GraphError(answer.code, answer.message);
-      return answer;
+      if (!('code' in answer)) return answer;
+      if (answer.code === 'PICTURES_UNAVAILABLE' && performance.now() - this.#startedMs > failingMsMax) this.stop();
+      throw new GraphError(answer.code, answer.message);
     });
   }
 
+  /** Ends the process. The next task starts a new one. */
+  stop(): void {
+    if (this.#child !== null) this.#end(this.#child);
+  }
+
   #start(): ChildProcess {
+    this.#startedMs = performance.now();
     // It gets none of the node's secrets. It ends with the node, since then its channel closes.
     const child = spawn(process.execPath, [program], {
       // Under Yarn's Plug'n'Play, Node finds sharp only with these options.
@@ -66,3 +77,9 @@ class Decoder {
 }
 
 export const decoder = new Decoder();
+
+/** Decodes a picture in a new process, so that waiting uploads do not count as a failure. Rejects with GraphError. */
+export async function tryDecoder(): Promise<void> {
+  const fresh = new Decoder();
+  await fresh.decode({ input: Buffer.from(onePixelGif, 'base64'), size: 'tiny' }).finally(() => fresh.stop());
+}

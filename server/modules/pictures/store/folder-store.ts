@@ -1,9 +1,12 @@
-import { copyFile, open, rename, rm, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { access, constants, copyFile, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncFolder } from '#consensus/storage/disk.ts';
 import type { ObjectStore, StoredObject } from './object-store.ts';
 import { withScratchFile } from './scratch-folder.ts';
 import { WorkQueue } from './work-queue.ts';
+
+const unfinishedFolder = '.unfinished';
 
 export class FolderStore implements ObjectStore {
   readonly #folder: string;
@@ -28,7 +31,7 @@ export class FolderStore implements ObjectStore {
       // The folder itself may be new.
       await syncFolder(dirname(this.#folder));
     };
-    return this.#writes.run(() => withScratchFile(join(this.#folder, '.unfinished'), write));
+    return this.#writes.run(() => withScratchFile(join(this.#folder, unfinishedFolder), write));
   }
 
   async get(name: string): Promise<StoredObject | null> {
@@ -47,4 +50,23 @@ export class FolderStore implements ObjectStore {
   remove(name: string): Promise<void> {
     return rm(join(this.#folder, name), { force: true });
   }
+}
+
+/** Rejects if a store in this folder could not be written. It creates no folder, since `doctor` may run as another user. */
+export async function tryFolder(folder: string): Promise<void> {
+  for (const each of [folder, join(folder, unfinishedFolder)]) {
+    const file = join(each, `${Date.now()}-${randomUUID()}`);
+    try {
+      await writeFile(file, 'probe').catch((error: NodeJS.ErrnoException) => tryParent(each, error));
+    } finally {
+      await rm(file, { force: true });
+    }
+  }
+}
+
+/** A missing folder is fine if it can be created. */
+async function tryParent(folder: string, error: NodeJS.ErrnoException): Promise<void> {
+  const parent = dirname(folder);
+  if (error.code !== 'ENOENT' || parent === folder) throw error;
+  await access(parent, constants.W_OK).catch((next: NodeJS.ErrnoException) => tryParent(parent, next));
 }

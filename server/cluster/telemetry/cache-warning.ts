@@ -1,0 +1,13 @@
+/** A start preloads at most nine tenths of the cache, so this leaves the graph a fifth to grow. `alerts.yml` has it too. */
+const nearlyFull = 0.75;
+
+/** A warning if the graph is about to outgrow the cache, or has; else null. `fill`: see `ReadView.cacheFill`. */
+export function cacheWarning(fill: number | null, cacheBytes: number): string | null {
+  if (fill === null || fill < nearlyFull) return null;
+  const cache = `the cache of ${Math.round(cacheBytes / 2 ** 20)} MiB`;
+  const state =
+    fill < 1
+      ? `the graph will soon outgrow ${cache}`
+      : `the graph has outgrown ${cache}, so more reads need the database`;
+  return `${state}: raise INSTAFACE_CACHE_BYTES_MAX, up to a third of the node's memory (docs/scaling.md)`;
+}

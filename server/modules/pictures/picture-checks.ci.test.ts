@@ -1,0 +1,43 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from 'vitest';
+import { readConfig } from '#server/config/read-config.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
+import { pictureChecks } from './picture-checks.ts';
+
+const flags = { id: 'n1' };
+
+test.each([
+  { social: false, accounts: true, property: 'text: String', parts: [] },
+  { social: true, accounts: false, property: 'text: String', parts: ['decoder'] },
+  { social: true, accounts: false, property: 'photo: Picture', parts: ['decoder', 'store'] },
+  { social: false, accounts: false, property: 'photos: [PrivatePicture!]', parts: ['decoder', 'store'] },
+])('without a store, $property needs $parts (social: $social)', async ({ property, parts, social, accounts }) => {
+  const schema = { ...readConfig({ flags, env: {} }).schema, social, ...(accounts && { accounts }) };
+  const types = `type Note @entity(key: "name") ${accounts ? '@subject' : ''} { name: String! ${property} }`;
+  const checks = pictureChecks({ schema }, readNodeSchema(schema, types).declarations);
+  expect(checks.map(({ part }) => part)).toEqual(parts);
+  for (const { run } of checks.slice(1)) expect(await run()).toContain('Note.photo');
+});
+
+test('the check of a bucket names the cause of a failure, and removes what it writes', async () => {
+  let isDenied = true;
+  const objects = new Map<string, string | undefined>();
+  await using bucket = createServer((request, response) => {
+    objects.set(request.url?.split('?')[0] ?? '', request.method);
+    const denial = '<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>';
+    request.resume().on('end', () => response.writeHead(isDenied ? 403 : 200).end(isDenied ? denial : ''));
+  }).listen(0, '127.0.0.1');
+  await once(bucket, 'listening');
+  const env = {
+    INSTAFACE_PICTURE_STORE: `s3://photos?endpoint=http://127.0.0.1:${(bucket.address() as AddressInfo).port}`,
+    AWS_ACCESS_KEY_ID: 'id',
+    AWS_SECRET_ACCESS_KEY: 'key',
+  };
+  const [, check] = pictureChecks(readConfig({ flags, env }), readNodeSchema().declarations);
+  expect(await check?.run()).toBe('s3://photos/: Access Denied');
+  isDenied = false;
+  expect(await check?.run()).toBeNull();
+  expect([...objects.values()]).toEqual(['DELETE']);
+});

@@ -1,0 +1,81 @@
+/** Checks whether a node can take pictures, for `doctor` and for the health of a running node. */
+import { randomUUID } from 'node:crypto';
+import type { Config, PictureStoreAddress } from '#server/config/config.ts';
+import { describePictureStore } from '#server/config/picture-settings.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { tryDecoder } from './decoder.ts';
+import { tryFolder } from './store/folder-store.ts';
+import { openObjectStore } from './store/open-object-store.ts';
+import { pictureKinds } from './stored-pictures.ts';
+
+export interface PictureCheck {
+  readonly part: 'decoder' | 'store';
+  /** What a failure means. Everybody may read it, so it names no path or host. */
+  readonly message: string;
+  readonly advice: string;
+  /** Resolves to the cause of a failure, which is for operators only, or to null. Never rejects. */
+  readonly run: () => Promise<string | null>;
+}
+
+/** The web client makes these pictures small, so they need no store. */
+const builtInProperties: ReadonlySet<string> = new Set(['User.picture', 'Status.pictures']);
+
+/** The checks that an app needs: none if it has no pictures. */
+export function pictureChecks(
+  { pictures, schema }: Pick<Config, 'pictures' | 'schema'>,
+  { entities }: Declarations,
+): readonly PictureCheck[] {
+  const names = [...entities].flatMap(([type, { properties }]) =>
+    [...properties.values()].flatMap(({ kind, name }) => (pictureKinds.has(kind) ? `${type}.${name}` : [])),
+  );
+  if (names.length === 0) return [];
+  if (pictures !== undefined) return [decoderCheck, storeCheck(pictures.store)];
+  const own = names.filter((name) => !(schema.social && builtInProperties.has(name)));
+  return own.length === 0 ? [decoderCheck] : [decoderCheck, missingStore(own)];
+}
+
+const decoderCheck: PictureCheck = {
+  part: 'decoder',
+  message: 'pictures cannot be decoded',
+  advice: 'install the optional package sharp for this platform',
+  run: () => tryDecoder().then(() => null, messageOf),
+};
+
+function missingStore(properties: readonly string[]): PictureCheck {
+  return {
+    part: 'store',
+    message: 'large pictures are refused, since there is no store for them',
+    advice: 'give all nodes the same INSTAFACE_PICTURE_STORE',
+    run: async () => `the schema has pictures in ${properties.join(', ')}`,
+  };
+}
+
+function storeCheck(address: PictureStoreAddress): PictureCheck {
+  const tryStore = address.kind === 'folder' ? () => tryFolder(address.path) : bucketProbe(address);
+  return {
+    part: 'store',
+    message: 'the store of large pictures cannot be written',
+    advice: 'check INSTAFACE_PICTURE_STORE, its rights and its free space',
+    run: () =>
+      tryStore().then(
+        () => null,
+        (error: unknown) => `${describePictureStore(address)}: ${messageOf(error)}`,
+      ),
+  };
+}
+
+/** Returns a function that writes and removes an object. The name stays, so failed removals leave only one. */
+function bucketProbe(address: PictureStoreAddress): () => Promise<void> {
+  const name = `.probe-${randomUUID()}`;
+  const store = openObjectStore(address, (cause) => {
+    throw cause;
+  });
+  return async () => {
+    await store.put(name, Buffer.from(name));
+    await store.remove(name);
+  };
+}
+
+function messageOf(error: unknown): string {
+  return (error instanceof Error && error.message) || String(error);
+}

@@ -1,0 +1,52 @@
+import type { Log } from '#server/observability/logger.ts';
+import type { PictureCheck } from './picture-checks.ts';
+
+/** A node that starts has more urgent work. */
+const firstPauseMs = 5_000;
+/** A check of the decoder starts a process, so it runs less often. */
+const pausesMs = {
+  decoder: { passed: 3_600_000, failed: 30_000 },
+  store: { passed: 60_000, failed: 5_000 },
+};
+
+/** Repeats the checks of pictures while a node runs, so that operators learn of a failure before an upload fails. */
+export class PictureWatch {
+  readonly #log: Pick<Log, 'info' | 'warn'>;
+  readonly #timers = new Map<PictureCheck, NodeJS.Timeout>();
+  readonly #passed = new Map<PictureCheck, boolean>();
+
+  constructor(checks: readonly PictureCheck[], log: Pick<Log, 'info' | 'warn'>) {
+    this.#log = log;
+    for (const check of checks) this.#runAfter(check, firstPauseMs);
+  }
+
+  warnings(): readonly string[] {
+    return [...this.#passed].flatMap(([{ message, advice }, passed]) => (passed ? [] : `${message}: ${advice}`));
+  }
+
+  /** Whether each part works. Null: the app does not need it, or it has not been checked yet. */
+  stats(): Record<PictureCheck['part'], boolean | null> {
+    const byPart = new Map([...this.#passed].map(([{ part }, passed]) => [part, passed]));
+    return { decoder: byPart.get('decoder') ?? null, store: byPart.get('store') ?? null };
+  }
+
+  stop(): void {
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+    this.#timers.clear();
+  }
+
+  #runAfter(check: PictureCheck, ms: number): void {
+    this.#timers.set(check, setTimeout(() => void this.#run(check), ms).unref());
+  }
+
+  async #run(check: PictureCheck): Promise<void> {
+    const reason = await check.run();
+    if (!this.#timers.has(check)) return;
+    const passed = reason === null;
+    const hadPassed = this.#passed.get(check) ?? true;
+    if (hadPassed && !passed) this.#log.warn({ code: 'PICTURES_UNAVAILABLE', reason }, check.message);
+    if (passed && !hadPassed) this.#log.info({}, `the ${check.part} of pictures works again`);
+    this.#passed.set(check, passed);
+    this.#runAfter(check, pausesMs[check.part][passed ? 'passed' : 'failed']);
+  }
+}
