@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { LogIndex } from '#server/graph/identifiers.ts';
 import { serverUrls } from '#server/graph/server-urls.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import { sqliteFileOf, engineAt, storeProbe, type OpenStoreOptions } from './open-store.ts';
 import { FileHolders } from './sqlite/file-holders.ts';
-import { ensureTables } from './tables.ts';
+import { ensureTables, presentTables } from './tables.ts';
 import { LockWait, type Engine } from './engine.ts';
 import { parseMysqlUrl } from './mysql/mysql-address.ts';
 import { listSessions, serverKind } from './mysql/mysql-engine.ts';
@@ -97,11 +98,18 @@ async function checkNoSessionsOn(url: string, timeoutMs: number): Promise<void> 
 }
 
 async function giveTo(engine: Engine, old: MaterializedMark, next: Omit<MaterializedMark, 'owner'>): Promise<void> {
-  if (await withoutLocks(() => replaceMark(engine.db, old, next))) return;
+  if (await withoutLocks(() => replaceMark(engine.db, old, next)))
+    return withoutLocks(() => keepIndexes(engine, old.index, next.index));
   throw new StoreError(
     'fenced',
     `the database has changed since ${old.index} of term ${old.epoch}: a node is writing to it; stop the cluster first`,
   );
+}
+
+/** Migrations that were up to date stay so at the index of the new log. Otherwise its first leader would build all indexes again. */
+async function keepIndexes({ db, flavour }: Engine, old: LogIndex, next: LogIndex): Promise<void> {
+  if ((await presentTables(db, flavour)).has('migration'))
+    await db.updateTable('migration').set({ log_index: next }).where('log_index', '=', old).execute();
 }
 
 async function withoutLocks<Result>(act: () => Promise<Result>): Promise<Result> {

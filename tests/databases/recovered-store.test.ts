@@ -11,12 +11,14 @@ import { NodeDisk } from '#consensus/storage/disk.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { gapEntries } from '#server/graph/cluster-identity.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
+import type { GraphStore } from '#server/graph/store-port.ts';
 import { recoverCommand, restoreCommand } from '#server/command-line/database-commands.ts';
 import { recover, type RecoverOptions } from '#server/node/recover.ts';
 import { backUpStore, markAt } from '#server/store/backup-store.ts';
 import { openRecoveredStore } from '#server/store/recovered-store.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
 
@@ -62,6 +64,30 @@ await describeEveryStore('a recovered database', (databases) => {
       const claim = { ...claimOf(6), cluster: plan.newCluster };
       expect(await store.claim(claim)).toMatchObject({ index: plan.startIndex, term: 5, epoch: 6 });
     });
+  });
+
+  it.each([
+    ['keeps an index that was up to date', false, 0],
+    ['builds an index again that a leader with another schema has not kept up to date', true, 1],
+  ])('%s', async (_, isOutdated, builds) => {
+    const url = databases.freshUrl();
+    const backfill = vi.fn(() => Promise.resolve({ rows: [], position: null }));
+    const migrations = [{ name: 'index', tables: {}, backfill }];
+    const write = (index: number) => async (store: GraphStore) => {
+      await store.claim(owner);
+      await store.materialize({ ...owner, after: at(index - 1), entries: [entryWith(index, [])] });
+    };
+    await withStore(url, write(1), { migrations });
+    if (isOutdated) await withStore(url, write(2));
+    const plan = (await recover(recovery(url))) ?? expect.fail('it was confirmed');
+    // Migrations run in order, so a new one shows when those before it are done.
+    const last = { name: 'last', tables: {}, backfill: vi.fn(() => Promise.resolve({ rows: [], position: null })) };
+    const lead = async (store: GraphStore): Promise<void> => {
+      await store.claim({ ...claimOf(6), cluster: plan.newCluster });
+      await waitFor('the migrations', () => last.backfill.mock.calls.length > 0);
+    };
+    await withStore(url, lead, { migrations: [...migrations, last] });
+    expect(backfill).toHaveBeenCalledTimes(builds);
   });
 
   it('cannot be taken over while its owner writes', async () => {
