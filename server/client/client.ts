@@ -70,7 +70,7 @@ export interface ClientOptions {
   readonly addsKeys?: boolean | undefined;
   /** Whether to take an answer some of whose fields have failed for the moment. Default: false, it is asked for again. */
   readonly takesPartial?: boolean | undefined;
-  /** Whether to leave a node that has lost the cluster. Default: true. False is for pages that show the state of the node. */
+  /** Whether to leave a node that has lost the cluster, or that warms up. Default: true. False is for pages that show the state of the node. */
   readonly leavesSilent?: boolean | undefined;
   /** Called for each WebSocket, with the payload of its acknowledgement, which has the role of the token. */
   readonly onOpen?: ((acknowledged: unknown) => void) | undefined;
@@ -347,6 +347,7 @@ export class Client implements Operations {
       const { kind } = connection.state;
       // This node answers, and the one in use may have lost the cluster. With a WebSocket, the connection notices that itself.
       if (!error && (kind === 'waiting' || (kind === 'idle' && attempt > 1))) connection.move(endpoint);
+      if (reportOf(result).warming === true) connection.avoid(origin);
       if (!error || (takesPartial && hasFields(result))) return result;
       const { code, logTimeMs, retryAfterSeconds } = error.extensions;
       if (!hasFailed && (code === 'NO_ANSWER' || code === 'OUTCOME_UNKNOWN')) unanswered.key = key;

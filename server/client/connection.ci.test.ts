@@ -98,6 +98,19 @@ test('a node that has lost the cluster is left, unless the client wants to watch
   await expect.poll(() => anyhow.connection.state).toMatchObject({ kind: 'live', endpoint: { nodeId: 'n3' } });
 });
 
+test('a node that warms up is left, unless no other one answers', async () => {
+  const replies = [{ body: { data: { done: true }, extensions: { instaface: { warming: true } } } }];
+  const [cold, warm] = [await scriptedNode('n1', { warming: true, replies }), await scriptedNode('n2')];
+  const client = connect([cold.url, warm.url]);
+  onTestFinished(() => client.close());
+  for (let nth = 0; nth < 3; nth++) await client.query('{ done }');
+  expect([cold.requests.length, warm.requests.length]).toEqual([1, 2]);
+  const { connection } = follow([cold.url, warm.url]);
+  await expect.poll(() => connection.state).toMatchObject({ kind: 'live', endpoint: { nodeId: 'n2' } });
+  warm.stop();
+  await expect.poll(() => connection.state).toMatchObject({ kind: 'live', endpoint: { nodeId: 'n1' } });
+});
+
 test('at a cluster that was started anew, nothing is expected of the old log', async () => {
   const [old, anew] = [await scriptedNode('n1'), await scriptedNode('n1', { cluster: 'c2' })];
   const { received } = follow([old.url, anew.url]);

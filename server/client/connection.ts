@@ -10,6 +10,7 @@ export interface NodeReport {
   readonly index?: string;
   /** Time since the node last heard from a leader. Null: never. */
   readonly leaderHeardMs?: number | null;
+  readonly warming?: boolean;
   /** The commit that an event belongs to. */
   readonly commit?: string;
   /** In a pong: the answers that the live queries have got include all commits up to this one. */
@@ -70,7 +71,7 @@ interface Message {
 }
 
 export interface ConnectionOptions {
-  /** Whether to leave a node that has lost the cluster. */
+  /** Whether to leave a node that has lost the cluster, or that warms up. */
   readonly leavesSilent: boolean;
   /** `isRefused`: a node has refused the last token. */
   readonly token: (isRefused: boolean) => Promise<string | null>;
@@ -122,6 +123,8 @@ export class Connection {
   #lastId = 0;
   #cluster: string | null = null;
   #seen = 0;
+  /** The node that was last left because it warmed up. */
+  #avoided: string | null = null;
   /** Whom the token of the WebSocket stands for, and the last token of a request (`holderOf`). Undefined: there was none yet. */
   #socketHolder: string | null | undefined;
   #lastHolder: string | null | undefined;
@@ -210,6 +213,25 @@ export class Connection {
   /** Moves to the next node, unless `origin` is no longer in use. */
   leave(origin: string): void {
     if (origin === this.origin && this.#state.kind !== 'waiting') this.#lose();
+  }
+
+  /** Call it when a node answers a request while it warms up. Further requests go to the next node, and running ones go on. */
+  avoid(origin: string): void {
+    if (this.#state.kind === 'idle' && this.#avoids(origin))
+      this.#set({ ...this.#state, endpoint: this.after(origin) });
+  }
+
+  /** A client that comes back to the node stays, since it may not reach the others. */
+  #avoids(origin: string): boolean {
+    if (
+      !this.#options.leavesSilent ||
+      origin !== this.origin ||
+      origin === this.#avoided ||
+      this.#endpoints.length === 1
+    )
+      return false;
+    this.#avoided = origin;
+    return true;
   }
 
   move(endpoint: Endpoint): void {
@@ -324,6 +346,7 @@ export class Connection {
     const report = (payload as { readonly instaface?: NodeReport } | null)?.instaface ?? {};
     const { cluster, node = this.#state.endpoint.nodeId, index, shown = 0, leaderHeardMs = 0 } = report;
     const isSilent = leaderHeardMs === null || leaderHeardMs > silentMsMax;
+    if (report.warming === true && this.#avoids(this.origin)) return this.#lose();
     // If all nodes are silent, the last one is as good as any.
     if (isSilent && this.#options.leavesSilent && this.#failures < this.#endpoints.length - 1) return this.#lose();
     this.#failures = 0;

@@ -1,17 +1,20 @@
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import { delay } from '#consensus/collections/timer-clock.ts';
+import { isMember } from '#consensus/core/state/configuration.ts';
 import { checkMessage } from '#consensus/driver/check-message.ts';
 import { isBootstrapRequest, type BootstrapRequest, type BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import type { Channel, Payload } from '#consensus/transport/links.ts';
+import type { UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { LeaderTask } from './leader/background-work.ts';
 import { readMemberAddress } from './membership/address-book.ts';
 import { isEventsRequest } from './protocol/event-protocol.ts';
 import { isReadByParts, type OnEntry } from './read-view/applier.ts';
-import type { MemberCalls } from './read-view/remote-member.ts';
+import type { MemberCalls, ReadViewCalls } from './read-view/remote-member.ts';
 import { ReadViewFeed, SharedEntries, type ReadViewFeedOptions } from './read-view/read-view-feed.ts';
+import type { WarmUpProgress } from './read-view/warm-up.ts';
 import { CommittedBefore, bestSuccessor, nodeRoleOf, type RaftStatusWatch } from './raft-status.ts';
 import type {
   ClusterEventsOptions,
@@ -24,12 +27,14 @@ import type {
 } from './node-service.ts';
 import { appWarnings, functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
 import { cacheWarning } from './telemetry/cache-warning.ts';
+import { isIndexesRequest } from './protocol/index-protocol.ts';
 import { isProbeRequest } from './protocol/monitor-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
 import { buildParts, type NodeParts } from './node-parts.ts';
 import { logRepairs } from './telemetry/own-events.ts';
 import { collectFunctionLines, isFunctionLinesRequest } from './telemetry/function-lines.ts';
+import { WarmWait } from './telemetry/warm-wait.ts';
 
 /** How long a stopping leader may take to hand over. */
 const handOverMsMax = 800;
@@ -37,6 +42,16 @@ const handOverMsMax = 800;
 const lastWriteMsMax = 1_000;
 /** How much of the log may wait for a read view in another thread, as a part of the memory for its cache. */
 const unappliedShare = 1 / 4;
+/** How many of its indexes a node names to a starting one. */
+const namedIndexesMax = 20_000;
+const threadStarts: WarmUpProgress = { text: 'a gateway thread is starting', isStalled: false };
+
+/** A read view in another thread. */
+interface Thread {
+  readonly readView: ReadViewCalls;
+  /** Null: its cache is warm. */
+  progress: WarmUpProgress | null;
+}
 
 /**
  * One node, which consists of the log, the cache, the database and the links. `node-parts.ts` builds its parts; this class passes them what
@@ -49,9 +64,11 @@ export class InstafaceNode implements NodeService {
   readonly #parts: NodeParts;
   readonly #startedWith: LogIndex;
   readonly #committedBefore: CommittedBefore;
+  readonly #warmWait: WarmWait;
   #hasBeenReady = false;
+  #isWarming = false;
   /** Read views in other threads, which follow this member. */
-  readonly #feeds = new Set<ReadViewFeed>();
+  readonly #feeds = new Map<ReadViewFeed, Thread>();
   readonly #shared = new SharedEntries();
   readonly #warningPauses = new LogPauses();
 
@@ -82,10 +99,16 @@ export class InstafaceNode implements NodeService {
   readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
 
   constructor(options: InstafaceNodeOptions) {
-    const { links, log, metrics } = options;
+    const { config, links, log, metrics, threadCount = 0 } = options;
     this.nodeId = links.self;
     this.#options = options;
     this.#committedBefore = new CommittedBefore(options.clock);
+    this.#warmWait = new WarmWait({
+      ...options,
+      waitMsMax: config.timings.warmUpMsMax,
+      progress: () => this.#warmUpProgress(),
+      others: () => this.#parts.monitor.reachableReports(),
+    });
     this.#raft = options.raft({
       events: this.#events(),
       send: (message) => this.#parts.ownEvents.onMessage(message, links.send(message.to, 'raft', message)),
@@ -96,6 +119,10 @@ export class InstafaceNode implements NodeService {
       onNoted: (...entry) => this.#onNoted(...entry),
       onRestart: (mark) => this.#onRestart(mark),
       problems: () => this.#problems(),
+      isWarm: () => this.#hasBeenReady && this.#warmUpProgress() === null,
+      onWarm: () => this.#onWarm(),
+      // Beside gateway threads, this read view answers no queries.
+      wantedIndexes: async () => (threadCount > 0 ? [] : this.#wantedIndexes()),
       monitor: () => this.#parts.monitor,
     });
     this.#startedWith = this.#raft.status().lastIndex;
@@ -142,11 +169,12 @@ export class InstafaceNode implements NodeService {
   }
 
   /** Lets a read view in another thread follow this member. `name`: what the leader calls it. */
-  feed(options: Pick<ReadViewFeedOptions, 'readView' | 'name' | 'onHung'>): {
+  feed(options: Pick<ReadViewFeedOptions, 'name' | 'onHung'> & Pick<Thread, 'readView'>): {
     readonly calls: MemberCalls;
     readonly stop: () => void;
   } {
     const { cache, clock, config, ended, links } = this.#options;
+    const thread: Thread = { readView: options.readView, progress: threadStarts };
     const feed = new ReadViewFeed({
       ...options,
       raft: this.#raft,
@@ -154,12 +182,17 @@ export class InstafaceNode implements NodeService {
       service: this,
       horizon: () => cache.tail.horizon,
       answer: (...request) => this.#onRequest(...request),
+      wantedIndexes: () => this.#wantedIndexes(),
+      onWarmUp: async (progress) => {
+        thread.progress = progress;
+        if (progress === null) this.#onWarm();
+      },
       shared: this.#shared,
       unappliedBytesMax: config.limits.cacheBytesMax * unappliedShare,
       clock,
       ended,
     });
-    this.#feeds.add(feed);
+    this.#feeds.set(feed, thread);
     const stop = (): void => {
       this.#feeds.delete(feed);
       feed.stop();
@@ -195,21 +228,27 @@ export class InstafaceNode implements NodeService {
   health(): NodeHealth {
     const { cache, clusterId, links } = this.#options;
     const { readView, schemaChanges } = this.#parts;
+    const [status, database] = [this.#raft.status(), this.#databaseTrouble()];
+    const isFollowing = status.leader !== null && links.isPlugged() && isMember(status.configuration, this.nodeId);
+    const canLoad = isFollowing && (database === null || database.effect === 'delays');
     const health = healthOf({
       id: this.nodeId,
       cluster: clusterId,
-      status: this.#raft.status(),
+      status,
       startedWith: this.#startedWith,
       committedBefore: this.#committedBefore.index,
       appliedIndex: cache.appliedIndex,
       materializedIndex: this.#parts.retention.materialized,
       isPlugged: links.isPlugged(),
       links: links.states(),
-      database: this.#databaseTrouble(),
+      database,
       // A node that has been ready stays ready while a changed schema rewrites stored keys or computes properties.
       isAdaptingData: !this.#hasBeenReady && schemaChanges.isBusy,
+      warming: this.#hasBeenReady ? null : this.#warmWait.reason(canLoad),
       warnings: [...readView.schema.warnings, ...this.#warnings()],
     });
+    if (health.ready && !this.#hasBeenReady) this.#warmWait.onReady();
+    this.#isWarming = health.warming === true;
     this.#hasBeenReady ||= health.ready;
     return health;
   }
@@ -224,7 +263,37 @@ export class InstafaceNode implements NodeService {
       appliedIndex: this.#options.cache.appliedIndex,
       // The status of a leader is not read here: it describes all followers, which would take too long for each answer.
       leaderHeardMs: role === 'leader' ? 0 : hasKnownLeader ? silentMs() : null,
+      isWarming: this.#isWarming,
     };
+  }
+
+  /** Of the first cache that is not warm yet. Null: there is none. */
+  #warmUpProgress(): WarmUpProgress | null {
+    const { config, threadCount = 0 } = this.#options;
+    if (config.limits.preloadPercent === 0) return null;
+    const ofThreads =
+      this.#feeds.size < threadCount ? [threadStarts] : [...this.#feeds.values()].map(({ progress }) => progress);
+    return [this.#parts.readView.warmUpProgress, ...ofThreads].find((progress) => progress !== null) ?? null;
+  }
+
+  /** A cache has become warm. If it was the last one, the threads and the other nodes learn that at once. */
+  #onWarm(): void {
+    if (this.#warmUpProgress() !== null) return;
+    for (const feed of this.#feeds.keys()) feed.onHealth();
+    this.#parts.monitor.changed();
+  }
+
+  async #wantedIndexes(): Promise<readonly UsedIndexes[]> {
+    return this.#options.config.limits.memoryIndexes === 0 ? [] : this.#warmWait.indexesOfOthers();
+  }
+
+  /** The indexes of the read views that serve clients. */
+  async #usedIndexes(): Promise<readonly UsedIndexes[]> {
+    if (this.#feeds.size === 0) return this.#parts.readView.usedIndexes(namedIndexesMax);
+    const countMax = Math.floor(namedIndexesMax / this.#feeds.size);
+    // A thread may end meanwhile.
+    const answers = [...this.#feeds.values()].map(({ readView }) => readView.usedIndexes(countMax).catch(() => []));
+    return (await Promise.all(answers)).flat();
   }
 
   /** For this node's report, which is built every second. So it is also the time to log warnings that no other part logs. */
@@ -268,16 +337,16 @@ export class InstafaceNode implements NodeService {
       onCommitted: (entries) => {
         const seen = this.#feeds.size === 0 ? entries : this.#shared.copy(entries);
         this.#parts.readView.onCommitted(seen);
-        for (const feed of this.#feeds) feed.onCommitted(seen);
+        for (const feed of this.#feeds.keys()) feed.onCommitted(seen);
       },
       onRestart: (mark) => {
         this.#parts.readView.onSnapshot(mark);
-        for (const feed of this.#feeds) feed.onRestart(mark);
+        for (const feed of this.#feeds.keys()) feed.onRestart(mark);
       },
       onStatus: (status) => {
         if (status.role === 'leader') this.#committedBefore.note(status.commitIndex);
         this.#parts.readView.onStatus(status);
-        for (const feed of this.#feeds) feed.onStatus(status);
+        for (const feed of this.#feeds.keys()) feed.onStatus(status);
       },
     };
   }
@@ -310,6 +379,7 @@ export class InstafaceNode implements NodeService {
     if (channel === 'fill') return fillAnswers.answer(payload);
     if (isBootstrapRequest(payload)) return this.#answerBootstrap(from, payload);
     if (isProbeRequest(payload)) return databaseHandOver.answer();
+    if (isIndexesRequest(payload)) return this.#usedIndexes();
     if (isEventsRequest(payload)) return Promise.resolve(relay.answer(payload));
     if (isFunctionLinesRequest(payload)) return Promise.resolve({ lines: this.#options.functionLines ?? [] });
     return operator.onRequest(payload);
@@ -366,7 +436,7 @@ export class InstafaceNode implements NodeService {
 
   async #handOver(): Promise<void> {
     const { clock } = this.#options;
-    const next = bestSuccessor(this.#raft.status());
+    const next = bestSuccessor(this.#raft.status(), (id) => this.#parts.monitor.isCold(id));
     if (next === null) return;
     await Promise.race([
       // Any successor will do, since this node stops in any case.

@@ -67,6 +67,8 @@ export interface InstafaceNodeOptions {
   readonly incarnation: string;
   /** Null: nothing is measured. */
   readonly metrics: Metrics | null;
+  /** How many gateway threads will serve the clients. Default: none, so the node's own read view does. */
+  readonly threadCount?: number | undefined;
   /** Absent: it is not measured. */
   readonly usage?: (() => UsageReport) | undefined;
   /** Null: nothing is traced. */

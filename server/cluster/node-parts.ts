@@ -20,7 +20,7 @@ import type { InstafaceNodeOptions, NodeCore, RaftMember } from './node-core.ts'
 import type { DatabaseReport } from './node-service.ts';
 import type { OnEntry } from './read-view/applier.ts';
 import { fetchMsMax } from './read-view/fills.ts';
-import { ReadView } from './read-view/read-view.ts';
+import { ReadView, type ReadViewOptions } from './read-view/read-view.ts';
 import { EventFeed, eventBounds } from './telemetry/event-feed.ts';
 import { EventRelay } from './telemetry/event-relay.ts';
 import { Monitor } from './telemetry/monitor.ts';
@@ -29,13 +29,14 @@ import { CommitStats, OwnReport } from './telemetry/own-report.ts';
 import { TakeoverWatch } from './telemetry/takeover-watch.ts';
 
 /** What the parts are given by the node, beside its options. */
-interface NodeHooks {
+interface NodeHooks extends Pick<ReadViewOptions, 'wantedIndexes' | 'onWarm'> {
   readonly raft: RaftMember;
   readonly onApplied: OnEntry;
   readonly onNoted: OnEntry;
   readonly onRestart: (mark: LogIndex) => void;
   /** Why this node is not ready, and what an operator should know of. */
   readonly problems: () => readonly string[];
+  readonly isWarm: () => boolean;
   /** Built last, and used only after that. */
   readonly monitor: () => Monitor;
 }
@@ -73,7 +74,7 @@ function buildMemory({ cache, clock, config, links }: InstafaceNodeOptions) {
 /** The read view, and the database as a leader reads it. `writing`: exists when the first command arrives. */
 function buildReadView(
   options: InstafaceNodeOptions,
-  { raft, onApplied, onNoted, onRestart }: NodeHooks,
+  { raft, onApplied, onNoted, onRestart, onWarm, wantedIndexes }: NodeHooks,
   { retention, keys, writing }: Memory & { readonly writing: () => { queue: LeaderQueue; background: BackgroundWork } },
 ) {
   const { cache, clock, config, declarations, ended, links, log, store } = options;
@@ -99,6 +100,8 @@ function buildReadView(
     onApplied,
     onNoted,
     onRestart,
+    onWarm,
+    wantedIndexes,
     onSchema: () => writing().background.schedule(),
   });
   const { fills, progress, raftStatus, reads } = readView;
@@ -195,6 +198,7 @@ function buildDatabase(
       const report = monitor().reportOf(id);
       return report?.plugged === true ? report.firstIndex : null;
     },
+    isCold: (id) => monitor().isCold(id),
     probe: probeDatabase,
     state: () => materializer.state,
     materialized: () => retention.materialized,
@@ -216,7 +220,7 @@ function buildDatabase(
 
 function buildView(
   { addresses, appDigests, clusterId, config, incarnation, usage, version }: InstafaceNodeOptions,
-  { problems, raft }: NodeHooks,
+  { isWarm, problems, raft }: NodeHooks,
   { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
   const { self } = core;
@@ -236,6 +240,7 @@ function buildView(
     usage: () => usage?.() ?? null,
     takeover: () => takeover.report,
     problems,
+    isWarm,
   });
   const events = new EventFeed({
     bounds: eventBounds(config.limits.eventsMax),
@@ -259,7 +264,7 @@ function buildView(
     ownEvents.lookAtLinks();
     monitor.sendNow();
   };
-  const operator = new Operator({ ...core, raft, membership, changed });
+  const operator = new Operator({ ...core, raft, membership, changed, isCold: (id) => monitor.isCold(id) });
   const joining = new JoiningAnswers({ raft, clusterId });
   return { report, monitor, operator, joining, events, ownEvents, relay, takeover };
 }

@@ -186,6 +186,8 @@ export interface NodeReport {
   /** Its log lost entries, and it does not vote until it has them again. */
   readonly repairing: boolean;
   readonly cache: CacheReport;
+  /** It has been ready, and all its caches are warm. For mixed nodes of 0.4.0: absent. */
+  readonly isWarm?: boolean;
   readonly uptimeSeconds: number;
   readonly version: string;
   /** Why it is not ready, and what an operator should know of. Everybody may read it. */
@@ -278,6 +280,8 @@ export interface NodeHealth {
   readonly materializedIndex: LogIndex;
   /** Why it is not ready; empty when it is. */
   readonly reasons: readonly string[];
+  /** Set while one of the reasons is that its caches are not warm yet, and those of another node are. */
+  readonly warming?: true;
   /** Set if it cannot be ready before an operator acts. */
   readonly code?: 'DATABASE_REFUSED';
   /** Problems that an operator should know of, although the node serves. */
@@ -370,6 +374,8 @@ export interface NodeService {
     readonly term: Term;
     readonly appliedIndex: LogIndex;
     readonly leaderHeardMs: number | null;
+    /** See `NodeHealth.warming`. It may be a second old. */
+    readonly isWarming?: boolean;
   };
 }
 

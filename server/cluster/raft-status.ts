@@ -78,16 +78,21 @@ export class RaftStatusWatch {
   }
 }
 
-/** The nodes that could take over from this leader: the other voters that answer it, the one with most of the log first. */
-export function successors({ configuration, id: self, progress }: RaftStatus): readonly PeerProgress[] {
+/** The nodes that could take over from this leader: the other voters that answer it. Warm ones come first, then those with most of the log. */
+export function successors(
+  { configuration, id: self, progress }: RaftStatus,
+  isCold: (id: NodeId) => boolean,
+): readonly PeerProgress[] {
   return progress
     .filter(({ id, active }) => id !== self && active && configuration.voters.includes(id))
-    .toSorted((left, right) => right.matchIndex - left.matchIndex);
+    .toSorted(
+      (left, right) => Number(isCold(left.id)) - Number(isCold(right.id)) || right.matchIndex - left.matchIndex,
+    );
 }
 
-/** The node that could take over soonest. Null if there is none, or if this node does not lead. */
-export function bestSuccessor(status: RaftStatus): NodeId | null {
-  return status.role === 'leader' ? (successors(status)[0]?.id ?? null) : null;
+/** The node that should take over. Null if there is none, or if this node does not lead. */
+export function bestSuccessor(status: RaftStatus, isCold: (id: NodeId) => boolean): NodeId | null {
+  return status.role === 'leader' ? (successors(status, isCold)[0]?.id ?? null) : null;
 }
 
 /** How far a node that keeps up may be behind its leader. */

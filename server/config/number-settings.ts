@@ -45,6 +45,12 @@ export const timingSettings = {
     about: 'idle connections of clients stay open; longer than a proxy keeps its own, or some requests get a 502',
   },
   databaseTimeoutMs: { fallback: 5_000, min: 100, max: 60_000, about: 'wait for one statement of the database' },
+  warmUpMsMax: {
+    fallback: 240_000,
+    min: 0,
+    max: 3_600_000,
+    about: 'how long a starting node may leave its clients to warm nodes, while it preloads and builds indexes',
+  },
   idempotencyKeyHours: {
     fallback: 24,
     min: 1,

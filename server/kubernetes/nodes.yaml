@@ -58,6 +58,8 @@ spec:
   replicas: 5
   # Start all pods at the same time: the cluster is founded only once all founding members have reached each other.
   podManagementPolicy: Parallel
+  # A replaced pod is ready when its caches are warm. The next one waits until the balancers have noticed that.
+  minReadySeconds: 5
   updateStrategy: { type: RollingUpdate }
   selector: { matchLabels: { app: instaface } }
   template:
@@ -116,8 +118,8 @@ spec:
             - { name: DATABASE_URL, valueFrom: { configMapKeyRef: { name: instaface-database, key: url } } }
             - { name: DATABASE_PASSWORD_FILE, value: /secrets/database-password }
           # Live: the process responds. Ready: the node takes part in the cluster. A node that is not ready is not restarted, because it may
-          # be waiting for other nodes. On a machine that is short of CPU time, a node answers late. A restart would only cost more of it,
-          # so a node has minutes to answer, and only one that hangs for good is restarted.
+          # be warming up, or waiting for other nodes. On a machine that is short of CPU time, a node answers late. A restart would only cost more
+          # of it, so a node has minutes to answer, and only one that hangs for good is restarted.
           startupProbe:
             {
               httpGet: { path: /health/live, port: clients },

@@ -48,6 +48,7 @@ export interface BuildNodeOptions {
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null;
   readonly functionLines?: InstafaceNodeOptions['functionLines'];
+  readonly threadCount?: number;
   readonly log: Log;
   /** Null: nothing is measured. */
   readonly metrics: Metrics | null;
@@ -234,6 +235,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     appDigests: options.appDigests,
     functions: functionsOf(modules, options.functions ?? null),
     functionLines: options.functionLines,
+    threadCount: options.threadCount,
     modules,
     log,
     clock: systemClock,

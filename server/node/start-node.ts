@@ -123,7 +123,8 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const functions = await openAppFunctions(config.schema, schema, appLog);
   opened.add(() => functions?.close());
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
-  const node = await buildInFolder({ ...built, functionLines: appLog.lines }, waits);
+  const count = isServed ? threadCountOf(config) : 0;
+  const node = await buildInFolder({ ...built, functionLines: appLog.lines, threadCount: count }, waits);
   opened.add(() => node.close());
   if (options.alone !== undefined) refuseOthers(node.service, config);
   waits.waitsFor = () => node.service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
@@ -141,10 +142,8 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
     await executeWith(operationsAt({ engine }, nodeId));
     return { service, engine, url: null, stop };
   }
-  if (config.limits.gatewayThreads > 0) {
+  if (count > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
-    // Only Linux divides the connections to a port between threads.
-    const count = process.platform === 'linux' ? config.limits.gatewayThreads : 1;
     const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port, forGateway });
     threads = started;
     opened.add(() => started.stop());
@@ -162,6 +161,11 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   return { service, engine: gateway.engine, url: config.publicUrl, stop };
 }
 
+/** Only Linux divides the connections to a port between threads. */
+function threadCountOf({ limits }: Config): number {
+  return process.platform === 'linux' ? limits.gatewayThreads : Math.min(1, limits.gatewayThreads);
+}
+
 /** Why the node does not serve yet, as clients at its port get it. */
 interface Waits {
   quarantine: Quarantine | null;
@@ -170,7 +174,7 @@ interface Waits {
 
 async function buildInFolder(
   options: StartNodeOptions &
-    Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'functionLines' | 'tracing' | 'peerTls'>,
+    Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'functionLines' | 'threadCount' | 'tracing' | 'peerTls'>,
   waits: Waits,
 ): Promise<BuiltNode> {
   const { config, directory, lock, log, schema, signal } = options;

@@ -11,16 +11,17 @@ const databaseMsMax = 10_000;
 /**
  * Resolves when the node has caught up. While a node still replays its log, requests to it would wait, and clients that try node after node
  * would all end up there. So the node rejects them until it is ready. One that only an operator can make ready answers at once, so that the
- * operator can ask it.
+ * operator can ask it. It does not wait for warm caches, since those of the gateway threads do not exist yet.
  */
 export function untilCaughtUp(
-  health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code'>,
+  health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code' | 'warming'> & Partial<Pick<NodeHealth, 'reasons'>>,
   signal: AbortSignal,
   { catchUpMs, leaderMs } = timeouts,
 ): Promise<void> {
   return until(signal, (waitedMs) => {
-    const { code, ready, leader } = health();
-    return ready || code !== undefined || waitedMs > (leader === null ? leaderMs : catchUpMs);
+    const { code, ready, leader, reasons, warming } = health();
+    const isOnlyCold = warming === true && reasons?.length === 1;
+    return ready || isOnlyCold || code !== undefined || waitedMs > (leader === null ? leaderMs : catchUpMs);
   });
 }
 

@@ -58,6 +58,10 @@ export class CachedIndexes {
     return index.trueSince === null ? undefined : index;
   }
 
+  all(): Iterable<OrderedIndex> {
+    return this.#held;
+  }
+
   holds(index: OrderedIndex): boolean {
     return this.#held.has(index);
   }

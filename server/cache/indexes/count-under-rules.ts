@@ -12,7 +12,7 @@ import type {
   Conditions,
   IndexedCountQuery,
 } from '#server/graph/query/indexed-query.ts';
-import { valueOfEntity } from '#server/graph/query/property-indexes.ts';
+import { valueOfEntity, type IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { leafConditions, namesIds, withoutIds } from '#server/graph/rules/logic.ts';
 import type { IndexRead } from './index-read.ts';
 import { columnOf, type IndexShape } from './index-shapes.ts';
@@ -32,7 +32,9 @@ export function countUnderRules(read: IndexRead, query: IndexedCountQuery, appli
   const exceptions = new Exceptions(read, edgesPerEntityMax * count);
   if (!exceptions.find(where)) return undefined;
   const stranger = { where: withoutIds(where), steps: [...exceptions.steps] };
-  const index = read.index(defineIndex(shapeFor(read, type, stranger), { kind: 'list', list, count }));
+  const index = read.index(
+    defineIndex(publicShape(read.graph.declarations, type, stranger), { kind: 'list', list, count }),
+  );
   const known = index?.publicTotal;
   if (!index || !known) return undefined;
 
@@ -59,12 +61,13 @@ interface Stranger {
 }
 
 /** The index follows the values and associations of the listed entities themselves. */
-function shapeFor({ graph: { declarations } }: IndexRead, type: string, { where, steps }: Stranger): IndexShape {
+export function publicShape(declarations: IndexDeclarations, type: string, { where, steps }: Stranger): IndexShape {
   const leaves = leafConditions(where);
   const holders = { declarations, type, association: '' };
   const properties = leaves.flatMap((each) => (each.kind === 'value' ? (columnOf(holders, each)?.property ?? []) : []));
   return {
     name: `${type} public ${steps.join()} ${JSON.stringify(where)}`,
+    recipe: { kind: 'public', type, where, steps },
     type,
     groupedBy: 0,
     sign: 1,

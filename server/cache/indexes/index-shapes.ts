@@ -2,7 +2,8 @@ import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
-import { hasAscendingIds, ordersOf, type IndexedQuery, type IndexOrder } from '#server/graph/query/indexed-query.ts';
+import { hasAscendingIds, ordersOf } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { searchedTexts, searchedValue, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
@@ -11,10 +12,25 @@ import { idValue, sortKey, wordKey } from './sort-keys.ts';
 
 export type IndexedValues = readonly (JsonValue | undefined)[];
 
+/** What a shape is made from, beside the schema. It can be sent to another node. */
+export type ShapeRecipe = { readonly type: string } & (
+  | { readonly kind: 'words' | 'documents' }
+  | { readonly kind: 'public'; readonly where: Conditions; readonly steps: readonly AssociationType[] }
+  | {
+      readonly kind: 'sorted';
+      readonly association: AssociationType;
+      readonly groups: readonly IndexOrder[];
+      readonly order: IndexedQuery['order'];
+      readonly isOldestFirst: boolean;
+      readonly carried: readonly IndexOrder[];
+    }
+);
+
 /** Which rows an entity has in an index. */
 export interface IndexShape {
   /** Equal for equal shapes. */
   readonly name: string;
+  readonly recipe: ShapeRecipe;
   /** There may be several (`joinTypes`). */
   readonly type: string;
   /** Queries name so many of the first values exactly. The rows that have the same ones are a _group_. */
@@ -63,19 +79,22 @@ export function sortedShape(
   carried: readonly IndexOrder[] = [],
 ): IndexShape {
   const sign = hasAscendingIds(sorted) ? 1 : -1;
-  let name = sorted.isOldestFirst === true ? `${holders.type} oldest` : holders.type;
+  const { association, type } = holders;
+  const { order, isOldestFirst = false } = sorted;
+  let name = isOldestFirst ? `${type} oldest` : type;
   const columns: Column[] = [];
-  const add = (order: IndexOrder, mark: string): void => {
-    name += ` ${mark}${order.isOfAssociation ? '>' : ''}${order.property}`;
-    columns.push(propertyColumn(holders, order));
+  const add = (column: IndexOrder, mark: string): void => {
+    name += ` ${mark}${column.isOfAssociation ? '>' : ''}${column.property}`;
+    columns.push(propertyColumn(holders, column));
   };
   for (const group of groups) add(group, '=');
-  for (const order of ordersOf(sorted)) add(order, order.isDescending ? '-' : '+');
+  for (const each of ordersOf(sorted)) add(each, each.isDescending ? '-' : '+');
   if (carried.length > 0) columns.push(idColumn(sign));
   for (const each of carried) add(each, '?');
   return {
     name,
-    type: holders.type,
+    recipe: { kind: 'sorted', type, association, groups, order, isOldestFirst, carried },
+    type,
     groupedBy: groups.length,
     sign,
     needsEdge: columns.some(({ isOfAssociation }) => isOfAssociation),
@@ -119,6 +138,7 @@ function idColumn(sign: 1 | -1): Column {
 export function wordsShape(searched: SearchedType): IndexShape {
   return {
     name: `${searched.type} words`,
+    recipe: { kind: 'words', type: searched.type },
     type: searched.type,
     groupedBy: 0,
     sign: 1,
@@ -135,6 +155,7 @@ export function wordsShape(searched: SearchedType): IndexShape {
 export function documentsShape(searched: SearchedType): IndexShape {
   return {
     name: `${searched.type} documents`,
+    recipe: { kind: 'documents', type: searched.type },
     type: searched.type,
     groupedBy: 0,
     sign: 1,

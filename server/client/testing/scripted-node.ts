@@ -21,6 +21,7 @@ export interface Script {
   readonly replies?: readonly Reply[];
   /** What the node says of itself. */
   readonly leaderHeardMs?: number;
+  readonly warming?: true;
   readonly cluster?: string;
   /** It accepts no other token. */
   readonly token?: string;
@@ -33,7 +34,7 @@ export const done = { body: { data: { done: true } } };
 
 /** A node that speaks the protocols by a script, and records what it receives. */
 export async function scriptedNode(id: string, script: Script = {}) {
-  const { replies = [done], leaderHeardMs = 0, cluster = 'c1', token } = script;
+  const { replies = [done], leaderHeardMs = 0, cluster = 'c1', token, warming } = script;
   const requests: { readonly body: string; readonly headers: Readonly<Record<string, unknown>> }[] = [];
   const nodes = [{ id, publicUrl: 'http://127.0.0.1:1' }];
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -54,7 +55,7 @@ export async function scriptedNode(id: string, script: Script = {}) {
   sockets.on('connection', (socket) => {
     open.add(socket);
     const say = (message: object): void => socket.send(JSON.stringify(message));
-    const payload = { instaface: { cluster, node: id, index: '7', leaderHeardMs } };
+    const payload = { instaface: { cluster, node: id, index: '7', leaderHeardMs, warming } };
     socket.on('message', (data: Buffer) => {
       const message = JSON.parse(data.toString()) as Sent;
       if (message.type === 'ping') return say({ type: 'pong', payload });

@@ -42,6 +42,7 @@ class Bench {
       raftStatus: this.raftStatus,
       stuckMs,
       probe,
+      isCold: () => false,
       links: {
         request: async (to) => {
           this.asked.push(to);

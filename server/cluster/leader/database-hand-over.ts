@@ -17,6 +17,7 @@ interface DatabaseHandOverOptions extends Pick<NodeCore, 'clock' | 'log' | 'raft
   readonly behindEntries: () => number;
   /** The first index of another node's log, from its report; null if it has not reported, or is unplugged. */
   readonly firstIndexOf: (id: NodeId) => LogIndex | null;
+  readonly isCold: (id: NodeId) => boolean;
   /** After this long without progress the database counts as hanging. */
   readonly stuckMs: number;
 }
@@ -157,7 +158,7 @@ export class DatabaseHandOver {
     return clock.monotonicMs() - this.#progressMs >= stuckMs;
   }
 
-  /** Of the voters whose own probe succeeds, and whose log reaches back to what the database needs, the one with most of the log. */
+  /** Of the voters whose own probe succeeds, and whose log reaches back to what the database needs, the best successor. */
   async #findBetter(): Promise<NodeId | null> {
     const { links, materialized, stuckMs } = this.#options;
     const candidates = this.#reachingBackTo(materialized());
@@ -172,10 +173,10 @@ export class DatabaseHandOver {
     return candidates[answers.indexOf(true)] ?? null;
   }
 
-  /** The voters whose logs reach back to the entry after `index`, the one with most of the log first. */
+  /** The voters whose logs reach back to the entry after `index`, the best successor first. */
   #reachingBackTo(index: LogIndex): readonly NodeId[] {
-    const { firstIndexOf, raft } = this.#options;
-    return successors(raft.status())
+    const { firstIndexOf, isCold, raft } = this.#options;
+    return successors(raft.status(), isCold)
       .map(({ id }) => id)
       .filter((id) => (firstIndexOf(id) ?? Number.POSITIVE_INFINITY) <= index + 1);
   }

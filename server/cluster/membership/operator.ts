@@ -20,6 +20,7 @@ export interface OperatorOptions extends Pick<
 > {
   readonly raft: Pick<RaftNode, 'transferLeadership' | 'status'>;
   readonly membership: Membership;
+  readonly isCold: (id: NodeId) => boolean;
   /**
    * Reports a change that the cluster view shows. When this returns, the other nodes have been sent the report, and so before the answer.
    */
@@ -141,8 +142,8 @@ export class Operator {
   }
 
   async #changeMembers(change: MembershipChange): Promise<OperatorAnswer> {
-    const { changed, membership, raft, self } = this.#options;
-    const successor = change.kind === 'remove' && change.id === self ? bestSuccessor(raft.status()) : null;
+    const { changed, isCold, membership, raft, self } = this.#options;
+    const successor = change.kind === 'remove' && change.id === self ? bestSuccessor(raft.status(), isCold) : null;
     if (successor !== null) {
       // A leader that is to be removed hands over first, so that writes continue without a pause. If no other node takes over, it leads
       // until its removal is committed.

@@ -38,7 +38,7 @@ const isFindPosition = is.fields({ stage: is.oneOf(findStages), by: is.count, wo
 const isSample = is.fields({ entities: is.count, words: is.count, having: is.listOf(is.count) });
 const isRankPosition = is.fields({ score: is.count, id: isEntity, sample: isSample });
 const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string, isIntact: is.optional(is.flag) }));
-const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), isDescending: is.flag });
+export const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), isDescending: is.flag });
 
 const isText = { type: is.string, text: is.string, isFormer: is.optional(is.flag) };
 const isSearch = { ...isText, ofPosts: is.optional(is.flag), where: is.optional(isWhere) };
@@ -47,7 +47,7 @@ const isAsked = { type: is.string, within: isWithin, where: isWhere, ruleConditi
 
 const isTableRow = is.fields({ id: isEntity, type: is.string, key: is.string, count: is.count });
 
-const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
+export const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   page: {
     from: isEntity,
     type: is.string,

@@ -39,11 +39,17 @@ interface Member {
   readonly edge: Association | null;
 }
 
+interface Build {
+  /** Resolves when queries should wait no longer. */
+  readonly waited: Promise<void>;
+  readonly ended: Promise<void>;
+}
+
 /** Builds indexes in time slices. Entries change an index from its beginning, so a build only adds the entities that no entry has changed since. */
 export class IndexBuilds {
   readonly #options: IndexBuildsOptions;
-  /** By the names of their indexes. Each promise resolves when queries should wait no longer. */
-  readonly #builds = new Map<string, Promise<void>>();
+  /** By the names of their indexes. */
+  readonly #builds = new Map<string, Build>();
   #lastSlice = Promise.resolve();
   #steps = 0;
 
@@ -59,7 +65,7 @@ export class IndexBuilds {
     const { cache, clock, log } = this.#options;
     const { name } = definition;
     const known = this.#builds.get(name);
-    if (known !== undefined) return known;
+    if (known !== undefined) return known.waited;
     const built = cache.indexes.find(definition);
     if (built?.lacksTexts === false) return Promise.resolve();
     const loadedRows = this.#loadedRows(definition);
@@ -71,9 +77,8 @@ export class IndexBuilds {
       return null;
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = clock.after(waitMsMax, resolve);
-    this.#builds.set(name, promise);
     const index = built ?? cache.indexes.begin(definition);
-    void (built === undefined ? this.#build(index) : this.#readTexts(index))
+    const ended = (built === undefined ? this.#build(index) : this.#readTexts(index))
       .catch((error: unknown) => {
         if (!(error instanceof GraphError)) log.warn({ err: error }, 'an index could not be built in memory');
         cache.indexes.drop(index, Math.max(index.size, loadedRows));
@@ -83,7 +88,14 @@ export class IndexBuilds {
         cancel();
         resolve();
       });
+    this.#builds.set(name, { waited: promise, ended });
     return promise;
+  }
+
+  /** Builds an index that no query has missed yet. Resolves when it is built, or cannot be. */
+  async build(definition: IndexDefinition): Promise<void> {
+    void this.request(definition, Infinity);
+    await this.#builds.get(definition.name)?.ended;
   }
 
   /** How many entities may have to be loaded. Null: the index cannot be built. */

@@ -78,10 +78,12 @@ export class Preloader {
   readonly #unloaded: Signal;
   readonly #length: number;
   readonly #failures = new LogPauses();
+  readonly #loaded = Promise.withResolvers<void>();
   /** The applied index at which the tracking began. */
   #since = 0 as LogIndex;
   #restMs = 0;
   #isLoading = true;
+  #isStalled = false;
 
   constructor(options: PreloaderOptions) {
     const { cache, clock, ended } = options;
@@ -96,6 +98,16 @@ export class Preloader {
   /** False once the cache is whole, or as full as it gets. */
   get isLoading(): boolean {
     return this.#isLoading;
+  }
+
+  /** Resolves when `isLoading` becomes false. */
+  get loaded(): Promise<void> {
+    return this.#loaded.promise;
+  }
+
+  /** Whether the present step has been failing for a long time. */
+  get isStalled(): boolean {
+    return this.#isStalled;
   }
 
   onApplied(): void {
@@ -129,6 +141,7 @@ export class Preloader {
     // A list that has grown too much on its way must be loaded again.
     for (let round = 0; round < lastListRoundsMax && cache.coverage.hasUnloaded; round++) await this.#loadLists();
     this.#isLoading = false;
+    this.#loaded.resolve();
     // Lists that outgrow a prefix.
     while (cache.coverage.isWhole && this.#hasSpace()) {
       await this.#loadLists();
@@ -386,10 +399,14 @@ export class Preloader {
     const { clock, log, percent, raftStatus } = this.#options;
     const { signal } = this.#over;
     let beganMs = 0;
+    let failingSinceMs: number | undefined;
     const result = await retry(() => step((beganMs = clock.monotonicMs()) + stepMsMax), {
       ...retryPauses,
       clock,
       until: (failure) => {
+        failingSinceMs ??= clock.monotonicMs();
+        // The first step only waits for the log, which may take long.
+        this.#isStalled = this.#since > 0 && clock.monotonicMs() - failingSinceMs >= stepMsMax;
         const isExpected = signal.aborted || failure instanceof GraphError || failure instanceof ReadIndexFailed;
         if (!isExpected && this.#failures.isDue(String(failure), clock.monotonicMs()))
           log.warn({ err: failure }, 'preloading the cache has failed, and is tried again');
@@ -397,6 +414,7 @@ export class Preloader {
       },
       pause: (pauseMs) => raftStatus.changedWithin(pauseMs, signal),
     });
+    this.#isStalled = false;
     this.#restMs += (clock.monotonicMs() - beganMs) * (100 / percent - 1);
     if (this.#restMs >= restMsMin) {
       await delay(clock, this.#restMs, signal);

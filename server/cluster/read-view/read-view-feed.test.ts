@@ -43,6 +43,8 @@ function bench() {
     service: new Proxy({} as NodeService, { get: () => () => () => undefined }),
     horizon: () => 0 as LogIndex,
     answer: () => Promise.resolve(null),
+    wantedIndexes: () => Promise.resolve([]),
+    onWarmUp: () => Promise.resolve(),
     shared: new SharedEntries(),
     unappliedBytesMax: 20 * entryBytes,
     clock,

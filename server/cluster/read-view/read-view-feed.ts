@@ -17,9 +17,9 @@ const busyViewMs = 10;
 /** A read view that answers nothing for so long hangs. Time that passes while the member itself stands still does not count. */
 export const hungMs = 10_000;
 
-export interface ReadViewFeedOptions {
+export interface ReadViewFeedOptions extends Pick<MemberCalls, 'wantedIndexes' | 'onWarmUp'> {
   /** The read view in the other thread. */
-  readonly readView: ReadViewCalls;
+  readonly readView: Omit<ReadViewCalls, 'usedIndexes'>;
   /** Its name, as the leader sees it. */
   readonly name: NodeId;
   readonly raft: Pick<RaftNode, 'status' | 'readIndex' | 'entries'>;
@@ -86,6 +86,8 @@ export class ReadViewFeed implements RaftNodeEvents {
       transferLeadership: operator(service.transferLeadership.bind(service)),
       changeMembers: operator(service.changeMembers.bind(service)),
       functionLog: () => service.functionLog(),
+      wantedIndexes: options.wantedIndexes,
+      onWarmUp: options.onWarmUp,
       watch: (isWatched) => Promise.resolve(this.#watch(isWatched)),
       openEvents: (wanted) => {
         const end = new AbortController();
@@ -126,6 +128,11 @@ export class ReadViewFeed implements RaftNodeEvents {
     if (this.#sent === null || isKnown) return;
     this.#status = status;
     this.#options.readView.onStatus(sentForm(status));
+  }
+
+  /** Sends the view at once. */
+  onHealth(): void {
+    this.#sendView(true);
   }
 
   stop(): void {

@@ -1,6 +1,7 @@
 import { isMember } from '#consensus/core/state/configuration.ts';
 import type { Entry, RaftStatus, SnapshotMark } from '#consensus/core/types.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
+import { usedIndexes, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import { LastTouched } from '#server/cache/last-touched.ts';
 import type { Config } from '#server/config/config.ts';
 import { cacheParts } from '#server/config/memory.ts';
@@ -21,6 +22,7 @@ import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate, type AnsweredCommits } from './read-session.ts';
 import { SchemaWatch } from './schema-watch.ts';
 import { TouchWatch } from './touch-watch.ts';
+import { WarmUp, type WarmUpOptions, type WarmUpProgress } from './warm-up.ts';
 
 /** What a read view asks the member beside it while that member leads. Any other leader is asked over the links. */
 export interface LeaderBeside extends Pick<MutationForwarderOptions, 'submit' | 'status'> {
@@ -38,6 +40,8 @@ export interface ReadViewOptions extends Pick<
   readonly links: LinksToLeader;
   readonly leaderBeside: LeaderBeside;
   readonly recentKeys: PreloaderOptions['recentKeys'];
+  readonly wantedIndexes: WarmUpOptions['wantedIndexes'];
+  readonly onWarm: () => void;
   /** The latest commit that each read view of the node has answered with. This one notes its own at `slot`. Default: there is only one. */
   readonly answered?: AnsweredCommits;
   /** For the parts of the member, in the macrotask of the entry: after the cache has applied it, before the operations that wait for it run. */
@@ -83,8 +87,10 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   readonly #applier: Applier;
   readonly #feed: ChangeFeed;
   readonly #touchWatch: TouchWatch;
+  readonly #builds: IndexBuilds;
   /** Null: preloading is turned off, or has not begun. */
   #preloader: Preloader | null = null;
+  #warmUp: WarmUp | null = null;
 
   readonly openRead: NodeService['openRead'] = (options) =>
     this.schema.stored === null ? this.#openWithRecord(options) : this.reads.open(options);
@@ -132,6 +138,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     const hasFormerTexts = (): boolean => this.schema.stored?.hasFormerTexts === true;
     const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle, hasFormerTexts });
     this.fills = fills;
+    this.#builds = new IndexBuilds({ ...core, fills });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
     this.reads = new ReadGate({
       ...core,
@@ -178,14 +185,25 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     };
   }
 
-  /** Begins to load the graph into the cache. */
+  /** Null: the cache is warm, or preloading is turned off. */
+  get warmUpProgress(): WarmUpProgress | null {
+    return this.#warmUp?.progress ?? null;
+  }
+
+  usedIndexes(countMax: number): readonly UsedIndexes[] {
+    return usedIndexes(this.#options.cache.indexes, countMax);
+  }
+
+  /** Begins to load the graph into the cache, and then to build indexes. */
   preload(): void {
     const { config, raft } = this.#options;
     const { fills, progress, raftStatus } = this;
     const percent = config.limits.preloadPercent;
     const readIndex = (): Promise<LogIndex> => raft.readIndex({ timeoutMs: config.timings.readDeadlineMs });
-    if (percent > 0)
-      this.#preloader = new Preloader({ ...this.#options, fills, progress, raftStatus, readIndex, percent });
+    if (percent === 0) return;
+    this.#preloader = new Preloader({ ...this.#options, fills, progress, raftStatus, readIndex, percent });
+    this.#warmUp?.stop();
+    this.#warmUp = new WarmUp({ ...this.#options, preloader: this.#preloader, builds: this.#builds });
   }
 
   onCommitted(entries: readonly Entry[]): void {
@@ -212,6 +230,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   stopChanges(): void {
     this.#preloader?.stop();
     this.#preloader = null;
+    this.#warmUp?.stop();
     this.schema.stop();
     this.#feed.stop();
   }
@@ -223,11 +242,11 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   }
 
   #nodeIndexes(): NodeIndexes {
-    const { cache, clock, config, declarations, log } = this.#options;
+    const { cache, config, declarations } = this.#options;
     return {
       declarations,
       indexes: cache.indexes,
-      builds: new IndexBuilds({ cache, clock, log, fills: this.fills, progress: this.progress }),
+      builds: this.#builds,
       isWhole: (type) => cache.coverage.coversType(type),
       wasList: this.wasList,
       isOff: config.limits.memoryIndexes === 0,

@@ -3,12 +3,14 @@ import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { LinkError, requestFailed, type Channel, type LinkState, type Payload } from '#consensus/transport/links.ts';
 import { impossible } from '#consensus/core/assert.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
+import type { UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { withDeadline, type Clock } from '../clock.ts';
 import type { ClusterEventsOptions, ClusterState, FeedEvent, NodeHealth, NodeService } from '../node-service.ts';
 import { CommittedBefore, nodeRoleOf } from '../raft-status.ts';
 import type { LinksToLeader } from './fills.ts';
 import { ReadView, type LeaderBeside, type ReadViewOptions } from './read-view.ts';
+import type { WarmUpProgress } from './warm-up.ts';
 
 type OperatorCalls = Pick<
   NodeService,
@@ -24,6 +26,10 @@ export interface MemberCalls extends OperatorCalls {
   readIndex(timeoutMs: number): Promise<LogIndex>;
   /** Asks any node of the cluster, the member itself included. */
   request(to: NodeId, channel: Channel, payload: Payload, timeoutMs: number): Promise<Payload>;
+  /** The indexes that the read view builds after preloading. */
+  wantedIndexes(): Promise<readonly UsedIndexes[]>;
+  /** Null: the cache of the read view is warm. */
+  onWarmUp(progress: WarmUpProgress | null): Promise<void>;
   /** Whether the member sends its view as soon as it changes. */
   watch(isWatched: boolean): Promise<void>;
   openEvents(options: Omit<ClusterEventsOptions, 'signal'>): Promise<number>;
@@ -39,6 +45,7 @@ export interface ReadViewCalls {
   onStatus(status: RaftStatus): void;
   /** Resolves to the last entry that the read view has applied. `isNews`: more has changed than the time. */
   onView(view: MemberView, isNews: boolean): Promise<LogIndex>;
+  usedIndexes(countMax: number): Promise<readonly UsedIndexes[]>;
 }
 
 export interface ReadViewStart {
@@ -106,6 +113,8 @@ export async function openRemoteReadView(
     links: remote.links,
     leaderBeside: noLeaderBeside,
     recentKeys: null,
+    wantedIndexes: () => member.wantedIndexes(),
+    onWarm: () => void member.onWarmUp(null).catch(() => undefined),
     cache,
     onApplied: () => undefined,
     onNoted: () => undefined,
@@ -178,8 +187,11 @@ class RemoteMember {
         this.#appliedBefore.note(view.health.appliedIndex);
         readView.trimTail(view.health.materializedIndex);
         if (isNews) for (const changed of this.#watchers) changed();
+        const progress = readView.warmUpProgress;
+        if (progress !== null) void this.#options.member.onWarmUp(progress).catch(() => undefined);
         return Promise.resolve(readView.progress.applied);
       },
+      usedIndexes: (countMax) => Promise.resolve(readView.usedIndexes(countMax)),
     };
   }
 
@@ -218,6 +230,7 @@ class RemoteMember {
           term,
           appliedIndex: readView.progress.applied,
           leaderHeardMs: leaderHeardMs === null || silentMs < 2 * viewMs ? leaderHeardMs : leaderHeardMs + silentMs,
+          isWarming: this.#view.health.warming === true,
         };
       },
     };

@@ -37,6 +37,7 @@ function healthAt(
     links: [],
     database,
     isAdaptingData: false,
+    warming: null,
     warnings: [],
   });
 }

@@ -81,6 +81,8 @@ export function healthOf(node: {
   readonly links: readonly LinkState[];
   readonly database: DatabaseTrouble | null;
   readonly isAdaptingData: boolean;
+  /** See `WarmWait.reason`. */
+  readonly warming: string | null;
   /** Other problems that do not stop the node from serving, such as types that its schema lacks. */
   readonly warnings: readonly string[];
 }): NodeHealth {
@@ -103,6 +105,7 @@ export function healthOf(node: {
   if (status.lost !== undefined)
     degraded.push('its log has lost entries: this node does not vote until a leader has sent them again');
   if (database !== null) (database.effect === 'degrades' ? degraded : reasons).push(database.text);
+  if (node.warming !== null) reasons.push(node.warming);
   return {
     ready: reasons.length === 0,
     node: id,
@@ -115,6 +118,7 @@ export function healthOf(node: {
     appliedIndex,
     materializedIndex,
     reasons,
+    ...(node.warming === null ? {} : { warming: true }),
     ...(database?.effect === 'stops' ? { code: 'DATABASE_REFUSED' } : {}),
     degraded,
   };

@@ -168,6 +168,11 @@ export class Monitor {
     return this.#received.get(id)?.message.report;
   }
 
+  /** Whether the node has reported that it is not warm. */
+  isCold(id: NodeId): boolean {
+    return this.reportOf(id)?.isWarm === false;
+  }
+
   /** Whether the reports of all other members pass the test. Null: none fails it, but a member has not reported yet. */
   isTrueOfOthers(test: (report: NodeReport) => boolean): boolean | null {
     const { members, self } = this.#options;

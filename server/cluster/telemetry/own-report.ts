@@ -32,6 +32,7 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly usage: () => UsageReport | null;
   readonly takeover: () => TakeoverReport | null;
   readonly problems: () => readonly string[];
+  readonly isWarm: () => boolean;
 }
 
 /** How many of the newest entries of its log a node reports. */
@@ -84,6 +85,7 @@ export class OwnReport {
       uptimeSeconds: Math.floor((clock.monotonicMs() - this.#startedMs) / 1_000),
       version,
       problems: this.#options.problems(),
+      isWarm: this.#options.isWarm(),
       schemaDigest: declarations.digest,
       hasFunctions: this.#options.hasFunctions,
       ...(this.#options.appDigests && { appDigests: this.#options.appDigests }),

@@ -9,7 +9,7 @@ const healthyAfterMs = 30_000;
 const stopTimeoutMs = 8_000;
 const healthTimeoutMs = 1_000;
 const healthPollMs = 100;
-/** How long a restarted node may take to serve again. */
+/** How long a restarted node may take to serve again, beside its warm-up. The node bounds that itself. */
 const restartBoundMs = 60_000;
 
 export interface SupervisorOptions {
@@ -74,7 +74,7 @@ export class Supervisor {
    * it. Rejects with the last report of the first other node that does not become ready, or if no node is ready.
    */
   async waitUntilReady(boundMs: number): Promise<void> {
-    const end = performance.now() + boundMs;
+    let end = performance.now() + boundMs;
     let ready = 0;
     for (const supervised of this.#all.filter(({ isPlanned }) => isPlanned)) {
       const { node } = supervised;
@@ -96,6 +96,7 @@ export class Supervisor {
         }
         if (this.#stopping) throw new Error('stopped');
         if (this.#refusal !== null) throw new UsageError(this.#refusal);
+        if (health?.['warming'] === true) end = performance.now() + boundMs;
         if (performance.now() > end || (!node.running && !this.#options.restart)) {
           throw new UsageError(`Node ${node.options.id} is not ready: ${JSON.stringify(health)}\n${node.lastLines(5)}`);
         }
@@ -151,12 +152,13 @@ export class Supervisor {
 
   async #servesAgain(supervised: Supervised, signal: AbortSignal): Promise<boolean> {
     const { node } = supervised;
-    const end = performance.now() + restartBoundMs;
+    let end = performance.now() + restartBoundMs;
     while (!supervised.isDropped) {
       const health = await node.health(healthTimeoutMs);
       // With a code, only an operator can help it. The others serve without it, as before.
       if (health?.ready || typeof health?.['code'] === 'string') return true;
       if (signal.aborted || this.#stopping) return false;
+      if (health?.['warming'] === true) end = performance.now() + restartBoundMs;
       if (performance.now() > end) {
         this.#options.say(
           `${node.options.id} does not serve again, so the others were not restarted: ${node.lastLines(1)}`,

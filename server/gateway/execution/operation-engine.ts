@@ -242,12 +242,18 @@ export class OperationEngine {
   }
 
   /** Which node this is, and how well it follows the cluster. */
-  standing(): Pick<ResponseReport, 'node' | 'index' | 'leaderHeardMs'> & { readonly cluster: string } {
+  standing(): Pick<ResponseReport, 'node' | 'index' | 'leaderHeardMs' | 'warming'> & { readonly cluster: string } {
     const { service } = this.#options;
     // The id never changes, and building the whole state takes long.
     const cluster = (this.#clusterId ??= service.clusterState().id);
-    const { appliedIndex, leaderHeardMs } = service.raftStatus();
-    return { cluster, node: service.nodeId, index: String(appliedIndex), leaderHeardMs };
+    const { appliedIndex, leaderHeardMs, isWarming } = service.raftStatus();
+    return {
+      cluster,
+      node: service.nodeId,
+      index: String(appliedIndex),
+      leaderHeardMs,
+      ...(isWarming && { warming: true }),
+    };
   }
 
   get streams(): number {

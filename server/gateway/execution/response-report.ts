@@ -13,6 +13,8 @@ export interface ResponseReport {
   readonly commit?: string;
   /** Time since this node last heard from the leader: how stale a LOCAL answer may be. 0 on the leader; null: never. */
   readonly leaderHeardMs: number | null;
+  /** This node has just started, and another one answers faster. */
+  readonly warming?: true;
   /** Rules bind the client, so the counters and the times below are 0: they would show how many hidden entities the query has met. */
   readonly hidesFigures?: true;
   readonly cacheHits: number;
@@ -56,7 +58,7 @@ export function reportOf(options: {
   readonly isRestricted: boolean;
 }): ResponseReport {
   const { service, session, latestCommit, eventCommit = 0, runs, partial, errorsLeftOut = 0 } = options;
-  const { role, term, appliedIndex, leaderHeardMs } = service.raftStatus();
+  const { role, term, appliedIndex, leaderHeardMs, isWarming } = service.raftStatus();
   const { isRestricted } = options;
   const cost = isRestricted ? undefined : session?.cost();
   const totalMs = isRestricted ? 0 : options.totalMs;
@@ -84,6 +86,7 @@ export function reportOf(options: {
     ...(partial.length === 0 ? null : { partial }),
     ...(errorsLeftOut === 0 ? null : { errorsLeftOut }),
     ...(isRestricted ? { hidesFigures: true } : null),
+    ...(isWarming ? { warming: true } : null),
   };
 }
 
@@ -97,8 +100,8 @@ export function cachedReportText(
   totalMs: number,
   isRestricted: boolean,
 ): string {
-  const { role, term, leaderHeardMs } = service.raftStatus();
-  const head = `{"node":${JSON.stringify(service.nodeId)},"role":"${role}","term":${term},"index":"${index}","leaderHeardMs":${leaderHeardMs},`;
+  const { role, term, leaderHeardMs, isWarming } = service.raftStatus();
+  const head = `{"node":${JSON.stringify(service.nodeId)},"role":"${role}","term":${term},"index":"${index}","leaderHeardMs":${leaderHeardMs},${isWarming ? '"warming":true,' : ''}`;
   if (isRestricted) return head + hiddenStatsText;
   const ms = rounded(totalMs);
   return (

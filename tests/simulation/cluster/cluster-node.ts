@@ -246,6 +246,7 @@ export function timingsOf(profile: ClusterProfile): InstafaceNodeOptions['config
     readDeadlineMs,
     databaseTimeoutMs,
     idempotencyKeyHours,
+    warmUpMsMax: 240_000,
     // No client connects.
     callDeadlineMs: 8_000,
     slowOperationMs: 0,

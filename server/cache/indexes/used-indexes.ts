@@ -1,0 +1,44 @@
+/** Describes the indexes of a cache as plain data, so that a starting node can build the same ones. */
+import { ordersOf } from '#server/graph/query/indexed-query.ts';
+import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
+import { searchedType } from '#server/graph/query/word-search.ts';
+import type { CachedIndexes } from './cached-indexes.ts';
+import { publicShape } from './count-under-rules.ts';
+import { columnOf, documentsShape, sortedShape, wordsShape } from './index-shapes.ts';
+import type { IndexShape, ShapeRecipe } from './index-shapes.ts';
+import type { IndexScope } from './ordered-index.ts';
+
+/** The indexes that have one shape. */
+export interface UsedIndexes {
+  readonly recipe: ShapeRecipe;
+  readonly scopes: readonly IndexScope[];
+}
+
+/** The largest indexes, at most `countMax`. */
+export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly UsedIndexes[] {
+  const largest = [...indexes.all()].sort((left, right) => right.size - left.size).slice(0, countMax);
+  const byShape = new Map<string, { recipe: ShapeRecipe; scopes: IndexScope[] }>();
+  for (const { definition } of largest) {
+    const { scope, shape } = definition;
+    // The name of a shape does not say of which association its columns are.
+    const name = scope.kind === 'list' ? `${shape.name}, ${scope.list.association}` : shape.name;
+    const used = byShape.get(name) ?? { recipe: shape.recipe, scopes: [] };
+    used.scopes.push(scope);
+    byShape.set(name, used);
+  }
+  return [...byShape.values()];
+}
+
+/** Undefined: the recipe comes from a node with another schema, and this one does not declare what it needs. */
+export function shapeOf(declarations: IndexDeclarations, recipe: ShapeRecipe): IndexShape | undefined {
+  const { type } = recipe;
+  if (recipe.kind === 'public') return publicShape(declarations, type, recipe);
+  if (recipe.kind === 'sorted') {
+    const { association, carried, groups } = recipe;
+    const holders = { declarations, type, association };
+    const isDeclared = [...groups, ...ordersOf(recipe), ...carried].every((column) => columnOf(holders, column));
+    return isDeclared ? sortedShape(holders, groups, recipe, carried) : undefined;
+  }
+  const searched = searchedType(declarations, type);
+  return searched && (recipe.kind === 'words' ? wordsShape(searched) : documentsShape(searched));
+}

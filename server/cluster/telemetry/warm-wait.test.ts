@@ -1,0 +1,63 @@
+import { expect, test, vi } from 'vitest';
+import type { NodeId } from '#server/graph/identifiers.ts';
+import { ManualClock } from '../testing/manual-clock.ts';
+import { WarmWait } from './warm-wait.ts';
+
+const id = 'n2' as NodeId;
+const ofFormerVersion = { id, plugged: true, knownLeader: id as NodeId | null };
+const warm = { ...ofFormerVersion, isWarm: true };
+type Other = typeof ofFormerVersion & { readonly isWarm?: boolean };
+
+function starting(others: readonly Other[]) {
+  const [clock, log] = [new ManualClock(), { info: vi.fn(), warn: vi.fn() }];
+  const progress = { text: 'built 1 of 2 indexes', isStalled: false };
+  const links = { request: () => Promise.reject(new Error('no answer')) };
+  const wait = new WarmWait({ clock, log, links, waitMsMax: 60_000, progress: () => progress, others: () => others });
+  return { clock, log, progress, wait };
+}
+
+test.each<[string, boolean, Other[]]>([
+  ['a warm node', true, [warm]],
+  ['a node of 0.4.0', true, [ofFormerVersion]],
+  ['no node', false, []],
+  ['a cold node', false, [{ ...warm, isWarm: false }]],
+  ['an unplugged node', false, [{ ...warm, plugged: false }]],
+  ['a node without a leader', false, [{ ...warm, knownLeader: null }]],
+])('beside %s, a cold node waits: %s', (_, waits, others) => {
+  expect(starting(others).wait.reason(true) !== null).toBe(waits);
+});
+
+test('the wait outlasts a change of the leader, but not the loss of the warm nodes', async () => {
+  const others = [warm];
+  const { clock, wait } = starting(others);
+  for (const canLoad of [true, false, false, true, true]) {
+    expect(wait.reason(canLoad)).toContain('built 1 of 2 indexes');
+    await clock.advance(600);
+  }
+  others.pop();
+  wait.reason(true);
+  await clock.advance(1_000);
+  expect(wait.reason(true)).toBeNull();
+});
+
+test('a node that cannot load the graph does not wait', () => {
+  const { progress, wait } = starting([warm]);
+  expect(wait.reason(false)).toBeNull();
+  progress.isStalled = true;
+  expect(wait.reason(true)).toBeNull();
+});
+
+test('the wait has a bound, and the log names its setting', async () => {
+  const { clock, log, wait } = starting([warm]);
+  await clock.advance(59_999);
+  const reason = wait.reason(true);
+  expect(log.info).toHaveBeenCalledWith({}, reason);
+  await clock.advance(1);
+  expect(wait.reason(true)).toBeNull();
+  wait.onReady();
+  expect(log.warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('INSTAFACE_WARM_UP_MS_MAX'));
+});
+
+test('a node that does not name its indexes is left out', async () => {
+  expect(await starting([warm]).wait.indexesOfOthers()).toEqual([]);
+});
