@@ -55,8 +55,8 @@ export class SortedRanges {
     const compared = others.filter((each) => carried.some((column) => isAbout(each, column)));
     const shape = sortedShape(holders, equalities.map(ascending), query, carried);
     const decided = new Set<Condition>([...equalities, ...bounds, ...compared]);
-    const tests = compared.map((each) => testOfKey(each, carried));
-    this.accepts = tests.length === 0 ? null : ({ key }) => tests.every((test) => test(key));
+    const tests = compared.map((each) => testOfRow(each, carried));
+    this.accepts = tests.length === 0 ? null : tests.reduce((one, other) => (row) => one(row) && other(row));
     this.rest = where.filter((condition) => !decided.has(condition));
     this.#read = read;
     this.#query = query;
@@ -178,13 +178,13 @@ function carriedFor(comparisons: readonly IndexCondition[]): readonly IndexOrder
   return columns;
 }
 
-function testOfKey(comparison: IndexCondition, carried: readonly IndexOrder[]): (key: string) => boolean {
+function testOfRow(comparison: IndexCondition, carried: readonly IndexOrder[]): (row: Row) => boolean {
   const { operator, values } = comparison;
   const later = carried.length - 1 - carried.findIndex((column) => isAbout(comparison, column));
   const limit = sortKey([values[0] ?? '']);
   const sign = operator === '>' || operator === '>=' ? 1 : -1;
   const least = operator === '<=' || operator === '>=' ? 0 : 1;
-  return (key) => sign * compareFromEnd(key, later, limit) >= least;
+  return ({ key }) => sign * compareFromEnd(key, later, limit) >= least;
 }
 
 function byProperty(one: IndexCondition, other: IndexCondition): number {

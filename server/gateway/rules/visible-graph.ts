@@ -34,7 +34,7 @@ import { answered, nothingFor, tooManyHidden, VisibleQueries } from './visible-q
 
 /** For a page, so many times its length is read without rules. That is enough unless most entities are hidden. */
 const headFactor = 4;
-const shortHeadFactor = 1.4;
+const shortHeadFactors = [1.4, 2];
 /** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
 const edgesPerLookup = 16;
 /** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
@@ -341,14 +341,17 @@ export class VisibleGraph implements GraphReader {
 
   /**
    * The page, taken from the head of the list. Null if the head has too few visible entities. An index in memory is
-   * cheap to ask again, so a shorter head is tried there first.
+   * cheap to ask again, so shorter heads are tried there first.
    */
   *#fromHead(query: PageQuery, list?: VisibleList): Waiting<StoreResult | null> {
     const long = Math.max(query.length, Math.min(headFactor * query.length, longList));
-    const short = Math.ceil(shortHeadFactor * query.length);
-    const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }, long - short) : undefined;
-    const page = known === undefined ? null : yield* this.#pageIn(known, short, query, list);
-    if (page !== null) return page;
+    for (const factor of shortHeadFactors) {
+      const short = Math.ceil(factor * query.length);
+      const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }, long - short) : undefined;
+      if (known === undefined) break;
+      const page = yield* this.#pageIn(known, short, query, list);
+      if (page !== null) return page;
+    }
     const head = yield* waitFor(this.#reader.query({ ...query, length: long }));
     return yield* this.#pageIn(head, long, query, list);
   }
