@@ -32,6 +32,7 @@ export const kinds = {
     'gateway threads',
     'a lagging database',
     'a tiny cache',
+    'no cached answers',
     'a preloaded cache',
     'a cache that begins empty',
   ],

@@ -108,7 +108,7 @@ export async function play(playing: Playing): Promise<void> {
 async function attempt({ seed, seen, setup: given }: Playing, positions: readonly number[]) {
   const saw = (kind: string): void => void seen.set(kind, (seen.get(kind) ?? 0) + 1);
   const draws = new Draws(seed, 0);
-  const [app, setup] = [drawApp(draws, bounds), { ...drawSetup(draws), ...given }];
+  const [app, setup] = [drawApp(draws, bounds), { ...drawSetup(draws, seed), ...given }];
   for (const [kind, isSo] of Object.entries(kindsOf(app, setup))) if (isSo) saw(kind);
   const run = new Run(setup, app, saw);
   const played: number[] = [];
@@ -172,7 +172,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   return draws.pickByWeight(names, weights);
 }
 
-function drawSetup(draws: Draws): Setup {
+function drawSetup(draws: Draws, seed: number): Setup {
   const [lagMs, isCacheTiny] = [draws.pick([0, 15]), draws.chance(0.3)];
   const host = draws.chance(0.2) ? 'start()' : 'in process';
   const nodes = host === 'start()' ? 1 : draws.pick([1, 3]);
@@ -185,6 +185,8 @@ function drawSetup(draws: Draws): Setup {
     lagMs: host === 'start()' ? 0 : lagMs,
     isCacheTiny,
     isPreloaded,
+    // A draw would change the runs of the fixed seeds.
+    cachesAnswers: seed % 10 !== 6,
     isWatched: isPreloaded || draws.chance(0.3),
   };
 }
@@ -221,6 +223,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'gateway threads': setup.gatewayThreads > 0,
     'a lagging database': setup.lagMs > 0,
     'a tiny cache': setup.isCacheTiny,
+    'no cached answers': !setup.cachesAnswers,
     'a preloaded cache': setup.isPreloaded,
     'a cache that begins empty': !setup.isPreloaded,
   };

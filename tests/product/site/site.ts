@@ -26,6 +26,7 @@ export interface Setup {
   readonly gatewayThreads: number;
   readonly lagMs: number;
   readonly isCacheTiny: boolean;
+  readonly cachesAnswers: boolean;
   /** Otherwise the nodes have misses, however small the graph is. */
   readonly isPreloaded: boolean;
   /** Outsiders watch the whole run. Their queries fill the caches, so some runs have none. */
@@ -107,6 +108,7 @@ export class Site {
       INSTAFACE_SOCIAL: this.#app.isSocial ? '1' : '0',
       INSTAFACE_ACCOUNTS: this.#app.hasAccounts ? '1' : '0',
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
+      INSTAFACE_RESPONSE_CACHE: this.setup.cachesAnswers ? '1' : '0',
       // Not every mutation can be repeated: `start()` sends no key, and some end the session of their sender.
       INSTAFACE_MUTATION_DEADLINE_MS: '15000',
       INSTAFACE_CALL_DEADLINE_MS: '60000',
