@@ -1,9 +1,11 @@
-/** How urgently the result of a read is needed. */
+/** How urgently the result of a read is needed, and for what. */
 export interface Demand {
   /** Nobody waits beyond this time, in monotonic milliseconds. */
   readonly deadline: number;
-  /** Only preloading waits, so clients go first. */
-  readonly isPreload?: boolean | undefined;
+  /** It is for preloading or for building an index, so clients go first. */
+  readonly isBackground?: boolean | undefined;
+  /** The values are read once, so they should not displace others in the cache. */
+  readonly isScan?: boolean;
 }
 
 export const withoutDeadline: Demand = { deadline: Infinity };
@@ -11,11 +13,13 @@ export const withoutDeadline: Demand = { deadline: Infinity };
 /** The demand of all callers that share a read. It grows as they join. */
 export class SharedDemand implements Demand {
   deadline = -Infinity;
-  isPreload = true;
+  isBackground = true;
+  isScan = true;
 
-  add({ deadline, isPreload = false }: Demand): this {
+  add({ deadline, isBackground = false, isScan = false }: Demand): this {
     this.deadline = Math.max(this.deadline, deadline);
-    this.isPreload &&= isPreload;
+    this.isBackground &&= isBackground;
+    this.isScan &&= isScan;
     return this;
   }
 }

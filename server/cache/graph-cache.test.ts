@@ -254,6 +254,12 @@ test('a cache that has been full uses the memory of indexes, until they need it'
   cache.makeSpace();
   expect(cache.indexes.bytes).toBeGreaterThan(10_000);
   expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(allBytes);
+
+  for (let nth = 200; nth < 600; nth++) cache.indexes.put(index, `word${nth}`, [id(nth)]);
+  cache.makeSpace();
+  expect(cache.indexes.bytes, 'indexes now displace values').toBeGreaterThan(1.5 * indexShare * cache.bytesMax);
+  expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(allBytes);
+  expect(cache.freeBytes).toBeLessThan(200);
 });
 
 test('a snapshot empties everything and moves on', () => {

@@ -36,6 +36,9 @@ export interface CacheStats {
 /** The most work for finding the properties that one entry changes. Its further updates touch all properties of their types. */
 const comparingStepsMax = bound(1_000, { small: 2 });
 
+/** If the graph does not fit, indexes may displace values. A row is much smaller than its entity, which would have to be loaded to build it again. */
+const indexShareWhenFull = 3 / 5;
+
 const noEdges: ListPrefix = { edges: [], complete: true };
 
 /**
@@ -75,7 +78,9 @@ export class GraphCache implements GraphView {
     this.#past = new PastValues(this.tail);
     this.#appliedIndex = horizon;
     this.bytesMax = bytesMax;
-    this.indexes = new CachedIndexes(bytesMax * indexShare);
+    this.indexes = new CachedIndexes(
+      () => bytesMax * (this.#records.eviction.hasBeenFull ? indexShareWhenFull : indexShare),
+    );
     this.#records = new CacheRecords({
       bytesMax,
       onForgotten: (record) => {
@@ -83,7 +88,7 @@ export class GraphCache implements GraphView {
         this.coverage.onForgotten(record);
       },
       onFull: () => this.coverage.end(),
-      spareBytes: () => this.indexes.freeBytes,
+      spareBytes: () => bytesMax * indexShare - this.indexes.bytes,
     });
     this.coverage = new Coverage(this.#records);
   }
@@ -106,12 +111,18 @@ export class GraphCache implements GraphView {
   }
 
   get freeBytes(): number {
-    return Math.max(0, this.bytesMax - this.#records.eviction.bytes);
+    const displaced = Math.max(0, this.indexes.bytes - this.bytesMax * indexShare);
+    return Math.max(0, this.bytesMax - displaced - this.#records.eviction.bytes);
   }
 
   /** See `S3Fifo.filledShare`. */
   get filledShare(): number {
     return this.#records.eviction.filledShare;
+  }
+
+  /** Whether values have been evicted for lack of space. */
+  get hasBeenFull(): boolean {
+    return this.#records.eviction.hasBeenFull;
   }
 
   stats(): CacheStats {

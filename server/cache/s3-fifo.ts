@@ -25,7 +25,7 @@ export interface Evicted {
   evict(record: number): void;
   /** Called once, before the first record is evicted that is not expendable. */
   onFull?(): void;
-  /** Memory beyond `bytesMax` that is free for now. The records use it only after `onFull`, since they must give it back. */
+  /** Memory beyond `bytesMax` that is free for now. The records use it only after `onFull`, since they must give it back. Negative: they must yield some. */
   spareBytes?(): number;
 }
 

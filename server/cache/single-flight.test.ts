@@ -152,8 +152,8 @@ test('a fetch is as urgent as its most urgent caller, and is wanted until the la
   const demands: unknown[] = [];
   const flights = new SingleFlight({ fetch: (_keys, _min, demand) => new Promise(() => void demands.push(demand)) });
   const keys: CacheKey[] = [{ kind: 'unique', type: 'User', key: 'ada' }];
-  void flights.load(keys, 0 as LogIndex, { deadline: 5, isPreload: true });
-  expect(demands).toEqual([{ deadline: 5, isPreload: true }]);
+  void flights.load(keys, 0 as LogIndex, { deadline: 5, isBackground: true });
+  expect(demands).toMatchObject([{ deadline: 5, isBackground: true }]);
   for (const deadline of [9, 7]) void flights.load(keys, 0 as LogIndex, { deadline });
-  expect(demands).toEqual([{ deadline: 9, isPreload: false }]);
+  expect(demands).toMatchObject([{ deadline: 9, isBackground: false }]);
 });

@@ -92,8 +92,11 @@ export interface ReadSession {
   holdsAll(type: EntityType): boolean;
   /** Why the database answers a query. Null: memory does, perhaps after values were loaded for it. It is final after the query's `fetch`. */
   reasonFor(query: StoreQuery): string | null;
-  /** One fill. Rejects with a GraphError (NO_LEADER, DATABASE_UNAVAILABLE, DATABASE_BEHIND, DEADLINE_EXCEEDED, OVERLOADED). */
-  fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void>;
+  /**
+   * One fill. Rejects with a GraphError (NO_LEADER, DATABASE_UNAVAILABLE, DATABASE_BEHIND, DEADLINE_EXCEEDED, OVERLOADED).
+   * `ahead`: keys that will probably be needed next. Those that are not in memory may be loaded as well.
+   */
+  fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[], ahead?: readonly CacheKey[]): Promise<void>;
   /**
    * From here on the answer must include this commit too (after a mutation of the same document). Resolves when it is applied; null: it is
    * applied already.

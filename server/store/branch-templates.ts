@@ -82,6 +82,8 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
     edges: whole(edges.where('to_id', 'in', [0]), [null, 0, '', 0]),
     /** type, …from */
     wholeLists: byKey(whole(ofType.where('from_id', 'in', [0]), [null, '', 0])),
+    /** It needs a condition: see `listsBranch`. */
+    allEdges: byKey(whole(all, [null])),
     /** from (exclusive), length */
     listsOfEarlierEntities: byKey(checked(limited(db, flavour, ofEarlierEntities), [null, 0, 1])),
     /** from, type (exclusive), length */
@@ -234,6 +236,17 @@ export function* inBranches(
     while (some.length < length) some.push(some.at(-1) ?? null);
     yield { sql: template.replace('in (?)', `in (?${', ?'.repeat(length - 1)})`), parameters: [...before, ...some] };
   }
+}
+
+/** One branch of a server for lists of several types. It has at most `rowsMax` rows, in any order. */
+export function listsBranch(
+  { allEdges }: BranchTemplates,
+  ownersByType: ReadonlyMap<string, ReadonlyMap<EntityId, unknown>>,
+  rowsMax: number,
+): Statement {
+  const ranges = [...ownersByType.values()].map(({ size }) => `type = ? and from_id in (?${', ?'.repeat(size - 1)})`);
+  const parameters = [...ownersByType].flatMap(([type, owners]) => [type, ...owners.keys()]);
+  return { sql: `(${allEdges} where ${ranges.join(' or ')} limit ?)`, parameters: [...parameters, rowsMax] };
 }
 
 /** Positions of the columns n1… and t1… in a row. */

@@ -11,6 +11,7 @@ import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 import type { Engine, JoinedSelects, SqlRow, SqlValue, Statement } from './engine.ts';
 import {
   inBranches,
+  listsBranch,
   mutationOf,
   numberAt,
   associationOf,
@@ -26,6 +27,7 @@ import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
 import { checkedMax, countBranch, groupsBranch, isShortCount, pageBranches } from './index-branches.ts';
 import type { BoundedBranch, ReadTarget } from './index-branches.ts';
 import type { SplitPage } from './several-orders.ts';
+import { edgesMaxOf, ListsTooLong, spareEdgesMax, type ListKey, type ShortLists } from './short-lists.ts';
 import { countBranches, findBranches, isBounded, searchOf, type Search } from './find-branches.ts';
 import { isShortRanking, rankBranch, rankPositionOf } from './rank-branch.ts';
 import { wantListsPage, wantTablePage } from './table-pages.ts';
@@ -44,14 +46,15 @@ interface Branch extends Statement {
 export class ReadPlan {
   readonly #first: Statement;
   readonly #branches: Branch[] = [];
+  readonly #keys: KeyBranches;
   readonly #values: readonly (() => CacheValue)[];
   readonly #results: readonly (() => StoreResult)[];
   readonly #mutations: readonly (() => RecordedMutation | null)[];
 
   constructor(parts: ReadParts, request: StoreRead) {
-    const { kind, shortLists, templates } = parts;
+    const { kind, shortLists, guessedLists, templates } = parts;
     // The plans of queries need the estimates.
-    const hasFixedPlan = shortLists.size > 0 && request.queries.length === 0;
+    const hasFixedPlan = shortLists.size + guessedLists.size > 0 && request.queries.length === 0;
     const sql = hasFixedPlan ? withoutIndexDives(kind, templates.asOfIndex) : templates.asOfIndex;
     this.#first = { sql, parameters: [] };
     const add: AddBranch = (branch, take) => this.#branches.push({ ...branch, take });
@@ -59,6 +62,7 @@ export class ReadPlan {
     this.#values = request.keys.map((key) => keys.want(key));
     this.#mutations = request.mutations.map((key) => keys.wantMutation(key));
     keys.finish();
+    this.#keys = keys;
     const queries = new QueryBranches(parts, add);
     this.#results = request.queries.map((query) => queries.want(query));
   }
@@ -93,16 +97,20 @@ export class ReadPlan {
     if (marks.length === 0)
       throw new StoreError('corrupt', 'the table "materialized" has lost its row: restore the database');
     if (marks[0] === marks[1]) throw new PartlyWritten();
+    // The lengths of the lists are learned here, also from a wrong guess.
+    const values = this.#values.map((value) => value());
+    if (this.#keys.isCut) throw new ListsTooLong();
     return {
       asOfIndex: Math.max(...marks) as LogIndex,
-      values: this.#values.map((value) => value()),
+      values,
       results: this.#results.map((result) => result()),
       mutations: this.#mutations.map((mutation) => mutation()),
     };
   }
 }
 
-export type ListKey = Extract<CacheKey, { kind: 'list' }>;
+/** The edges of lists that are read whole, by type and by the entity at which they begin. */
+type WholeLists = Map<string, Map<EntityId, Association[]>>;
 
 /** Values that one branch reads, each found by one of its columns. */
 interface Shared {
@@ -120,14 +128,25 @@ class KeyBranches {
   readonly #add: AddBranch;
   readonly #shared = new Map<string, Shared>();
   readonly #shortLists: ReadonlySet<ListKey>;
-  /** The edges of the lists that are read whole, by type and by the entity at which they begin. */
-  readonly #wholeLists = new Map<string, Map<EntityId, Association[]>>();
+  readonly #guessedLists: ReadonlySet<ListKey>;
+  readonly #lengths: ReadParts['lengths'];
+  readonly #wholeLists: WholeLists = new Map();
+  readonly #guessedEdges: WholeLists = new Map();
+  #guessedEdgesLeft: number;
 
-  constructor({ flavour, templates, shortLists }: ReadParts, add: AddBranch) {
+  constructor({ flavour, templates, shortLists, guessedLists, lengths }: ReadParts, add: AddBranch) {
     this.#flavour = flavour;
     this.#templates = templates;
     this.#shortLists = shortLists;
+    this.#guessedLists = guessedLists;
+    this.#guessedEdgesLeft = edgesMaxOf(guessedLists);
+    this.#lengths = lengths;
     this.#add = add;
+  }
+
+  /** Whether guessed lists may lack edges. */
+  get isCut(): boolean {
+    return this.#guessedEdgesLeft < 0;
   }
 
   /** Returns a function that gives the value of the key once all rows have been taken. */
@@ -168,6 +187,12 @@ class KeyBranches {
       this.#addIn({ sql: this.#templates.wholeLists, parameters: [type] }, lists.keys(), (row) =>
         lists.get(idAt(row, at.n1))?.push(associationOf(row)),
       );
+    if (this.#guessedLists.size > 0)
+      this.#add(listsBranch(this.#templates, this.#guessedEdges, this.#guessedEdgesLeft + 1), (row) => {
+        const edge = associationOf(row);
+        this.#guessedEdges.get(edge.type)?.get(edge.from)?.push(edge);
+        this.#guessedEdgesLeft -= 1;
+      });
   }
 
   #addIn(template: Statement, values: Iterable<string | EntityId>, take: Branch['take']): void {
@@ -197,17 +222,23 @@ class KeyBranches {
   }
 
   #wantList(key: ListKey): () => CacheValue {
-    const edges = this.#shortLists.has(key) ? this.#allEdges(key) : this.#newestEdges(key);
-    return () => ({
-      kind: 'list',
-      prefix: { edges: newestFirst(edges).slice(0, key.length), complete: edges.length <= key.length },
-    });
+    const isGuessed = this.#guessedLists.has(key);
+    const isWhole = isGuessed || this.#shortLists.has(key);
+    const edges = isWhole
+      ? this.#allEdges(key, isGuessed ? this.#guessedEdges : this.#wholeLists)
+      : this.#newestEdges(key);
+    return () => {
+      const complete = edges.length <= key.length;
+      if (this.isCut && edges.length > key.length + spareEdgesMax) this.#lengths.distrust(key);
+      if (!this.isCut && key.isShort === undefined) this.#lengths.learn(key, edges.length, isWhole);
+      return { kind: 'list', prefix: { edges: newestFirst(edges).slice(0, key.length), complete } };
+    };
   }
 
-  #allEdges({ from, type }: ListKey): Association[] {
-    const lists = this.#wholeLists.get(type) ?? new Map<EntityId, Association[]>();
+  #allEdges({ from, type }: ListKey, byType: WholeLists): Association[] {
+    const lists = byType.get(type) ?? new Map<EntityId, Association[]>();
     const edges = lists.get(from) ?? [];
-    this.#wholeLists.set(type, lists.set(from, edges));
+    byType.set(type, lists.set(from, edges));
     return edges;
   }
 
@@ -236,6 +267,9 @@ export interface ReadParts extends ReadTarget {
   readonly counts: ReadonlyMap<StoreQuery, RowCounts>;
   /** The lists that are read whole, in a branch that they share. */
   readonly shortLists: ReadonlySet<ListKey>;
+  /** The lists that are only probably short. The answer throws ListsTooLong if they are not. */
+  readonly guessedLists: ReadonlySet<ListKey>;
+  readonly lengths: ShortLists;
   /** The pages of queries with several orders. */
   readonly split: ReadonlyMap<StoreQuery, SplitPage>;
 }

@@ -17,7 +17,8 @@ import { EntityIndexes, usesIndex, EntitySearch } from './schema-indexes.ts';
 import { conditionCounts, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
 import { rankCounts } from './rank-branch.ts';
-import { ReadPlan, type ListKey, type ReadParts, type RowCounts } from './read-plan.ts';
+import { ReadPlan, type ReadParts, type RowCounts } from './read-plan.ts';
+import { ListsTooLong, ShortLists, spareEdgesMax, type ListKey } from './short-lists.ts';
 import { deleteExpired, compareAndSetOf, RowWrites } from './write-rows.ts';
 import { rowChangesOf } from './row-changes.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
@@ -37,14 +38,13 @@ const expiredRows = { min: 32, max: 2_000 };
 
 /** For fewer lists, a statement for their counts costs more than it saves. */
 const sharedListsMin = 8;
-/** Reading so many edges in vain takes about as long as planning a branch. */
-const spareEdgesMax = 12;
 
 /** Before a failed step of a migration is repeated. */
 const stepPauses = { firstMs: 100, maxMs: 10_000 };
 
 /** The graph in SQL. The engine covers everything that differs between the databases. */
 export class SqlGraphStore implements GraphStore {
+  readonly #lengths = new ShortLists();
   readonly #engine: Engine;
   readonly #branches: BranchTemplates;
   readonly #writes: RowWrites;
@@ -220,11 +220,26 @@ export class SqlGraphStore implements GraphStore {
   }
 
   async #read(request: StoreRead, split: ReadonlyMap<StoreQuery, SplitPage>): Promise<StoreAnswer> {
+    const guessedLists = this.#lengths.guess(this.#engine.flavour === 'sqlite' ? [] : request.keys);
+    try {
+      return await this.#readAs(request, { split, guessedLists });
+    } catch (error) {
+      if (error instanceof ListsTooLong) return this.#readAs(request, { split, guessedLists: new Set() });
+      throw error;
+    }
+  }
+
+  async #readAs(
+    request: StoreRead,
+    { split, guessedLists }: Pick<ReadParts, 'split' | 'guessedLists'>,
+  ): Promise<StoreAnswer> {
     const { queries, isShort = false } = request;
     const pages = [...split.values()].flatMap((each) => each.pages);
     const counts = await this.#countRows([...queries.filter((query) => !split.has(query)), ...pages]);
-    const shortLists = await this.#shortLists(request.keys);
-    const plan = new ReadPlan({ ...this.#parts(), counts, split, shortLists, isShort }, request);
+    const shortLists = await this.#shortLists(
+      request.keys.filter((key) => key.kind === 'list' && !guessedLists.has(key)),
+    );
+    const plan = new ReadPlan({ ...this.#parts(), counts, split, shortLists, guessedLists, isShort }, request);
     const reads = plan.reads();
     this.statements += reads.length;
     const isLong = !isShort && queries.some((query) => usesIndex(query) || query.kind === 'rank');
@@ -236,9 +251,17 @@ export class SqlGraphStore implements GraphStore {
     return this.#engine.close();
   }
 
-  #parts(): Omit<ReadParts, 'counts' | 'split' | 'shortLists'> {
+  #parts(): Omit<ReadParts, 'counts' | 'split' | 'shortLists' | 'guessedLists'> {
     const { db, flavour, kind } = this.#engine;
-    return { db, flavour, kind, templates: this.#branches, indexes: this.#indexes, search: this.#search };
+    return {
+      db,
+      flavour,
+      kind,
+      templates: this.#branches,
+      indexes: this.#indexes,
+      search: this.#search,
+      lengths: this.#lengths,
+    };
   }
 
   /**

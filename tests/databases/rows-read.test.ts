@@ -191,6 +191,19 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
     },
   );
 
+  test('short lists of several types are found by their keys', async () => {
+    const keys = ['friend', 'enemy'].flatMap((each) =>
+      Array.from(
+        { length },
+        (_, nth) =>
+          ({ kind: 'list', from: (users - 40 * nth) as EntityId, type: each, length: 1, isShort: true }) as const,
+      ),
+    );
+    const before = await rowsReadSoFar();
+    await store.read({ keys, queries: [], mutations: [] });
+    expect((await rowsReadSoFar()) - before).toBeLessThan(few);
+  });
+
   test('a search for several words reads only the words of its candidates', async () => {
     expect(await rowsReadBy({ ...found, text: 'cyd dee eve fay' })).toBeLessThanOrEqual(30 * withSeveralWords);
   });

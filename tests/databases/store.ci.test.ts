@@ -123,6 +123,34 @@ await describeEveryStore('a store', (databases) => {
     });
   });
 
+  it('does not count lists of a type that were short so far, and still reads a long one right', async () => {
+    await withStore(databases.freshUrl(), async (store) => {
+      await store.claim(first);
+      // The last one has so many edges that its newest ones are beyond any limit.
+      const counts = [...Array.from({ length: 60 }, (_, from) => from % 7), 3_000];
+      const ends = counts.map((length) => Array.from({ length }, (_, nth) => 100 + length - nth));
+      const effects = ends.flatMap((all, from) => [
+        ...all.map((to) => friendPut(from, to, to)),
+        countPut(from, all.length),
+      ]);
+      await store.materialize({ ...first, after: at(0), entries: [entryWith(1, effects)] });
+      const statementsFor = async (owners: number): Promise<number> => {
+        const [lists, before] = [ends.slice(0, owners), store.statements];
+        const keysOf = (type: string) =>
+          lists.map((_, from) => ({ kind: 'list', from: id(from), type, length: 5 }) as const);
+        const { values } = await store.read({ ...nothing, keys: ['friend', 'enemy'].flatMap(keysOf) });
+        const expected = [...lists, ...lists.map(() => [])].map((all) => ({
+          prefix: { edges: all.slice(0, 5).map((to) => ({ to })), complete: all.length <= 5 },
+        }));
+        expect(values).toMatchObject(expected);
+        return store.statements - before;
+      };
+      const statements: number[] = [];
+      for (const owners of [60, 60, 61, 61]) statements.push(await statementsFor(owners));
+      expect(statements).toEqual(store.kind === 'sqlite' ? [1, 1, 1, 1] : [2, 1, 3, 2]);
+    });
+  });
+
   it('pages through ten thousand edges once and in order, although many have the same time', async () => {
     await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);

@@ -20,7 +20,7 @@ const none: readonly OrderedIndex[] = [];
 
 /** The indexes that a node holds, bounded in bytes. It decides which ones are built and evicted. `index-changes.ts` keeps them true. */
 export class CachedIndexes {
-  readonly #bytesMax: number;
+  readonly #allowedBytes: () => number;
   /** In the order in which eviction looks at them. */
   readonly #byName = new Map<string, OrderedIndex>();
   readonly #held = new Set<OrderedIndex>();
@@ -34,8 +34,8 @@ export class CachedIndexes {
   #lastSerial = 0;
   #rowBytes = 0;
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  constructor(allowedBytes: () => number) {
+    this.#allowedBytes = allowedBytes;
   }
 
   get size(): number {
@@ -46,8 +46,8 @@ export class CachedIndexes {
     return this.size === 0 ? 0 : this.#rowBytes + this.#members.bytes;
   }
 
-  get freeBytes(): number {
-    return Math.max(0, this.#bytesMax - this.bytes);
+  get #bytesMax(): number {
+    return this.#allowedBytes();
   }
 
   /** Undefined: it is not held, or not built yet. */

@@ -194,7 +194,7 @@ test('a query that runs is shared only until the database has a later commit', a
 
 test('clients go before a preload, but only three times in a row', async () => {
   const { database, clock, count, countFor } = withHeldCounts();
-  void countFor('preload', { deadline: Infinity, isPreload: true });
+  void countFor('preload', { deadline: Infinity, isBackground: true });
   for (const type of 'ABCDE') {
     void count(type);
     database.answer();

@@ -28,7 +28,7 @@ const answerMsMax = 1_000;
 /** The longest that a read waits for more callers. */
 const gatherMsMax = 20;
 
-/** Preloading gives way to so many reads in a row. It must go on, since it ends the misses. */
+/** Background work gives way to so many reads in a row. It must go on, since it ends the misses. */
 const overtakingMax = 3;
 
 /** The queries that read one short range of an index. */
@@ -78,7 +78,7 @@ interface StoreReadsOptions {
  * The leader's reads from the database. There are three queues, each with one read at a time for many callers. Quick look-ups (by key) do not
  * wait behind searches and sorted lists. These do not wait behind long reads, such as a sum over a million entities, which take seconds. Only the
  * database can tell that a read is long, so each one is tried in the slow queue first. Equal queries are sent once.
- * In each queue, clients go before preloading, and nothing is read for callers that have given up.
+ * In each queue, clients go before background work, and nothing is read for callers that have given up.
  */
 export class StoreReads {
   readonly #options: StoreReadsOptions;
@@ -336,7 +336,7 @@ class ReadQueue {
   readFrom: number = Number.POSITIVE_INFINITY;
   #waiting: Waiting[] = [];
   #size = 0;
-  /** How many reads in a row have gone before waiting preloads. */
+  /** How many reads in a row have gone before waiting background work. */
   #overtaking = 0;
   /** The latest read of queries that waits or runs, by the text of its look-ups. */
   readonly #unanswered = new BriefMap<string, Waiting>();
@@ -386,14 +386,14 @@ class ReadQueue {
     return this.#remove((waiting) => taken.has(waiting));
   }
 
-  /** Either the clients or the preloads. In a shared read, clients would wait for the rows of a whole page. */
+  /** Either the clients or the background work. In a shared read, clients would wait for the rows of a whole page. */
   #nextInTurn(): readonly Waiting[] {
-    const { clients, preloads } = Object.groupBy(this.#waiting, ({ demand }) =>
-      demand.isPreload === true ? 'preloads' : 'clients',
+    const { clients, background } = Object.groupBy(this.#waiting, ({ demand }) =>
+      demand.isBackground === true ? 'background' : 'clients',
     );
-    const overtakes = clients !== undefined && preloads !== undefined && this.#overtaking < overtakingMax;
+    const overtakes = clients !== undefined && background !== undefined && this.#overtaking < overtakingMax;
     this.#overtaking = overtakes ? this.#overtaking + 1 : 0;
-    return overtakes ? clients : (preloads ?? clients ?? []);
+    return overtakes ? clients : (background ?? clients ?? []);
   }
 
   takeFirst(): readonly Waiting[] {

@@ -103,7 +103,7 @@ const isRequest = is.fields({
   min: isIndex,
   waitMs: is.number,
   /** See `Demand`. */
-  isPreload: is.optional(is.flag),
+  isBackground: is.optional(is.flag),
 });
 export type FillRequest = is.Checked<typeof isRequest>;
 

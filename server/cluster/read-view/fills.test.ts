@@ -190,9 +190,9 @@ function withFriends(count: number) {
     electionMsMax: 1_000,
     isSingle: (type) => type === 'spouse',
   });
-  const load = async (key: CacheKey): Promise<PinnedValues> => {
+  const load = async (key: CacheKey, isScan = false): Promise<PinnedValues> => {
     const pinned = new PinnedValues(cache);
-    await Promise.all([fills.load(pinned, [key], { min: 0 as LogIndex, deadline: 1_000 }), clock.settle()]);
+    await Promise.all([fills.load(pinned, [key], { min: 0 as LogIndex, deadline: 1_000, isScan }), clock.settle()]);
     return pinned;
   };
   return { cache, friends, reads, load };
@@ -248,4 +248,16 @@ test.each([
     expect(cache.association(from, type, to)).toEqual(edge);
   }
   expect(reads).toHaveLength(misses);
+});
+
+test('a scan is cached only while it displaces nothing, or if an operation wants the same value', async () => {
+  const { cache, load } = withFriends(5);
+  const countOf = (nth: number): CacheKey => ({ kind: 'count', from: (ada + nth) as EntityId, type: 'friend' });
+  await load(countOf(0), true);
+  expect(cache.holds(countOf(0))).toBe(true);
+  for (let nth = 3; !cache.hasBeenFull; nth++)
+    cache.fill(countOf(nth), { kind: 'count', count: 5 }, cache.appliedIndex);
+  const [pinned] = await Promise.all([load(countOf(1), true), load(countOf(2), true), load(countOf(2))]);
+  expect(pinned.valueOf(countOf(1))).toEqual({ kind: 'count', count: 5 });
+  expect([cache.holds(countOf(1)), cache.holds(countOf(2))]).toEqual([false, true]);
 });

@@ -63,7 +63,7 @@ interface Fetched {
   readonly values: readonly CacheValue[];
 }
 
-type Wanted = Pick<FillRequest, 'keys' | 'queries' | 'min' | 'isPreload'>;
+type Wanted = Pick<FillRequest, 'keys' | 'queries' | 'min' | 'isBackground'>;
 
 /** Some of the keys of a fill, and the leader's answer to them. */
 interface Part {
@@ -142,7 +142,7 @@ export class Fills {
   /** As `load`, only into the cache. Operations seldom miss these keys meanwhile, so they are not noted one by one for others to join. */
   async preload(keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
     if (keys.length === 0) return 0 as LogIndex;
-    const fetch = () => this.#fetch(keys, options.min, { deadline: options.deadline, isPreload: true });
+    const fetch = () => this.#fetch(keys, options.min, { deadline: options.deadline, isBackground: true });
     const { asOfIndex } = await this.#retrying(options, () => this.#untilLeaderChanges(fetch()));
     return asOfIndex;
   }
@@ -173,16 +173,16 @@ export class Fills {
     const queries = this.#options.hasFormerTexts?.() === true ? wanted.map(withFormerConditions) : wanted;
     if (queries.length === 0) return { asOfIndex: 0 as LogIndex, results: [] };
     const isCounting = queries.some(({ kind }) => kind === 'groups' || kind === 'count-indexed');
-    const { min, deadline, isPreload = queries.every(isPageOfTable) } = options;
+    const { min, deadline, isBackground = queries.every(isPageOfTable) } = options;
     return this.#retrying({ ...options, late: isCounting ? tooLongRead : notArrived }, async () => {
       if (this.#options.raftStatus.now.role !== 'leader') {
-        const asked = this.#ask({ keys: [], queries, min, isPreload }, options.cost ?? null, deadline);
+        const asked = this.#ask({ keys: [], queries, min, isBackground }, options.cost ?? null, deadline);
         const answer = await this.#untilLeaderChanges(asked);
         return { asOfIndex: answer.resultsAsOfIndex, results: answer.results };
       }
       const { storeReads } = this.#options;
       await storeReads.reached(min, deadline);
-      const answer = await storeReads.read({ keys: [], queries, mutations: [] }, { deadline, isPreload });
+      const answer = await storeReads.read({ keys: [], queries, mutations: [] }, { deadline, isBackground });
       this.#pay(options.cost ?? null, { leaderFetches: 0, databaseFetches: answer.statements });
       return answer;
     });
@@ -246,7 +246,7 @@ export class Fills {
       const remembered = storeReads.isUnavailable ? valuesOfWholeLog(cache, keys) : null;
       if (remembered !== null) {
         const answer = { asOfIndex: cache.appliedIndex, values: remembered };
-        this.#remember(keys, answer);
+        this.#remember(keys, answer, demand);
         return answer;
       }
       const wanted = keys.map((key) =>
@@ -257,14 +257,14 @@ export class Fills {
       const answer = await storeReads.read({ keys: wanted, queries: [], mutations: [] }, demand);
       this.#pay(cost, { leaderFetches: 0, databaseFetches: answer.statements });
       if (answer.asOfIndex < cache.tail.horizon) throw behind();
-      this.#remember(keys, answer);
+      this.#remember(keys, answer, demand);
       return answer;
     }
     const asked = portionsOf(keys, weightOf).map((part) =>
-      this.#askInParts({ keys: part, queries: [], min, isPreload: demand.isPreload === true }, cost),
+      this.#askInParts({ keys: part, queries: [], min, isBackground: demand.isBackground === true }, cost),
     );
     const parts = (await Promise.all(asked)).flat();
-    for (const part of parts) this.#remember(part.keys, part.answer);
+    for (const part of parts) this.#remember(part.keys, part.answer, demand);
     const [first] = parts;
     if (parts.length === 1 && first !== undefined) return first.answer;
     return this.#atOneIndex(parts, clock.monotonicMs() + flightMsMax);
@@ -301,8 +301,9 @@ export class Fills {
     return { asOfIndex: cache.appliedIndex, values };
   }
 
-  #remember(keys: readonly CacheKey[], answer: Fetched): void {
+  #remember(keys: readonly CacheKey[], answer: Fetched, { isScan = false }: Demand): void {
     const { cache } = this.#options;
+    if (isScan && cache.hasBeenFull) return;
     keys.forEach((key, position) => {
       const value = answer.values[position];
       if (value !== undefined) cache.fill(key, value, answer.asOfIndex);
@@ -347,9 +348,13 @@ export async function loadAndWait(
   }: Pick<NodeCore, 'cache' | 'clock' | 'progress'> & { readonly fills: Pick<Fills, 'load'> },
   pinned: PinnedValues,
   keys: readonly CacheKey[],
+  purpose: Omit<Demand, 'deadline'> = {},
 ): Promise<void> {
   const deadline = clock.monotonicMs() + fetchMsMax;
-  await progress.whenApplied(await fills.load(pinned, keys, { min: cache.tail.horizon, deadline }), deadline);
+  await progress.whenApplied(
+    await fills.load(pinned, keys, { min: cache.tail.horizon, deadline, ...purpose }),
+    deadline,
+  );
 }
 
 /**

@@ -225,7 +225,7 @@ export class IndexBuilds {
     for (let start = 0; start < missing.length; start += entitiesPerFill) {
       const some = missing.slice(start, start + entitiesPerFill);
       const [pinned, keys] = [new PinnedValues(cache), some.map(({ id }): CacheKey => ({ kind: 'entity', id }))];
-      await loadAndWait(this.#options, pinned, keys);
+      await loadAndWait(this.#options, pinned, keys, { isBackground: true, isScan: true });
       if ((await this.#gatherKnown(rows, some, pinned)).length > 0) throw interrupted();
     }
   }

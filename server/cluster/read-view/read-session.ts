@@ -276,12 +276,16 @@ export class NodeReadSession implements ReadSession {
     return this.#inMemory.reasonFor(query);
   }
 
-  async fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void> {
-    const { clock } = this.#options;
+  async fetch(
+    keys: readonly CacheKey[],
+    queries: readonly StoreQuery[],
+    ahead: readonly CacheKey[] = [],
+  ): Promise<void> {
+    const { cache, clock } = this.#options;
     const started = clock.monotonicMs();
     const isForDatabase = (query: StoreQuery): boolean => this.reasonFor(query) !== null;
     // The keys go with the first request to the leader.
-    const unsent = [...keys];
+    const unsent = [...keys, ...ahead.filter((key) => !cache.holds(key) && this.#pinned.valueOf(key) === undefined)];
     try {
       if (!queries.every(isForDatabase)) {
         const prepared = this.#inMemory.prepare(queries, async (more) => {

@@ -29,8 +29,8 @@ const finders = {
 interface RunOptions {
   /** A small fill waits while this holds, to take further misses along. */
   readonly isFindingMore?: () => boolean;
-  /** Called for each look-up that goes to a fill. */
-  readonly onMiss?: (need: Need) => void;
+  /** Called for each look-up that goes to a fill. Returns the keys that will probably be missed next. */
+  readonly onMiss?: (need: Need) => readonly CacheKey[];
 }
 
 /**
@@ -50,6 +50,8 @@ export class Reader {
   #onMiss: RunOptions['onMiss'];
   /** The look-ups that wait for the next fill to begin. */
   #unsent = 0;
+  /** The keys that the next fill takes along. Null: there are none. */
+  #ahead: CacheKey[] | null = null;
   /** The last look-up of this run that went to a fill. */
   #loading: Promise<unknown> | null = null;
   #lookups = 0;
@@ -288,7 +290,7 @@ export class Reader {
     find: (session: ReadSession) => Value | undefined,
     need: Need,
   ): MaybePromise<Value> {
-    this.#onMiss?.(need);
+    for (const key of this.#onMiss?.(need) ?? []) (this.#ahead ??= []).push(key);
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
       cacheKeyFn: needText,
       // After the promises that are settled now, as DataLoader does by default.
@@ -355,8 +357,9 @@ export class Reader {
   async #fetch(needs: readonly Need[]): Promise<readonly (true | Error)[]> {
     const keys = needs.flatMap((need) => ('key' in need ? [need.key] : []));
     const queries = needs.flatMap((need) => ('query' in need ? [need.query] : []));
+    const [ahead] = portionsOf(this.#ahead?.splice(0) ?? [], weightOf);
     try {
-      await this.#session?.fetch(keys, queries);
+      await this.#session?.fetch(keys, queries, ahead);
       return needs.map(() => true as const);
     } catch (error) {
       for (const need of needs) (this.#failures ??= new Map()).set(needText(need), error);

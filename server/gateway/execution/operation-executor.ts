@@ -1,5 +1,6 @@
 import { createSourceEventStream, OperationTypeNode, type ExecutionResult, type GraphQLError } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
+import type { CacheKey } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
@@ -470,9 +471,9 @@ function needsWarmRun({ parts, runs }: Execution, { errors }: ProgramResult): bo
   return errors.length > 0 || (policyOf(runs).repeatsForParts && parts?.hasUnfinished === true);
 }
 
-function noteMiss(execution: Execution, need: Need): void {
+function noteMiss(execution: Execution, need: Need): readonly CacheKey[] {
   const field = execution.program.askingField;
-  if (field !== undefined) (execution.misses ??= new FieldMisses()).note(field, need);
+  return field === undefined ? [] : (execution.misses ??= new FieldMisses()).note(field, need);
 }
 
 function forOperators(report: ResponseReport, { context, misses, request, session }: Execution): ResponseReport {
