@@ -22,8 +22,8 @@ COPY --from=build /app/native ./node_modules
 COPY --from=build /app/dist ./dist
 COPY --from=build /app/web/dist ./web/dist
 # So that `docker compose exec node1 instaface status` is all there is to type.
-RUN ln -s /app/server/operations/instaface /usr/local/bin/instaface && mkdir -p /data .cache /recovered/n1 /recovered/n2 /recovered/n3 /recovered/n4 /recovered/n5 && \
-  chown -R node:node /data .cache /recovered
+RUN ln -s /app/server/operations/instaface /usr/local/bin/instaface && mkdir -p /data /pictures .cache /recovered/n1 /recovered/n2 /recovered/n3 /recovered/n4 /recovered/n5 && \
+  chown -R node:node /data /pictures .cache /recovered
 USER node
 # A node that has served once leaves what it compiled to all later starts, which have no disk to leave it on. It also shows that it serves.
 RUN mkdir /tmp/first; \

@@ -31,6 +31,7 @@ x-node: &node
     INSTAFACE_PEER_HOST: 0.0.0.0
     INSTAFACE_PEER_PORT: '4100'
     INSTAFACE_DATA: /data
+    INSTAFACE_PICTURE_STORE: /pictures
   depends_on:
     databases: { condition: service_completed_successfully }
     redis: { condition: service_healthy }
@@ -40,7 +41,8 @@ x-node: &node
     interval: 5s
     timeout: 3s
     retries: 12
-    start_period: 60s
+    # A node may warm up for 5 minutes.
+    start_period: 10m
 
 x-mysql: &mysql
   <<: *service
@@ -57,6 +59,8 @@ x-mysql: &mysql
     interval: 4s
     timeout: 3s
     retries: 30
+    # The first start takes minutes on a slow disk.
+    start_period: 10m
 
 services:
   node1:
@@ -67,7 +71,7 @@ services:
       INSTAFACE_PEER_ADDRESS: node1:4100
       INSTAFACE_PUBLIC_URL: http://127.0.0.1:${NODE1_PORT:-4000}
     ports: ['127.0.0.1:${NODE1_PORT:-4000}:4000']
-    volumes: ['node1:/data', 'temporary:/tmp']
+    volumes: ['node1:/data', 'pictures:/pictures', 'temporary:/tmp']
   node2:
     <<: *node
     environment:
@@ -76,7 +80,7 @@ services:
       INSTAFACE_PEER_ADDRESS: node2:4100
       INSTAFACE_PUBLIC_URL: http://127.0.0.1:${NODE2_PORT:-4001}
     ports: ['127.0.0.1:${NODE2_PORT:-4001}:4000']
-    volumes: ['node2:/data', 'temporary:/tmp']
+    volumes: ['node2:/data', 'pictures:/pictures', 'temporary:/tmp']
   node3:
     <<: *node
     environment:
@@ -85,7 +89,7 @@ services:
       INSTAFACE_PEER_ADDRESS: node3:4100
       INSTAFACE_PUBLIC_URL: http://127.0.0.1:${NODE3_PORT:-4002}
     ports: ['127.0.0.1:${NODE3_PORT:-4002}:4000']
-    volumes: ['node3:/data', 'temporary:/tmp']
+    volumes: ['node3:/data', 'pictures:/pictures', 'temporary:/tmp']
   node4:
     <<: *node
     environment:
@@ -94,7 +98,7 @@ services:
       INSTAFACE_PEER_ADDRESS: node4:4100
       INSTAFACE_PUBLIC_URL: http://127.0.0.1:${NODE4_PORT:-4003}
     ports: ['127.0.0.1:${NODE4_PORT:-4003}:4000']
-    volumes: ['node4:/data', 'temporary:/tmp']
+    volumes: ['node4:/data', 'pictures:/pictures', 'temporary:/tmp']
   node5:
     <<: *node
     environment:
@@ -103,7 +107,7 @@ services:
       INSTAFACE_PEER_ADDRESS: node5:4100
       INSTAFACE_PUBLIC_URL: http://127.0.0.1:${NODE5_PORT:-4004}
     ports: ['127.0.0.1:${NODE5_PORT:-4004}:4000']
-    volumes: ['node5:/data', 'temporary:/tmp']
+    volumes: ['node5:/data', 'pictures:/pictures', 'temporary:/tmp']
 
   bot:
     <<: *service
@@ -254,6 +258,7 @@ secrets:
 volumes:
   # For the exports and imports of all nodes.
   temporary:
+  pictures:
   node1:
   node2:
   node3:

@@ -4,17 +4,18 @@ WORKDIR /app
 COPY package*.json *.tgz ./
 # `npm install` follows the lock file. Unlike `npm ci`, it also works without one, as in an app of pnpm or Yarn.
 # The optional packages of Instaface are the decoder of pictures, and a second Node, which the image does not need.
+# The folders are for volumes, which take over their owner.
 RUN npm install --omit=dev --no-audit --no-fund && rm -rf node_modules/node-linux-* node_modules/.bin/node ~/.npm \
-  && install -d -o node -g node /data
+  && install -d -o node -g node /data /pictures /nodes /nodes/n1 /nodes/n2 /nodes/n3
 # The same switches as in `npm start`.
 ENV INSTAFACE_ACCOUNTS=1 INSTAFACE_SOCIAL=0
-ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_PEER_HOST=0.0.0.0 \
+ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_READY_PORT=4200 INSTAFACE_PEER_HOST=0.0.0.0 \
   PATH=/app/node_modules/.bin:$PATH NODE_ENV=production
 # These keep the memory of a node near what its caches hold, and within the limit of the container.
 ENV MALLOC_ARENA_MAX=2 NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size-percentage=85 --v8-pool-size=1"
 USER node
-# Healthy means ready, so a rolling restart can wait for it. The image has no curl.
-HEALTHCHECK --interval=2s --timeout=10s --start-period=5m --retries=15 CMD ["bash", "-c", \
+# Healthy means ready, so a rolling restart can wait for it. A node may warm up for 5 minutes. The image has no curl.
+HEALTHCHECK --interval=2s --timeout=10s --start-period=10m --retries=15 CMD ["bash", "-c", \
   "exec 3<>/dev/tcp/$INSTAFACE_HOST/$INSTAFACE_PORT && printf 'GET /health/ready HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3 && head -1 <&3 | grep 200"]
 ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "node_modules/instaface/dist/instaface.js"]
 CMD ["node"]

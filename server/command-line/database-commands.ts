@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { GraphError } from '#server/client/client.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
-import { recover, RecoverError, type RecoverPlan } from '#server/node/recover.ts';
+import { recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
 import { forgetRemoved } from './start/added-nodes.ts';
 import { databaseOf } from './start/cluster-plan.ts';
@@ -210,6 +210,13 @@ export async function recoverCommand(command: RecoverCommand): Promise<string> {
   rmSync(join(data, restoredFile), { force: true });
   for (const id of plan.folders.keys()) forgetRemoved(data, id);
   return json ? JSON.stringify({ ...plan, folders: Object.fromEntries(plan.folders) }) : describeNext(plan);
+}
+
+/** `restore --recover`: makes a new cluster of a backup. It asks only if the database holds a graph. */
+export async function restoreClusterCommand(command: RestoreCommand & RecoverCommand): Promise<string> {
+  refuseLogs(command.data);
+  if ((await restoreCommand(command)) === null) return 'Nothing was changed.';
+  return recoverCommand({ ...command, yes: true });
 }
 
 function membersIn(data: string): readonly string[] {

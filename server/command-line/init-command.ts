@@ -12,7 +12,7 @@ import { clientSchemaText } from './check-command.ts';
 
 const starterFolder = join(programFolder, 'docs', 'starter-app');
 const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts', 'tsconfig.json'];
-const deploymentFiles = ['Dockerfile', 'docker-compose.yml', '.dockerignore', '.gitignore'];
+const deploymentFiles = ['Dockerfile', 'docker-compose.yml', 'nginx.conf', '.dockerignore', '.gitignore'];
 /** The script `test` that `npm init` writes. */
 const noTest = 'echo "Error: no test specified" && exit 1';
 
@@ -78,6 +78,7 @@ function newSecrets(): Readonly<Record<string, string>> {
   return {
     // The app may have had a `.gitignore` without this folder.
     'secrets/.gitignore': '*\n',
+    'secrets/app.env': '# The secrets of your functions, and further settings of the nodes: NAME=value on each line.\n',
     'secrets/cluster-secret': secret(),
     'secrets/database-password': secret(),
     'secrets/mysql-root-password': secret(),

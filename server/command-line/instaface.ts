@@ -406,19 +406,21 @@ function addBackupCommands(): void {
     .description('replace the database of a stopped cluster, or an empty one, by a backup')
     .addOption(pictureStoreOption())
     .option('--no-pictures', 'leave out the files of large pictures')
-    .option('--members <list>', 'with --until: the voters of the new cluster (default: n1,n2,n3)', idList)
+    .option('--recover', 'then make a new cluster of it, as `recover` does', false)
+    .option('--members <list>', 'with --recover or --until: the voters of the new cluster (default: n1,n2,n3)', idList)
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(ignoreSessionsOption())
     .action(async (file: string, options, command: Command) => {
-      const { restoreCommand } = await import('./database-commands.ts');
+      const { restoreClusterCommand, restoreCommand } = await import('./database-commands.ts');
       exitAtSignals();
       if (options.until !== undefined) {
         const { restoreUntilCommand } = await import('./archive-commands.ts');
         return print(await restoreUntilCommand({ ...options, file }));
       }
-      if (options.archive !== undefined || options.members !== undefined)
-        throw new UsageError('--archive and --members need --until. Nothing was changed.');
+      if (options.archive !== undefined || (options.members !== undefined && !options.recover))
+        throw new UsageError('--archive needs --until, and --members needs --until or --recover. Nothing was changed.');
       const isDataNamed = command.getOptionValueSource('data') === 'cli';
+      if (options.recover) return print(await restoreClusterCommand({ ...options, file, isDataNamed }));
       const plan = await restoreCommand({ ...options, file, isDataNamed });
       const text =
         plan === null

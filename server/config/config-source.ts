@@ -28,6 +28,7 @@ export const textSettings = {
   id: 'INSTAFACE_NODE_ID',
   host: 'INSTAFACE_HOST',
   port: 'INSTAFACE_PORT',
+  readyPort: 'INSTAFACE_READY_PORT',
   peerHost: 'INSTAFACE_PEER_HOST',
   peerPort: 'INSTAFACE_PEER_PORT',
   peerAddress: 'INSTAFACE_PEER_ADDRESS',

@@ -88,6 +88,8 @@ export interface Config {
   readonly publicUrl: string;
   /** Where people open the web client, such as the address of a load balancer. Undefined: at `publicUrl`. */
   readonly siteUrl?: string | undefined;
+  /** A second port for clients, which is open only while the node is ready. */
+  readonly readyPort?: number | undefined;
   /** Where the other nodes reach this one; differs from `peerListen` behind a wildcard or a container's network. */
   readonly peerAddress: PeerAddress;
   /** The initial members, sorted. With Redis the list is written once, and does not change when members are added or removed. */

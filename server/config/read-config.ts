@@ -30,6 +30,7 @@ import { readTokens } from './credentials/token-file.ts';
 import { readTraces } from './traces.ts';
 import { readTrustedDocuments } from './read-trusted-documents.ts';
 import { defaultPictureStore, describePictureStore, readPictureStore } from './picture-settings.ts';
+import { readReadyPort } from './ready-port.ts';
 
 /**
  * Reads, checks and freezes the configuration of a node. Throws a ConfigError (BAD_CONFIG) that lists every problem, each with its flag or
@@ -49,6 +50,7 @@ export function readConfig(input: ConfigInput): Config {
     nodeId,
     dataFolder,
     listen: Object.freeze(listen),
+    readyPort: readReadyPort(source, [listen.port, peerListen.port]),
     trustedNetwork,
     trustedProxies:
       source.read(
@@ -327,6 +329,7 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     allowedOrigins: config.allowedOrigins,
     peerListen: writeAddress(config.peerListen),
     peerAddress: writeAddress(config.peerAddress),
+    readyPort: config.readyPort ?? null,
     publicUrl: config.publicUrl,
     siteUrl: config.siteUrl ?? config.publicUrl,
     members: config.members,

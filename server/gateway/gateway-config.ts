@@ -3,6 +3,7 @@ import type { moduleLimits } from '#server/config/module-settings.ts';
 
 type Settings =
   | 'listen'
+  | 'readyPort'
   | 'trustedNetwork'
   | 'trustedProxies'
   | 'allowedOrigins'

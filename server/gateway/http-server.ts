@@ -13,6 +13,7 @@ import { FunctionRoutes, methodsOf, routesAt } from './http/function-routes.ts';
 import { GraphqlRoute } from './http/graphql-route.ts';
 import { AllowedOrigins } from './http/allowed-origins.ts';
 import { RateLimit } from './http/rate-limit.ts';
+import { checkPortIsFree, ReadyPort } from './http/ready-port.ts';
 import { newClientCounts } from './http/client-counts.ts';
 import { ClientAddresses, clientAt } from './http/client-addresses.ts';
 import { SlowConsumers, takenBytes } from './http/slow-consumers.ts';
@@ -46,7 +47,7 @@ const closeIdleMs = 50;
 const farewellMs = 1_000;
 
 /** Opens the public port before the node is ready. Until a gateway takes over, the port reports why the node is not ready. */
-export function openPublicPort(
+export async function openPublicPort(
   options: Pick<GatewayOptions, 'config' | 'log'> & {
     readonly node: string;
     readonly waiting: () => NotReady;
@@ -54,6 +55,7 @@ export function openPublicPort(
   },
 ): Promise<PublicPort> {
   const { config, isShared = false, log, node, waiting } = options;
+  if (config.readyPort !== undefined && !isShared) await checkPortIsFree({ ...config.listen, port: config.readyPort });
   const timeouts = { keepAliveTimeout: config.timings.keepAliveMs };
   return PublicPort.open({ listen: config.listen, isShared, log, timeouts }, waitingHandlers(node, waiting));
 }
@@ -88,6 +90,7 @@ class Gateway {
   readonly #slowConsumers = new SlowConsumers();
   readonly #requestIds: RequestIds;
   readonly #server: PublicPort['server'];
+  readonly #readyPort: ReadyPort | undefined;
   #isClosing = false;
 
   constructor(options: GatewayOptions, port: PublicPort) {
@@ -127,10 +130,19 @@ class Gateway {
       onRequest: (exchange) => this.#onRequest(exchange),
       onUpgrade: (request, socket, head) => this.#onUpgrade(request, socket, head),
     });
+    if (config.readyPort === undefined) return;
+    const listen = { ...config.listen, port: config.readyPort, reusePort: counts.connections.length > 1 };
+    this.#readyPort = new ReadyPort({ listen, log, server: port.server, isReady: () => service.health().ready });
+  }
+
+  /** Makes a proxy turn to the other nodes. All requests are still served. */
+  async drain(): Promise<void> {
+    await this.#readyPort?.drain();
   }
 
   /** Accepts nothing new, lets running requests finish, then closes every connection. */
   async close(): Promise<void> {
+    if (this.#readyPort) await this.drain();
     if (this.#isClosing) return;
     this.#isClosing = true;
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));

@@ -37,6 +37,7 @@ const own: Partial<ThreadCalls> = {
     credentials = renewed;
   },
   metrics: () => metrics.registry.getMetricsAsJSON(),
+  drain: () => Promise.resolve(),
   stop: () => process.exit(0),
 };
 const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
@@ -88,6 +89,7 @@ const gateway = await startGateway(
 );
 gateway.renewCredentials(credentials);
 own.onCredentials = gateway.renewCredentials;
+own.drain = () => gateway.drain();
 own.stop = () => {
   readView.stopChanges();
   void gateway

@@ -9,6 +9,7 @@ import type { MemberCalls, ReadViewCalls } from '#server/cluster/read-view/remot
 import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import { threadHeapMbFor } from '#server/config/memory.ts';
+import { proxyDrainMsMax } from '#server/config/ready-port.ts';
 import type { ExecuteOperation } from '#server/functions/function-operations.ts';
 import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
 import type { AsyncFunctions, FunctionRoute } from '#server/gateway/context/async-functions.ts';
@@ -53,6 +54,8 @@ export interface ThreadCalls extends ReadViewCalls {
   metrics(): Promise<SentMetrics>;
   /** Executes an operation of the app's async functions. */
   execute: ExecuteOperation;
+  /** Resolves when a proxy has left the ready port. */
+  drain(): Promise<void>;
   /** Answers running requests, then ends the thread. */
   stop(): void;
 }
@@ -150,6 +153,11 @@ export class GatewayThreads {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
+    if (this.#options.config.readyPort !== undefined) {
+      // No thread ends before all are drained, since one of them executes the operations of all routes.
+      const drained = Promise.allSettled(this.#threads.values().map(({ calls }) => calls.drain()));
+      await Promise.race([drained, pause(proxyDrainMsMax, null, { ref: false })]);
+    }
     await Promise.all(
       [...this.#threads].map(async ([worker, { calls }]) => {
         const gone = once(worker, 'exit');

@@ -3,6 +3,7 @@ import { unknownVariables } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { openConfig } from '#server/config/open-config.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
+import { proxyDrainMsMax } from '#server/config/ready-port.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
 import { unhandledRejection } from '#server/gateway/execution/unhandled-rejections.ts';
 import { createLogger } from '#server/observability/logger.ts';
@@ -61,7 +62,8 @@ async function startAndServe(flags: Flags): Promise<void> {
   const ended = endProcess(log, dataFolder);
   const diskOfTest = await faultyDisk(log);
   const stop = new AbortController();
-  const ending = endOnSignal(log, stop, lock);
+  const timeoutMs = stopTimeoutMs + (config.readyPort === undefined ? 0 : proxyDrainMsMax);
+  const ending = endOnSignal(log, stop, { lock, timeoutMs });
   const { signal } = stop;
   const parts = { config, input, schema, log, metrics, lock, directory, version, signal, ended, ...diskOfTest };
   const node = await startNode({ ...parts, isServed: true, say: sendTerminalLine }).catch((error: unknown) => {
@@ -112,14 +114,18 @@ function endProcess(log: Log, dataFolder: string): BuildNodeOptions['ended'] {
 }
 
 /** Resolves at the first stop signal, or when the supervisor that started this node is gone. A second signal ends the node at once. */
-function endOnSignal(log: Log, stop: AbortController, lock: FolderLock): Promise<void> {
+function endOnSignal(
+  log: Log,
+  stop: AbortController,
+  { lock, timeoutMs }: { readonly lock: FolderLock; readonly timeoutMs: number },
+): Promise<void> {
   return new Promise((resolve) => {
     const onStop = (signal: StopSignal | null): void => {
       const reason = signal ?? 'its supervisor has ended';
       log.info({ reason }, 'stopping');
       lock.noteEnding();
       stop.abort(new Error(`stopped by ${reason}`));
-      setTimeout(() => process.exit(failureCode), stopTimeoutMs).unref();
+      setTimeout(() => process.exit(failureCode), timeoutMs).unref();
       resolve();
     };
     handleStopSignals({ onStop, onInsist: () => process.exit(failureCode) });

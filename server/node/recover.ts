@@ -141,7 +141,7 @@ function planOf(mark: MaterializedMark, { dataFolder, members }: RecoverOptions)
 }
 
 /** Throws if there is a log in the folder itself, which may be that of a node, or in one of its subfolders, where `up` puts them. */
-function refuseLogs(dataFolder: string): void {
+export function refuseLogs(dataFolder: string): void {
   const folders = existsSync(dataFolder)
     ? readdirSync(dataFolder, { withFileTypes: true }).filter((entry) => entry.isDirectory())
     : [];

@@ -3,6 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { connect } from '#server/client/client.ts';
+import { download, photo } from '#server/modules/pictures/testing/photos.ts';
 import { importEdges } from '#tests/support/graphs/import-graph.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { buildImage, composeNodes, ComposeStack } from '#tests/support/services/compose-stack.ts';
@@ -68,6 +70,13 @@ describeWithService('docker compose', engine, () => {
       expect(await stack.databases('status')).toMatch(/mysql1: .*takes writes\nmysql2: .*read-only, follows mysql1/);
     },
   );
+
+  test('every node serves a large photo that one of them has taken', { timeout: testBoundMs }, async () => {
+    const file = await photo('large');
+    const picture = await connect([stack.url('node1')]).sendPicture(file);
+    for (const url of stack.urls)
+      await expect.poll(() => download(url, picture, file), { timeout: stepBoundMs }).toBe('same');
+  });
 
   test('only the ports of the nodes are published, and only on loopback', { timeout: testBoundMs }, async () => {
     const published = (

@@ -1,86 +1,178 @@
 // Goal: docs/deploying.md leads from the packed file to an app that stays alive. Method: its blocks run in an empty folder, with other ports and
-// names. The three machines are three loopback addresses of one Docker engine, and `ssh` runs its command in a folder for each.
+// names. One machine runs the photo app, and three run the sample of `init`.
+// The three machines are three loopback addresses of one Docker engine, and `ssh` runs its command in a folder for each.
 import { execFile } from 'node:child_process';
+import { createHmac, randomUUID } from 'node:crypto';
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields, type Client } from '#server/client/client.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
+import { photo } from '#server/modules/pictures/testing/photos.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
 import { root } from '#tests/support/services/compose-stack.ts';
 import { dockerMissing } from '#tests/support/services/docker-engine.ts';
+import { ensureNginxImage } from '#tests/support/services/nginx.ts';
+import { findS3Server, type S3Program, startS3Server } from '#tests/support/services/s3-server.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** Both are for a machine that is busy with other tests. */
 const stepMsMax = 300_000;
 const testMsMax = 1_500_000;
+const visitEveryMs = 100;
 
 const name = `instaface-deploying-${process.pid}`;
 const password = 'correct horse battery';
 const nextPassword = 'a second password';
 const proxy = 'https://graph.example.org:8443';
+const urlAt = (port = 0): string => `http://127.0.0.1:${port}`;
 const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
   codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
 const [create = ''] = blocks({ chapter: 'Create the app', language: 'sh' });
 const [up = '', status = ''] = blocks({ chapter: 'One machine', language: 'sh' });
 const [build = '', replace = ''] = blocks({ chapter: 'Change the app', language: 'sh' });
 const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
-const [folders = '', script = '', first = '', again = ''] = blocks({ chapter: 'Three machines', language: 'sh' });
+const [back = ''] = blocks({ chapter: 'Go back to the last image', language: 'sh' });
+const [backUp = '', restore = ''] = blocks({ chapter: 'Back up and restore', language: 'sh' });
+const [bucket = ''] = blocks({ chapter: 'Three machines', language: 'text' });
+const [folders = '', script = '', first = '', again = '', allBack = ''] = blocks({
+  chapter: 'Three machines',
+  language: 'sh',
+});
 
 const reason = await dockerMissing();
-const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
+const services = reason === null ? findS3Server() : ({ kind: 'none', reason } as const);
 
-describeWithService('deploying an app', engine, () => {
-  test('a new app survives a changed schema and the loss of its leader', { timeout: testMsMax }, async () => {
+describeWithService('deploying an app', services, (s3: S3Program) => {
+  test('an app survives a change, its rollback, and lost machines', { timeout: testMsMax }, async () => {
     const app = await newApp();
     const created = await app.run(create);
     expect(created).toMatch(/\bpass 1\b/);
     expect(created).not.toContain('Attention');
+    await app.run(`mv instaface.{graphql,functions.mts} .. && npm pkg set type=module
+      cp node_modules/instaface/docs/photo-app/instaface.{graphql,functions.ts} .`);
     await onOneMachine(app);
-    await onThreeMachines(app);
+    await app.run('rm instaface.functions.ts && mv ../instaface.* .');
+    await onThreeMachines(app, s3);
   });
 });
 
 type App = Awaited<ReturnType<typeof newApp>>;
 
-async function onOneMachine({ folder, ports, run }: App): Promise<void> {
-  const urls = ports.map((port) => `http://127.0.0.1:${port}`);
+async function onOneMachine(app: App): Promise<void> {
+  const { ports, run, site } = app;
+  await ensureNginxImage(/nginx:\S+/.exec(await run('docker compose config --images'))?.[0] ?? '');
+  await run('echo WEBHOOK_SECRET=example >> secrets/app.env');
   await run(up);
-  await run('docker compose exec -T n1 test ! -e secrets');
-  const ada = await signUp(urls);
-  await ada.mutate('mutation { addNote(text: "before") { id } }');
+  await run('docker compose exec -T n1 test ! -e secrets && git init --quiet && git check-ignore secrets/app.env');
+  const ada = await signUp([site]);
+  const { me } = await ada.query<{ me: { id: string } }>('{ me { id } }');
+  const picture = await ada.sendPicture(await photo('large', 2_000_000), { private: true });
+  await ada.mutate(
+    `mutation { createPhoto(input: { picture: "${picture}", caption: "", author: "${me.id}" }) { photo { id } } }`,
+  );
+  expect(await statusOf(`${site}/${picture}`)).toMatch(/^40[34] /);
 
-  appendFileSync(join(folder, 'instaface.graphql'), 'extend type Note { isDone: Boolean! @default(value: false) }');
-  const functions = join(folder, 'instaface.functions.mts');
-  writeFileSync(functions, readFileSync(functions, 'utf8').replace('text.trim()', 'text.toUpperCase()'));
+  const stopVisits = keepVisiting(site, await photoAddress(ada));
+  await changeAndGoBack(app, ada);
+  expect(await stopVisits()).toEqual(['picture 200', 'webhook 204']);
+
+  const leader = await waitFor('a leader', async () => (await healthAt(site)).leader, stepMsMax);
+  await run(`docker compose kill ${leader}`);
+  await ada.mutate(`mutation { updatePerson(input: { id: "${me.id}", readUpTo: "after" }) { person { id } } }`);
+  expect(await run(`{ ${backUp} } 2>&1`)).not.toContain('Attention');
+  await expect(run(restore)).rejects.toThrow('holds a log');
+  await run('docker compose down --volumes --timeout 0 && docker image rm --no-prune my-app-node');
+  await run(restore);
+  await areReady(ports.map(urlAt), []);
+  const restored = connect([site], { patienceMs: stepMsMax });
+  await restored.signIn('ada', password);
+  expect(await restored.query('{ me { isSupporter readUpTo } }')).toEqual({
+    me: { isSupporter: true, readUpTo: 'after' },
+  });
+  expect(await statusOf(`${site}/${await photoAddress(restored)}`)).toBe(200);
+  await run('docker compose rm --stop --force proxy n1 n2 n3');
+}
+
+async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promise<void> {
+  const urls = ports.map(urlAt);
+  appendFileSync(
+    join(folder, 'instaface.graphql'),
+    'extend type Photo { isOld: Boolean! @default(value: false) } extend type Mutation { greet: String }',
+  );
+  appendFileSync(join(folder, 'instaface.functions.ts'), "export const greet = () => 'hello';");
   expect(await run(status + build)).toMatch(/^(mysql|mariadb): written[^]*It fits everything that is stored/m);
   await run(replace.replace('n1 n2 n3', 'n1'));
   await areReady(urls, [warning.trim(), 'the functions of n1 differ from those of n2, n3']);
   await expect.poll(() => run(status), { timeout: stepMsMax }).toContain(warning.trim());
   await run(replace.replace('n1 n2 n3', 'n2 n3'));
   await areReady(urls, []);
-
-  const leader = await waitFor('a leader', async () => (await healthAt(urls[0])).leader, stepMsMax);
-  await run(`docker compose kill ${leader}`);
-  await ada.mutate('mutation { addNote(text: "after") { id } }');
-  expect(await ada.query('{ notes { nodes { text isDone } } }')).toEqual({
-    notes: { nodes: ['AFTER', 'before'].map((text) => ({ text, isDone: false })) },
-  });
-  await run('docker compose rm --stop --force n1 n2 n3');
+  expect(await ada.mutate('mutation { greet }')).toEqual({ greet: 'hello' });
+  expect(await ada.query('{ photos { nodes { isOld } } }')).toEqual({ photos: { nodes: [{ isOld: false }] } });
+  await run(back);
+  await areReady(urls, []);
+  await expect(ada.mutate('mutation { greet }')).rejects.toThrow('Cannot query field');
 }
 
-async function onThreeMachines(app: App): Promise<void> {
+/** Sends webhooks and loads a picture, and retries neither. The returned function ends this, and lists the distinct outcomes. */
+function keepVisiting(site: string, picture: string): () => Promise<readonly string[]> {
+  const outcomes = new Set<string>();
+  const ending = new AbortController();
+  onTestFinished(() => ending.abort());
+  const pay = () => {
+    const body = JSON.stringify({ event: randomUUID(), handle: 'ada' });
+    const signature = createHmac('sha256', 'example').update(body).digest('hex');
+    return statusOf(`${site}/api/paid`, { method: 'POST', body, headers: { signature } });
+  };
+  const visits = Object.entries({ webhook: pay, picture: () => statusOf(`${site}/${picture}`) }).map(
+    async ([kind, send]) => {
+      while (!ending.signal.aborted) {
+        outcomes.add(`${kind} ${await send().catch(String)}`);
+        await pause(visitEveryMs);
+      }
+    },
+  );
+  return async () => {
+    ending.abort();
+    await Promise.all(visits);
+    return [...outcomes].toSorted();
+  };
+}
+
+/** Reads the whole response. A failure comes with its text. */
+async function statusOf(url: string, request?: RequestInit): Promise<number | string> {
+  const response = await fetch(url, request);
+  const body = await response.blob();
+  return response.ok ? response.status : `${response.status} ${await body.text()}`;
+}
+
+async function photoAddress(client: Client): Promise<string> {
+  const { photos } = await client.query<{ photos: { nodes: { picture: string }[] } }>(
+    '{ photos { nodes { picture } } }',
+  );
+  return photos.nodes[0]?.picture ?? expect.unreachable('there is no photo');
+}
+
+async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   const { folder, local, ports, run } = app;
   const urls = [1, 2, 3].map((last) => `http://127.0.0.${last}:${ports[0]}`);
   const mysql = 'docker compose exec -T -e MYSQL_PWD=$(cat secrets/database-password) mysql mysql -u instaface';
   await run(`${mysql} -e 'drop database instaface'`);
   const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}';
   const database = (await run(`docker inspect --format '${format}' $(docker compose ps --quiet mysql)`)).trim();
+  const store = await startS3Server(s3);
+  onTestFinished(store.stop);
+  const settings = new Map(Object.entries(store.env));
+  appendFileSync(
+    join(folder, 'secrets/app.env'),
+    bucket.replaceAll(/^(\w+)=.*/gm, (_, key: string) => `${key}=${settings.get(key)}`),
+  );
   // This server has signed its own certificate.
   await run(folders.replace('db.example.org', database).replace('tls=on', 'tls=unverified'));
   const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
@@ -90,7 +182,7 @@ async function onThreeMachines(app: App): Promise<void> {
   const schema = readFileSync(file, 'utf8');
   appendFileSync(
     file,
-    'type Pin @entity @access(read: ["mayRead(note)"], write: ["mayUpdate(note)"]) { note: Note @association(type: "pins", inverse: "pinnedby") }',
+    'type Pin @entity @access(read: ["mayRead(note)"], write: ["mayUpdate(note)"]) { cover: Picture note: Note @association(type: "pins", inverse: "pinnedby") }',
   );
   const mail = 'export async function sendAccountLink({ link }) { console.log(link); }';
   appendFileSync(join(folder, 'instaface.functions.mts'), mail);
@@ -99,6 +191,8 @@ async function onThreeMachines(app: App): Promise<void> {
   await areReady(urls, []);
   const ada = await signUp(urls);
   await resetPassword(ada, app);
+  const picture = await ada.sendPicture(await photo('large'));
+  for (const url of urls) await expect.poll(() => statusOf(`${url}/${picture}`), { timeout: stepMsMax }).toBe(200);
   await ada.mutate(`mutation { addOpenId(${await visitProvider(ada, nextPassword)}) }`);
   const { addNote } = await ada.mutate<{ addNote: { id: string } }>('mutation { addNote(text: "pinned") { id } }');
   await ada.mutate('mutation ($id: ID!) { createPin(input: { note: $id }) { pin { id } } }', addNote);
@@ -114,6 +208,9 @@ async function onThreeMachines(app: App): Promise<void> {
   expect(await ada.query('{ me { city notes { totalCount } } }')).toEqual({
     me: { city: null, notes: { totalCount: 1 } },
   });
+  await run(allBack);
+  await areReady(urls, []);
+  await expect(ada.query('{ me { city } }')).rejects.toThrow('Cannot query field');
 }
 
 /** A folder with only the packed file, and a shell in it. */
@@ -122,9 +219,14 @@ async function newApp() {
   const folder = join(parent, name);
   mkdirSync(folder);
   copyFileSync((await sharedPackage()).file, join(folder, 'instaface-0.tgz'));
-  const [peerPort, ...ports] = await freePorts(4);
+  const [peerPort, readyPort, proxyPort, ...ports] = await freePorts(6);
   const own = Object.fromEntries(ports.map((port, nth) => [`N${nth + 1}_PORT`, String(port)]));
-  const env = { ...environmentOutsideNpm, ...own };
+  const env = {
+    ...environmentOutsideNpm,
+    ...own,
+    PROXY_PORT: String(proxyPort),
+    SUBNET: `10.214.${process.pid % 256}`,
+  };
   const local = (text: string): string =>
     text
       // One of the nodes stands for the proxy.
@@ -132,6 +234,7 @@ async function newApp() {
       .replaceAll('10.0.0.', '127.0.0.')
       .replaceAll(/(?<=[:=])4000\b/g, String(ports[0]))
       .replaceAll(/(?<=[:=])4100\b/g, String(peerPort))
+      .replaceAll('=4200', `=${readyPort}`)
       .replaceAll('my-app', name);
   const run = async (commands: string): Promise<string> => {
     const running = promisify(execFile)('bash', ['--norc', '-eo', 'pipefail', '-c', local(commands)], {
@@ -139,13 +242,17 @@ async function newApp() {
       env,
     });
     running.child.stdin?.end();
-    return (await running).stdout;
+    // A build prints its errors to the standard output.
+    const { stdout } = await running.catch((error: Error & { readonly stdout?: string }) => {
+      throw new Error(`${error.message}${error.stdout}`);
+    });
+    return stdout;
   };
   onTestFinished(async () => {
     await run(`set +e; docker rm --force my-app-n{1,2,3}; docker volume rm my-app-n{1,2,3}
-      docker compose down --volumes --timeout 0; docker image rm my-app my-app-node; true`);
+      docker compose down --volumes --timeout 0; docker image rm my-app{,:deployed,:previous} my-app-node{,:previous}; true`);
   }, stepMsMax);
-  return { folder, local, ports, run };
+  return { folder, local, ports, run, site: urlAt(proxyPort) };
 }
 
 async function signUp(urls: readonly string[]): Promise<Client> {

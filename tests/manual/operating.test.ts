@@ -101,7 +101,7 @@ describePage('docs/operating.md', (page) => {
 
   test('leaves containers and the proxy to tests with Docker and nginx', () => {
     for (const block of page.takeAll('Containers', 'sh')) page.runBy('tests/e2e/operating.test.ts', block.trim());
-    page.runBy('tests/support/services/nginx.ts', 'upstream instaface');
+    for (const part of ['listen 8443', 'location /graph/']) page.runBy('tests/support/services/nginx.ts', part);
     page.notRun('needs Docker', 'docker compose down', '--profile observe');
     page.notRun('the beginning of a command', 'databases status');
     page.notRun(
@@ -163,7 +163,7 @@ describePage('docs/backups.md', (page) => {
       `gunzip < backup.db.gz | instaface ${page.take('restore -')} --data piped --database sqlite:piped/graph.db`,
     );
     await machine.run(page.take('sqlite3 '));
-    await machine.up(page.take('recover --data copy'));
+    await machine.up(page.take('--recover --data copy'));
     expect(await machine.data(handles, {}, { url: 'http://127.0.0.1:5000' })).toEqual(people('ada'));
   });
 

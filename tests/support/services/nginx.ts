@@ -1,13 +1,15 @@
-import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { codeBlocks } from '../docs-blocks.ts';
 import { freePorts } from '../free-ports.ts';
 import type { MissingService } from './service.ts';
 import { findProgram, ServiceProcess } from './service-process.ts';
 
 const operating = resolve(import.meta.dirname, '../../../docs/operating.md');
+const shipped = resolve(operating, '../starter-app/nginx.conf');
 
 export interface NginxProgram {
   readonly kind: 'nginx';
@@ -22,6 +24,16 @@ export function findNginx(): NginxProgram | MissingService {
   return { kind: 'nginx', name: 'nginx', program };
 }
 
+/** Gives the Docker engine this image. Where it cannot be pulled, it is made from Debian's package. */
+export async function ensureNginxImage(image: string): Promise<void> {
+  const dockerfile = `FROM debian:bookworm-slim
+    RUN apt-get update && apt-get install --yes --no-install-recommends nginx-light && ln -sf /dev/stderr /var/log/nginx/error.log
+    CMD ["nginx", "-g", "daemon off;"]`;
+  const script =
+    'docker image inspect "$0" || docker pull "$0" || echo "$1" | docker build --network host --tag "$0" -';
+  await promisify(execFile)('sh', ['-c', script, image, dockerfile]);
+}
+
 export interface Proxy {
   /** At localhost, without a slash at its end. */
   readonly url: string;
@@ -32,25 +44,34 @@ export interface Proxy {
   readonly stop: () => Promise<void>;
 }
 
-/** Starts nginx in front of these nodes, with the file that docs/operating.md shows. Without TLS the lines about it are left out. */
+/**
+ * Starts nginx in front of these nodes, with the file of `init` and the additions of docs/operating.md. Without `readyUrls`, the usual
+ * ports stand for the ready ports.
+ */
 export async function startProxy(
   { program }: NginxProgram,
-  { nodes, tls }: { readonly nodes: readonly string[]; readonly tls: boolean },
+  {
+    nodes,
+    readyUrls = nodes,
+    tls,
+  }: { readonly nodes: readonly string[]; readonly readyUrls?: readonly string[]; readonly tls: boolean },
 ): Promise<Proxy> {
   const [port = 0] = await freePorts(1);
   const server = new ServiceProcess({
     command: (folder) => [program, '-e', 'stderr', '-p', folder, '-c', join(folder, 'nginx.conf')],
     answers: () => isOpen(port),
   });
-  const [block] = codeBlocks(operating, { chapter: 'Behind a proxy', language: 'nginx' });
-  const site = (block?.text ?? '')
-    .replaceAll(/10\.0\.0\.(\d):4000/g, (_, nth: string) => new URL(nodes[Number(nth) % nodes.length] ?? '').host)
-    .replace('8443 ssl', `127.0.0.1:${port}${tls ? ' ssl' : ''}`)
-    .replaceAll(/^ *ssl_certificate.*\n/gm, (line) => (tls ? line : ''))
-    .replaceAll('/etc/nginx/graph.example.org', join(server.folder, 'site'))
-    .replace('graph.example.org', 'localhost');
-  writeFileSync(join(server.folder, 'site.conf'), site);
-  writeFileSync(join(server.folder, 'nginx.conf'), settings(server.folder));
+  const [withTls, belowPath] = codeBlocks(operating, { chapter: 'Behind a proxy', language: 'nginx' });
+  const text = readFileSync(shipped, 'utf8')
+    .replaceAll(/n(\d):(4000|4200)/g, (_, nth: string, usual: string) => {
+      const urls = usual === '4000' ? nodes : readyUrls;
+      return new URL(urls[Number(nth) % urls.length] ?? '').host;
+    })
+    .replace('listen 8080;', (plain) => `${tls ? withTls?.text : plain}\n${belowPath?.text}`)
+    .replace(/listen \d+/, `listen 127.0.0.1:${port}`)
+    .replaceAll('/etc/nginx/tls', server.folder)
+    .replace('http {', settings(server.folder));
+  writeFileSync(join(server.folder, 'nginx.conf'), text);
   const certificate = tls ? certificateIn(server.folder) : null;
   try {
     await server.start();
@@ -78,19 +99,16 @@ function certificateIn(folder: string): string {
   return file;
 }
 
-/** The main configuration, like that of an nginx package, but for one process that writes nothing outside its folder. */
+/** The settings for one process that writes nothing outside its folder. They open the block `http`. */
 function settings(folder: string): string {
   const parts = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'];
   return `
     daemon off;
     master_process off;
     pid ${join(folder, 'pid')};
-    events {}
     http {
       access_log off;
-      ${parts.map((part) => `${part}_temp_path ${join(folder, part)};`).join('\n')}
-      include ${join(folder, 'site.conf')};
-    }`;
+      ${parts.map((part) => `${part}_temp_path ${join(folder, part)};`).join('\n')}`;
 }
 
 function isOpen(port: number): Promise<boolean> {
