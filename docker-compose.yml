@@ -41,7 +41,7 @@ x-node: &node
     interval: 5s
     timeout: 3s
     retries: 12
-    # A node may warm up for 5 minutes.
+    # A node may take minutes to warm up.
     start_period: 10m
 
 x-mysql: &mysql

@@ -14,7 +14,7 @@ ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_RE
 # These keep the memory of a node near what its caches hold, and within the limit of the container.
 ENV MALLOC_ARENA_MAX=2 NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size-percentage=85 --v8-pool-size=1"
 USER node
-# Healthy means ready, so a rolling restart can wait for it. A node may warm up for 5 minutes. The image has no curl.
+# Healthy means ready, so a rolling restart can wait for it. A node may take minutes to warm up. The image has no curl.
 HEALTHCHECK --interval=2s --timeout=10s --start-period=10m --retries=15 CMD ["bash", "-c", \
   "exec 3<>/dev/tcp/$INSTAFACE_HOST/$INSTAFACE_PORT && printf 'GET /health/ready HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3 && head -1 <&3 | grep 200"]
 ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "node_modules/instaface/dist/instaface.js"]

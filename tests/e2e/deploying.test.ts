@@ -35,13 +35,13 @@ const urlAt = (port = 0): string => `http://127.0.0.1:${port}`;
 const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
   codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
 const [create = ''] = blocks({ chapter: 'Create the app', language: 'sh' });
-const [up = '', status = ''] = blocks({ chapter: 'One machine', language: 'sh' });
+const [up = '', status = '', doctor = ''] = blocks({ chapter: 'One machine', language: 'sh' });
 const [build = '', replace = ''] = blocks({ chapter: 'Change the app', language: 'sh' });
 const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
 const [back = ''] = blocks({ chapter: 'Go back to the last image', language: 'sh' });
 const [backUp = '', restore = ''] = blocks({ chapter: 'Back up and restore', language: 'sh' });
 const [bucket = ''] = blocks({ chapter: 'Three machines', language: 'text' });
-const [folders = '', script = '', first = '', again = '', allBack = ''] = blocks({
+const [folders = '', script = '', first = '', again = '', allBack = '', remoteBackUp = ''] = blocks({
   chapter: 'Three machines',
   language: 'sh',
 });
@@ -69,7 +69,10 @@ async function onOneMachine(app: App): Promise<void> {
   const { ports, run, site } = app;
   await ensureNginxImage(/nginx:\S+/.exec(await run('docker compose config --images'))?.[0] ?? '');
   await run('echo WEBHOOK_SECRET=example >> secrets/app.env');
+  // As on a larger machine, where threads share the ready port.
+  await run('cp secrets/app.env .. && echo INSTAFACE_GATEWAY_THREADS=2 >> secrets/app.env');
   await run(up);
+  expect((await run(doctor)).match(/\bworks$/gm), 'the decoder and the store').toHaveLength(2);
   await run('docker compose exec -T n1 test ! -e secrets && git init --quiet && git check-ignore secrets/app.env');
   const ada = await signUp([site]);
   const { me } = await ada.query<{ me: { id: string } }>('{ me { id } }');
@@ -89,7 +92,7 @@ async function onOneMachine(app: App): Promise<void> {
   expect(await run(`{ ${backUp} } 2>&1`)).not.toContain('Attention');
   await expect(run(restore)).rejects.toThrow('holds a log');
   await run('docker compose down --volumes --timeout 0 && docker image rm --no-prune my-app-node');
-  await run(restore);
+  await run(`mv ../app.env secrets\n${restore}`);
   await areReady(ports.map(urlAt), []);
   const restored = connect([site], { patienceMs: stepMsMax });
   await restored.signIn('ada', password);
@@ -208,6 +211,7 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   expect(await ada.query('{ me { city notes { totalCount } } }')).toEqual({
     me: { city: null, notes: { totalCount: 1 } },
   });
+  expect(await run(`${status}${ssh}{ ${remoteBackUp} } 2>&1`)).toMatch(/the graph of cluster .* MB\n$/);
   await run(allBack);
   await areReady(urls, []);
   await expect(ada.query('{ me { city } }')).rejects.toThrow('Cannot query field');

@@ -84,6 +84,7 @@ describePage('docs/deploying.md', (page) => {
   test('has its blocks run with Docker', () => {
     for (const { text } of codeBlocks(join(root, 'docs/deploying.md')))
       page.runBy('tests/e2e/deploying.test.ts', text.trim());
+    page.notRun('needs an app of an older version', 'docker compose up --detach proxy');
   });
 
   test('starts the new app without Docker', async () => {
