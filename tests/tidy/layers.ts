@@ -130,7 +130,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'server/declarations',
       'server/modules',
     ],
-    packages: ['node:', 'cli-progress', 'papaparse', 'sax'],
+    packages: ['node:', 'cli-progress', 'lru-cache', 'papaparse', 'sax'],
   },
   'server/node': {
     imports: [...engine, 'server/modules', 'server/files/transfer'],

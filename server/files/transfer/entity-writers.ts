@@ -1,4 +1,5 @@
 import { hash, randomUUID } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import { GraphError, type Client } from '#server/client/client.ts';
 import type { ImportKinds, NamedKind } from './declared-types.ts';
 import {
@@ -28,16 +29,16 @@ interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' 
 
 /** How often a batch is sent if other clients, such as a second import, create some of its entities at the same time. */
 const creationAttempts = 10;
-/** Two generations of names, with some 100 bytes for each. */
-const namesPerGeneration = 250_000;
+/** How many names are remembered with their ids. Each takes some 100 bytes. */
+const namesMax = 500_000;
 
 /** Finds the entities that a file names, and creates missing ones. Only the latest names are in memory; the cluster has the others. */
 export class NamedEntities extends EntityWriter {
   readonly #kinds: ImportKinds;
   readonly #sending: Sending<ImportTarget>;
   readonly #run = randomUUID();
-  #young = new Map<string, string>();
-  #old = new Map<string, string>();
+  /** With `max` instead of a size, even a small import would allocate all entries. */
+  readonly #ids = new LRUCache<string, string>({ maxSize: namesMax, sizeCalculation: () => 1 });
 
   constructor(kinds: ImportKinds, sending: Sending<ImportTarget>) {
     super();
@@ -108,7 +109,7 @@ export class NamedEntities extends EntityWriter {
     const ids = new Map<string, string>();
     const unknown: NamedEntity[] = [];
     for (const [key, entity] of wanted) {
-      const id = this.#young.get(key) ?? this.#old.get(key);
+      const id = this.#ids.get(key);
       if (id === undefined) unknown.push(entity);
       else ids.set(key, id);
     }
@@ -145,10 +146,9 @@ export class NamedEntities extends EntityWriter {
   }
 
   #remember(key: string, id: string): void {
-    if (this.#young.has(key)) return;
-    if (this.#young.size === namesPerGeneration) [this.#young, this.#old] = [new Map(), this.#young];
+    if (this.#ids.has(key)) return;
     // Copied, because a part of a text would keep the whole text in memory.
-    this.#young.set(Buffer.from(key).toString(), id);
+    this.#ids.set(Buffer.from(key).toString(), id);
   }
 
   /** `latest`: a client for a read that sees what others have just created. */
