@@ -72,7 +72,7 @@ export class VisibleEntities {
 
   #remember<Value>(shortcuts: RunMemo<EntityId, Value>, id: EntityId, value: Value): void {
     if (policyOf(this.#reader.run).skipsChecks) void shortcuts.set(id, value);
-    // As the memo does, since this follows a decision about the client.
+    // The present part must not be shared: it depends on a decision about this client that it does not record.
     else this.#reader.dropPart();
   }
 
