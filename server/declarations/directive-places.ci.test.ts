@@ -60,6 +60,12 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
     ['extend input DeleteInput { x: TYPE HERE }', ''],
     ['input Unused { x: TYPE HERE }', ''],
   ],
+  ARGUMENT_DEFINITION: [
+    ['extend type Mutation { give(x: TYPE HERE): Boolean }', 'constraint'],
+    ['extend type Query { ask(x: TYPE HERE): Boolean @async }', 'constraint'],
+    ['extend type Mutation { give(x: Int HERE): Boolean }', ''],
+    ['interface Unused { y(x: TYPE HERE): Int }', ''],
+  ],
   SCHEMA: [['extend schema HERE', 'strict']],
   SCALAR: [['extend scalar DateTime HERE', '']],
   ENUM_VALUE: [
@@ -102,7 +108,7 @@ describe.each(Object.entries(places))('%s', (location, all) => {
         .soft(reports, name)
         .toEqual(isEffective ? [] : expect.arrayContaining([expect.stringMatching(/^schema:2: /)]));
       // The gateway reads the directives of mutations. The tests of functions show their effect.
-      if (!isEffective || sdl.includes('Mutation')) continue;
+      if (!isEffective || /Mutation|Query/.test(sdl)) continue;
       if (!without.has(text)) without.set(text, read(text.replace('HERE', '')).model);
       expect.soft(model, name).not.toBe(without.get(text));
     }

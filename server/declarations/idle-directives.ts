@@ -60,6 +60,8 @@ class IdleDirectives {
 
   #checkType(type: TypeDefinitionNode): void {
     if (type.kind === Kind.OBJECT_TYPE_DEFINITION) for (const field of type.fields ?? []) this.#checkField(type, field);
+    if (type.kind === Kind.OBJECT_TYPE_DEFINITION || type.kind === Kind.INTERFACE_TYPE_DEFINITION)
+      for (const field of type.fields ?? []) this.#checkArguments(type.name.value, field);
     if (type.kind === Kind.INTERFACE_TYPE_DEFINITION) this.#checkInterface(type);
     if (type.kind === Kind.INPUT_OBJECT_TYPE_DEFINITION) this.#checkInput(type);
     if (type.kind !== Kind.ENUM_TYPE_DEFINITION) return;
@@ -86,6 +88,17 @@ class IdleDirectives {
         if ((directiveValue(directive, flag)?.kind ?? Kind.BOOLEAN) !== Kind.BOOLEAN)
           errors.warn(directive, `${flag} of @${name} has no effect: it must be true or false`);
     }
+  }
+
+  #checkArguments(type: string, { name, arguments: given = [] }: FieldDefinitionNode): void {
+    const isChecked = (type === 'Mutation' || type === 'Query') && this.#options.calls.includes(name.value);
+    for (const argument of given)
+      for (const directive of this.#writtenAt(argument)) {
+        const problem = isChecked
+          ? inputConstraintProblem(argument, directive)
+          : `no function answers ${type}.${name.value}`;
+        if (problem !== null) this.#warn(directive, problem);
+      }
   }
 
   #isRead(directive: string, object: ObjectTypeDefinitionNode, field: FieldDefinitionNode): boolean {

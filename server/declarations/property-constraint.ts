@@ -1,4 +1,4 @@
-/** Reads `@constraint`, which limits the values of a property or of a field of an input. */
+/** Reads `@constraint`, which limits the values of a property, an argument or a field of an input. */
 import { Kind, type ConstDirectiveNode, type FieldDefinitionNode, type InputValueDefinitionNode } from 'graphql';
 import { directiveOf, itemOf, namedType } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';

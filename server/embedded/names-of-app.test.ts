@@ -31,7 +31,7 @@ const schema = `
     records: [Record!]! @association(type: "holds", properties: "Place")
   }
   input Reference { amounts: [Int!] @constraint(min: 1, maxItems: 2) others: [Reference!] }
-  extend type Mutation { copy: List! give(reference: Reference): Boolean }`;
+  extend type Mutation { copy: List! give(reference: Reference, cents: Int @constraint(min: 1)): Boolean }`;
 const functions = `
   import type { Functions, ListEntity } from './instaface.types.ts';
   export const give: Functions['give'] = () => {};
@@ -50,6 +50,8 @@ const functions = `
 
 test('an app keeps its names, its entities can be spread, and the constraints of its inputs hold', async () => {
   const { graph, folder, lines } = await appWith(schema, functions);
+  await expect(change(graph, '{ give(cents: 0) }')).rejects.toMatchObject({ code: 'BAD_INPUT' });
+  expect(await change(graph, '{ give(cents: 1) }')).toEqual({ give: true });
   const copy =
     '{ copy { type title due records { edges { properties { role } node { maker: constructor { id } } } } } }';
   expect(await change(graph, copy)).toEqual({
