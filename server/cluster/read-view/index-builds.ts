@@ -190,8 +190,10 @@ export class IndexBuilds {
     const pinned = new PinnedValues(this.#options.cache);
     // The list may have grown meanwhile.
     const length = Math.min(2 * count, edgesHeldMax) + 1;
+    // An index that holds values of the edges needs these again when an entity changes.
+    const isScan = !rows.index.definition.shape.needsEdge;
     if (pinned.list(from, type, length) === undefined)
-      await loadAndWait(this.#options, pinned, [{ kind: 'list', from, type, length }]);
+      await loadAndWait(this.#options, pinned, [{ kind: 'list', from, type, length }], { isScan });
     const prefix = pinned.list(from, type, length);
     if (prefix?.complete !== true) throw interrupted();
     const members = prefix.edges.map((edge) => ({ id: edge.to, edge }));
