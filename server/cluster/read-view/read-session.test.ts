@@ -47,6 +47,20 @@ test('what a mutation took is not missing for the look at what it did', async ()
   expect(deadlines).toEqual([25_000]);
 });
 
+test('a fill takes along only those keys of the read-ahead that are not in memory', async () => {
+  const loaded: unknown[] = [];
+  const fills = {
+    load: async (_held: unknown, keys: readonly unknown[]) => (loaded.push(...keys), zero),
+    query: async () => ({ asOfIndex: zero, results: [] }),
+  };
+  const from = 4_096 as EntityId;
+  const countOf = (type: string) => ({ kind: 'count', from, type }) as const;
+  const cache = new GraphCache({ bytesMax: 1_000_000, horizon: zero });
+  cache.fill(countOf('cached'), { kind: 'count', count: 1 }, zero);
+  await sessionOver(cache, new ManualClock(), fills).fetch([countOf('missed')], [], ['cached', 'next'].map(countOf));
+  expect(loaded).toEqual(['missed', 'next'].map(countOf));
+});
+
 test('a run that takes turns reads all at its index, though the log goes on', () => {
   const cache = new GraphCache({ bytesMax: 1_000_000, horizon: zero });
   const from = 4_096 as EntityId;

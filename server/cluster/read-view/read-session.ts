@@ -285,7 +285,10 @@ export class NodeReadSession implements ReadSession {
     const started = clock.monotonicMs();
     const isForDatabase = (query: StoreQuery): boolean => this.reasonFor(query) !== null;
     // The keys go with the first request to the leader.
-    const unsent = [...keys, ...ahead.filter((key) => !cache.holds(key) && this.#pinned.valueOf(key) === undefined)];
+    const unsent = [
+      ...keys,
+      ...ahead.filter((key) => cache.valueAt(key) === undefined && this.#pinned.valueOf(key) === undefined),
+    ];
     try {
       if (!queries.every(isForDatabase)) {
         const prepared = this.#inMemory.prepare(queries, async (more) => {

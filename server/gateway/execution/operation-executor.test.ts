@@ -69,6 +69,29 @@ describe('what a query costs', () => {
     expect((await result).extensions?.['instaface']).toMatchObject({ cacheMisses: 0, leaderFetches: 0, runs: 1 });
   });
 
+  test('a query that is often cold loads each entity together with its lists', async () => {
+    const { gateway, ada } = await circle(2, 2);
+    const cold = async (nth: number) => {
+      // The cached parts of earlier answers would hide the misses.
+      await gateway.execute(
+        `mutation ($id: ID!) { updateUser(input: { id: $id, name: "Ada ${nth}" }) { __typename } }`,
+        { id: ada },
+      );
+      gateway.node.forget();
+      return gateway.execute('query ($id: ID!) { user(id: $id) { name friends { totalCount nodes { name } } } }', {
+        id: ada,
+      });
+    };
+    const first = await cold(0);
+    for (let nth = 1; nth < 20; nth++) await cold(nth);
+    const last = await cold(0);
+    expect(JSON.stringify(last.data)).toBe(JSON.stringify(first.data));
+    expect([first, last].map(({ extensions }) => extensions?.['instaface'])).toMatchObject([
+      { leaderFetches: 3 },
+      { leaderFetches: 2 },
+    ]);
+  });
+
   test('a list that only the database knows is loaded, and the rest is read once', async () => {
     const { gateway, ada } = await circle(20, 5);
     const reads = async (query: string): Promise<number> => {

@@ -90,12 +90,16 @@ export class MemoryReadSession implements ReadSession {
     return this.#results.get(JSON.stringify(query));
   }
 
-  async fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void> {
+  async fetch(
+    keys: readonly CacheKey[],
+    queries: readonly StoreQuery[],
+    ahead: readonly CacheKey[] = [],
+  ): Promise<void> {
     this.#state.fills.push({ keys, queries });
     this.#fetches++;
     await this.#state.beforeFill(keys);
     await new Promise((resolve) => setImmediate(resolve));
-    for (const key of keys) this.#remember(key);
+    for (const key of [...keys, ...ahead]) this.#remember(key);
     for (const query of queries) this.#results.set(JSON.stringify(query), answer(this.#state, query));
   }
 
