@@ -46,6 +46,10 @@ export class CachedIndexes {
     return this.size === 0 ? 0 : this.#rowBytes + this.#members.bytes;
   }
 
+  get freeBytes(): number {
+    return Math.max(0, this.#bytesMax - this.bytes);
+  }
+
   get #bytesMax(): number {
     return this.#allowedBytes();
   }
