@@ -246,7 +246,8 @@ export function timingsOf(profile: ClusterProfile): InstafaceNodeOptions['config
     readDeadlineMs,
     databaseTimeoutMs,
     idempotencyKeyHours,
-    warmUpMsMax: 240_000,
+    // Preloading may be slower than the check of liveness allows.
+    warmUpMsMax: 30_000,
     // No client connects.
     callDeadlineMs: 8_000,
     slowOperationMs: 0,

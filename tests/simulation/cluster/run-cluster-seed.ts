@@ -135,6 +135,7 @@ class Run {
     this.#until('subscribers have heard of everything', () => this.#subscribers.isUpToDate);
     world.checkEnd();
     this.#clients.checkHistory();
+    this.#until('everybody is ready', () => world.nodes.every(({ service }) => service.health().ready));
   }
 
   result(seed: number): ClusterSeedResult {
