@@ -69,7 +69,7 @@ export async function startProxy(
     })
     .replace('listen 8080;', (plain) => `${tls ? withTls?.text : plain}\n${belowPath?.text}`)
     .replace(/listen \d+/, `listen 127.0.0.1:${port}`)
-    .replaceAll('/etc/nginx/tls', server.folder)
+    .replaceAll(/\/etc\/nginx\/tls|\/var\/log\/nginx/g, server.folder)
     .replace('http {', settings(server.folder));
   writeFileSync(join(server.folder, 'nginx.conf'), text);
   const certificate = tls ? certificateIn(server.folder) : null;
@@ -107,7 +107,6 @@ function settings(folder: string): string {
     master_process off;
     pid ${join(folder, 'pid')};
     http {
-      access_log off;
       ${parts.map((part) => `${part}_temp_path ${join(folder, part)};`).join('\n')}`;
 }
 
