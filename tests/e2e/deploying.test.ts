@@ -69,8 +69,6 @@ async function onOneMachine(app: App): Promise<void> {
   const { ports, run, site } = app;
   await ensureNginxImage(/nginx:\S+/.exec(await run('docker compose config --images'))?.[0] ?? '');
   await run('echo WEBHOOK_SECRET=example >> secrets/app.env');
-  // As on a larger machine, where threads share the ready port.
-  await run('cp secrets/app.env .. && echo INSTAFACE_GATEWAY_THREADS=2 >> secrets/app.env');
   await run(up);
   expect((await run(doctor)).match(/\bworks$/gm), 'the decoder and the store').toHaveLength(2);
   await run('docker compose exec -T n1 test ! -e secrets && git init --quiet && git check-ignore secrets/app.env');
@@ -92,7 +90,7 @@ async function onOneMachine(app: App): Promise<void> {
   expect(await run(`{ ${backUp} } 2>&1`)).not.toContain('Attention');
   await expect(run(restore)).rejects.toThrow('holds a log');
   await run('docker compose down --volumes --timeout 0 && docker image rm --no-prune my-app-node');
-  await run(`mv ../app.env secrets\n${restore}`);
+  await run(restore);
   await areReady(ports.map(urlAt), []);
   const restored = connect([site], { patienceMs: stepMsMax });
   await restored.signIn('ada', password);
@@ -111,7 +109,10 @@ async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promis
   );
   appendFileSync(join(folder, 'instaface.functions.ts'), "export const greet = () => 'hello';");
   expect(await run(status + build)).toMatch(/^(mysql|mariadb): written[^]*It fits everything that is stored/m);
+  // This node starts, and later stops, with threads that share the ready port, as on a larger machine.
+  await run('cp secrets/app.env .. && echo INSTAFACE_GATEWAY_THREADS=2 >> secrets/app.env');
   await run(replace.replace('n1 n2 n3', 'n1'));
+  await run('mv ../app.env secrets');
   await areReady(urls, [warning.trim(), 'the functions of n1 differ from those of n2, n3']);
   await expect.poll(() => run(status), { timeout: stepMsMax }).toContain(warning.trim());
   await run(replace.replace('n1 n2 n3', 'n2 n3'));
