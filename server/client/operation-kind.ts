@@ -1,4 +1,4 @@
-import { Kind, parse, valueFromASTUntyped } from '@0no-co/graphql.web';
+import { parse, valueFromASTUntyped, type FieldNode } from '@0no-co/graphql.web';
 import type { AnyVariables } from './operations.ts';
 
 interface SentDocument {
@@ -25,10 +25,8 @@ export function ownKeysOf(request: SentDocument, body: string): 'none' | 'some' 
   const { variables } = JSON.parse(body) as { readonly variables?: Record<string, unknown> | null };
   const selections = operationOf(request)?.selectionSet.selections ?? [];
   // A fragment may hold fields with keys, and others.
-  if (selections.length === 0 || selections.some(({ kind }) => kind !== Kind.FIELD)) return 'some';
-  const fields = selections
-    .filter((each) => each.kind === Kind.FIELD)
-    .filter(({ name }) => name.value !== '__typename');
+  if (selections.length === 0 || !selections.every(isField)) return 'some';
+  const fields = selections.filter(({ name }) => name.value !== '__typename');
   const withKey = fields.filter((field) =>
     field.arguments?.some(({ name, value }) => {
       const given = valueFromASTUntyped(value, variables);
@@ -40,12 +38,15 @@ export function ownKeysOf(request: SentDocument, body: string): 'none' | 'some' 
   return withKey.length === fields.length ? 'all' : 'some';
 }
 
+/** The enum `Kind` would add all of its names to each page. */
+function isField(selection: { readonly kind: string }): selection is FieldNode {
+  return selection.kind === 'Field';
+}
+
 /** Undefined: the document is not valid. */
 function operationOf({ query, operationName }: SentDocument) {
   try {
-    const operations = parse(query, { noLocation: true }).definitions.filter(
-      (each) => each.kind === Kind.OPERATION_DEFINITION,
-    );
+    const operations = parse(query, { noLocation: true }).definitions.filter((each) => 'operation' in each);
     return operations.find(({ name }) => name?.value === operationName) ?? operations[0];
   } catch {
     return undefined;
