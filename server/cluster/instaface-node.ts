@@ -284,7 +284,9 @@ export class InstafaceNode implements NodeService {
   }
 
   async #wantedIndexes(): Promise<readonly UsedIndexes[]> {
-    return this.#options.config.limits.memoryIndexes === 0 ? [] : this.#warmWait.indexesOfOthers();
+    return this.#options.config.limits.memoryIndexes === 0
+      ? []
+      : this.#warmWait.indexesOfOthers(this.#raft.status().leader);
   }
 
   /** The indexes of the read views that serve clients. */

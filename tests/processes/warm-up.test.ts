@@ -1,10 +1,10 @@
-// Goal: a restarted node is ready with the indexes that the cluster uses. Method: only one node is asked, and then each is restarted. The first has a
-// gateway thread, so indexes pass into a thread and out of it.
+// Goal: a restarted node is ready with the indexes that the cluster uses. Method: only n2 is asked, and then n1 and n2 are restarted while the
+// other one leads. n1 has a gateway thread, so indexes pass into a thread and out of it.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { metricOf, untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 
@@ -43,7 +43,13 @@ test('indexes outlast a rolling restart, except one that the new schema lacks', 
   await askForData(url, '{ books(orderBy: { year: DESC }, first: 1) { nodes { title } } }');
 
   writeFileSync(file, schema.replace('year: Int! @index', 'year: Int!'));
-  for (const node of cluster.nodes) {
+  for (const [id, to] of [
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+  ] as const) {
+    const node = cluster.node(id);
+    if ((await cluster.leader()).options.id !== to)
+      await askUntilAnswered(url, 'mutation ($to: ID!) { transferLeadership(to: $to) { term } }', { to });
     await node.stop(10_000);
     node.start();
     await cluster.waitUntilReady();

@@ -11,9 +11,9 @@ type Other = typeof ofFormerVersion & { readonly isWarm?: boolean };
 function starting(others: readonly Other[]) {
   const [clock, log] = [new ManualClock(), { info: vi.fn(), warn: vi.fn() }];
   const progress = { text: 'built 1 of 2 indexes', isStalled: false };
-  const links = { request: () => Promise.reject(new Error('no answer')) };
+  const links = { self: 'n1' as NodeId, request: vi.fn((to: NodeId) => Promise.reject(new Error(`${to} is away`))) };
   const wait = new WarmWait({ clock, log, links, waitMsMax: 60_000, progress: () => progress, others: () => others });
-  return { clock, log, progress, wait };
+  return { clock, links, log, progress, wait };
 }
 
 test.each<[string, boolean, Other[]]>([
@@ -58,6 +58,8 @@ test('the wait has a bound, and the log names its setting', async () => {
   expect(log.warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('INSTAFACE_WARM_UP_MS_MAX'));
 });
 
-test('a node that does not name its indexes is left out', async () => {
-  expect(await starting([warm]).wait.indexesOfOthers()).toEqual([]);
+test('the leader and warm nodes are asked for their indexes, and need not answer', async () => {
+  const { links, wait } = starting([warm]);
+  expect(await wait.indexesOfOthers('n3' as NodeId)).toEqual([]);
+  expect(links.request.mock.calls.map(([to]) => to)).toEqual(['n3', 'n2']);
 });

@@ -1,11 +1,12 @@
 import type { UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
+import type { NodeId } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { NodeReport } from '../node-service.ts';
 import { readIndexesAnswer } from '../protocol/index-protocol.ts';
 import type { WarmUpProgress } from '../read-view/warm-up.ts';
 
 interface WarmWaitOptions extends Pick<NodeCore, 'clock'> {
-  readonly links: Pick<NodeCore['links'], 'request'>;
+  readonly links: Pick<NodeCore['links'], 'self' | 'request'>;
   readonly log: Pick<NodeCore['log'], 'info' | 'warn'>;
   readonly waitMsMax: number;
   /** Of a cache of this node that is not warm yet. Null: all are warm. */
@@ -61,13 +62,16 @@ export class WarmWait {
     log.warn({ ms, progress: progress.text }, `this node serves before it is warm: ${why}`);
   }
 
-  /** The indexes that warm nodes have in memory. Those of a node that does not answer are left out. */
-  async indexesOfOthers(): Promise<readonly UsedIndexes[]> {
+  /**
+   * The indexes that the leader and warm nodes have in memory. A small graph may be loaded before any node has reported that it is warm.
+   * A node that does not answer is left out.
+   */
+  async indexesOfOthers(leader: NodeId | null): Promise<readonly UsedIndexes[]> {
     const { links, others } = this.#options;
-    const warm = others().filter(({ isWarm }) => isWarm === true);
-    const answers = warm
+    const warm = others().flatMap(({ id, isWarm }) => (isWarm === true ? [id] : []));
+    const answers = [...new Set(leader === null || leader === links.self ? warm : [leader, ...warm])]
       .slice(0, askedMax)
-      .map(({ id }) => links.request(id, 'monitor', { about: 'indexes' }, { timeoutMs: askMsMax }).catch(() => null));
+      .map((id) => links.request(id, 'monitor', { about: 'indexes' }, { timeoutMs: askMsMax }).catch(() => null));
     return (await Promise.all(answers)).flatMap(readIndexesAnswer);
   }
 
