@@ -90,9 +90,9 @@ export const readPathMutants: readonly Mutant[] = [
     checker: 'caches are true',
     source: staleSets,
     file: 'server/cluster/read-view/fills.ts',
-    find: 'this.#remember(keys, answer);\n      return answer;',
+    find: 'this.#remember(keys, answer, demand);\n      return answer;',
     replace:
-      'const late = { ...answer, asOfIndex: cache.appliedIndex > answer.asOfIndex ? cache.appliedIndex : answer.asOfIndex };\n      this.#remember(keys, late);\n      return late;',
+      'const late = { ...answer, asOfIndex: cache.appliedIndex > answer.asOfIndex ? cache.appliedIndex : answer.asOfIndex };\n      this.#remember(keys, late, demand);\n      return late;',
   }),
   mutant({
     name: 'fill answered with an `asOfIndex` from before its values',
