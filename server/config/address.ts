@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { isIP, createServer } from 'node:net';
 import type { PeerAddress } from './config.ts';
 
@@ -69,11 +70,18 @@ export function readPageOrigin(text: string): string | null {
   return isApp ? text.toLowerCase() : readOrigin(text);
 }
 
-/** Listens at the address for a moment. Returns the error code of the system; null if the address is free. */
-export function listenError({ host, port }: PeerAddress): Promise<string | null> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(null)));
-  });
+/** Listens at the address for a moment. Rejects with the error of the system, such as EADDRINUSE. */
+export async function checkPortIsFree({ host, port }: PeerAddress): Promise<void> {
+  // A client that connects in this moment would keep the server from closing.
+  const server = createServer((socket) => socket.destroy());
+  await once(server.listen({ host, port, exclusive: true }), 'listening');
+  await once(server.close(), 'close');
+}
+
+/** The code with which `checkPortIsFree` fails; null if the address is free. */
+export function listenError(address: PeerAddress): Promise<string | null> {
+  return checkPortIsFree(address).then(
+    () => null,
+    (error: NodeJS.ErrnoException) => error.code ?? error.message,
+  );
 }

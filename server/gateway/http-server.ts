@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { checkPortIsFree } from '#server/config/address.ts';
 import type { FunctionRoute } from './context/async-functions.ts';
 import { sessionsOf, type Route } from './context/module-services.ts';
 import { unexpectedMessage } from './execution/client-errors.ts';
@@ -13,7 +14,7 @@ import { FunctionRoutes, methodsOf, routesAt } from './http/function-routes.ts';
 import { GraphqlRoute } from './http/graphql-route.ts';
 import { AllowedOrigins } from './http/allowed-origins.ts';
 import { RateLimit } from './http/rate-limit.ts';
-import { checkPortIsFree, ReadyPort } from './http/ready-port.ts';
+import { ReadyPort } from './http/ready-port.ts';
 import { newClientCounts } from './http/client-counts.ts';
 import { ClientAddresses, clientAt } from './http/client-addresses.ts';
 import { SlowConsumers, takenBytes } from './http/slow-consumers.ts';

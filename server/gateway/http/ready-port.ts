@@ -84,10 +84,3 @@ export class ReadyPort {
     this.#listener.close();
   }
 }
-
-/** Rejects if the port is not available (EADDRINUSE). */
-export async function checkPortIsFree(listen: ListenOptions): Promise<void> {
-  const listener = createServer((socket) => socket.destroy());
-  await once(listener.listen(listen), 'listening');
-  listener.close();
-}
