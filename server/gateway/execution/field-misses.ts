@@ -1,7 +1,7 @@
 import { Kind, type DocumentNode, type FieldNode, type SelectionSetNode } from 'graphql';
 import type { NodeRole, ReadSession } from '#server/cluster/node-service.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import { ReadAhead } from '../context/read-ahead.ts';
+import { MissPredictor } from '../context/miss-predictor.ts';
 import type { Need } from '../context/reader.ts';
 
 /** Look-ups of one field that memory could not answer, for one reason. It holds names of the schema, but no arguments, aliases or ids. */
@@ -32,14 +32,14 @@ const prepared = 'an index in memory had to be built first, or its values had to
 export class FieldMisses {
   /** Bounded by the look-ups of the operation. Why a query was missed is only known after its fill. */
   readonly #needs = new Map<FieldNode, Need[]>();
-  readonly #ahead = new ReadAhead();
+  readonly #predictor = new MissPredictor();
 
   /** Returns the keys that will probably be missed next. */
   note(node: FieldNode, need: Need): readonly CacheKey[] {
     const needs = this.#needs.get(node);
     if (needs !== undefined) needs.push(need);
     else if (this.#needs.size < fieldMissesMax) this.#needs.set(node, [need]);
-    return 'key' in need ? this.#ahead.after(node, need.key) : [];
+    return 'key' in need ? this.#predictor.after(node, need.key) : [];
   }
 
   /** In the order of the first miss of each field. `role`: that of this node. */

@@ -2,7 +2,7 @@ import { Kind, type FieldNode } from 'graphql';
 import { expect, test } from 'vitest';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { ReadAhead } from './read-ahead.ts';
+import { MissPredictor } from './miss-predictor.ts';
 
 const newField = (): FieldNode => ({ kind: Kind.FIELD, name: { kind: Kind.NAME, value: 'post' } });
 const listOf = (id: number, type: string, length = 1): CacheKey => ({
@@ -16,9 +16,9 @@ const listOf = (id: number, type: string, length = 1): CacheKey => ({
 function run(field: FieldNode, operations: number, later: (id: number) => readonly CacheKey[]): readonly CacheKey[] {
   let keys: readonly CacheKey[] = [];
   for (let id = 1; id <= operations; id++) {
-    const ahead = new ReadAhead();
-    keys = ahead.after(field, { kind: 'entity', id: id as EntityId });
-    for (const key of later(id)) ahead.after(newField(), key);
+    const predictor = new MissPredictor();
+    keys = predictor.after(field, { kind: 'entity', id: id as EntityId });
+    for (const key of later(id)) predictor.after(newField(), key);
   }
   return keys;
 }

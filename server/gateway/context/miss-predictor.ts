@@ -1,6 +1,6 @@
 /**
- * An operation that misses a post goes on to miss its author, then its votes, then its comments, each in a round of its own. Read-ahead learns which
- * values of an entity are usually missed after the first one, and loads them together with that. It changes no answer.
+ * An operation that misses a post goes on to miss its author, then its votes, then its comments, each in a round of its own. The predictor learns which
+ * values of an entity are usually missed after the first one, so that they are loaded in the same round. It changes no answer.
  */
 import type { FieldNode } from 'graphql';
 import { bound } from '#server/graph/bound.ts';
@@ -23,8 +23,8 @@ const none: readonly CacheKey[] = [];
 /** By the shape of the first miss. */
 const patternsOf = oncePer((_field: FieldNode) => new Map<string, Pattern>());
 
-/** The read-ahead of one operation. It is bounded by the look-ups of that. */
-export class ReadAhead {
+/** Predicts the misses of one operation. The limit on look-ups bounds its memory. */
+export class MissPredictor {
   /** The entities of which a value was missed. Null: nothing is learned from this one. */
   readonly #missed = new Map<EntityId, { readonly pattern: Pattern; readonly shapes: Set<string> } | null>();
   readonly #isLearning = new Map<Pattern, boolean>();
