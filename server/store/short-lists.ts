@@ -1,10 +1,12 @@
 /**
- * A server takes longer to plan a branch than to read a dozen edges. So lists that are probably short are read whole, all in one branch. That has a limit,
- * since the guess may be wrong.
+ * A server takes longer to plan a branch than to read a dozen edges. So short lists are read whole, in a shared branch. Counting their edges first
+ * costs a statement. That is saved for types whose lists have been short so far; their branch has a limit, since the guess may be wrong.
  */
 import { bound } from '#server/graph/bound.ts';
-import type { CacheKey } from '#server/graph/cache-key.ts';
+import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
+import type { StoreAnswer } from '#server/graph/store-port.ts';
+import type { Engine } from './engine.ts';
 
 export type ListKey = Extract<CacheKey, { kind: 'list' }>;
 
@@ -16,21 +18,46 @@ const spareEdgesOfRead = bound(256, { small: 0 });
 const assumedRest = 4 * spareEdgesMax;
 /** In edges. The maximum makes the recent lists count. */
 const savings = { trusted: bound(500, { small: 1 }), max: bound(1_500, { small: 4 }) };
+/** For fewer lists, a statement for their counts costs more than it saves. */
+const countedListsMin = 8;
 const listsMax = 500;
 const typesMax = 10_000;
 
 /** The guessed lists have more edges than their branch may read. */
 export class ListsTooLong extends Error {}
 
-/** Learns for which types of associations it pays to read whole lists. */
+/** Chooses the lists that are read whole. */
 export class ShortLists {
   /** What reading whole lists has saved lately, or would have saved. */
   readonly #saved = new Map<AssociationType, number>();
+  /** SQLite plans each branch only once, so sharing one gains nothing. */
+  readonly #isPlanningSlow: boolean;
 
+  constructor(flavour: Engine['flavour']) {
+    this.#isPlanningSlow = flavour !== 'sqlite';
+  }
+
+  /** The lists that are probably short. */
   guess(keys: readonly CacheKey[]): ReadonlySet<ListKey> {
+    if (!this.#isPlanningSlow) return new Set();
     const lists = keys.filter((key) => key.kind === 'list');
     const short = lists.filter(({ type, isShort }) => isShort ?? (this.#saved.get(type) ?? 0) >= savings.trusted);
     return new Set(short.length > 1 ? short.slice(0, listsMax) : []);
+  }
+
+  /** The short lists among those that were not guessed. The counts only choose branches, so they need not come from the snapshot that is read. */
+  async count(
+    keys: readonly CacheKey[],
+    guessed: ReadonlySet<ListKey>,
+    read: (keys: readonly CacheKey[]) => Promise<StoreAnswer>,
+  ): Promise<ReadonlySet<ListKey>> {
+    const all = keys.filter((key) => key.kind === 'list').filter((key) => !guessed.has(key));
+    const [known, lists] = [all.filter(({ isShort }) => isShort), all.filter(({ isShort }) => !isShort)];
+    if (lists.length < countedListsMin || !this.#isPlanningSlow) return new Set(known);
+    const { values } = await read(lists.map(({ from, type }) => ({ kind: 'count', from, type })));
+    const isShort = ({ length }: ListKey, value: CacheValue | undefined): boolean =>
+      value?.kind === 'count' && value.count <= length + spareEdgesMax;
+    return new Set([...known, ...lists.filter((key, position) => isShort(key, values[position]))]);
   }
 
   /** Call it for a list that has made a guess fail. Its type must prove to be short again. */

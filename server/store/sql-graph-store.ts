@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Kysely } from 'kysely';
 import { retry } from '#consensus/collections/retry.ts';
 import { assert } from '#server/graph/errors.ts';
-import type { CacheKey, CacheValue, StoreQuery } from '#server/graph/cache-key.ts';
+import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { TimeMs, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import { ordersOf, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { IndexedProperty } from '#server/graph/query/property-indexes.ts';
@@ -18,7 +18,7 @@ import { conditionCounts, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
 import { rankCounts } from './rank-branch.ts';
 import { ReadPlan, type ReadParts, type RowCounts } from './read-plan.ts';
-import { ListsTooLong, ShortLists, spareEdgesMax, type ListKey } from './short-lists.ts';
+import { ListsTooLong, ShortLists } from './short-lists.ts';
 import { deleteExpired, compareAndSetOf, RowWrites } from './write-rows.ts';
 import { rowChangesOf } from './row-changes.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
@@ -36,15 +36,12 @@ const splitsMax = 3;
 /** The most rows of forgotten mutations that one transaction deletes. They get fewer if they alone are too many for the server. */
 const expiredRows = { min: 32, max: 2_000 };
 
-/** For fewer lists, a statement for their counts costs more than it saves. */
-const sharedListsMin = 8;
-
 /** Before a failed step of a migration is repeated. */
 const stepPauses = { firstMs: 100, maxMs: 10_000 };
 
 /** The graph in SQL. The engine covers everything that differs between the databases. */
 export class SqlGraphStore implements GraphStore {
-  readonly #lengths = new ShortLists();
+  readonly #lengths: ShortLists;
   readonly #engine: Engine;
   readonly #branches: BranchTemplates;
   readonly #writes: RowWrites;
@@ -72,6 +69,7 @@ export class SqlGraphStore implements GraphStore {
     { indexes, searched }: { readonly indexes: readonly IndexedProperty[]; readonly searched: readonly SearchedType[] },
   ) {
     this.#engine = engine;
+    this.#lengths = new ShortLists(engine.flavour);
     this.#migrations = migrations;
     this.#branches = compileBranches(engine.db, engine.flavour);
     this.#indexes = new EntityIndexes(indexes, migrations);
@@ -220,7 +218,7 @@ export class SqlGraphStore implements GraphStore {
   }
 
   async #read(request: StoreRead, split: ReadonlyMap<StoreQuery, SplitPage>): Promise<StoreAnswer> {
-    const guessedLists = this.#lengths.guess(this.#engine.flavour === 'sqlite' ? [] : request.keys);
+    const guessedLists = this.#lengths.guess(request.keys);
     try {
       return await this.#readAs(request, { split, guessedLists });
     } catch (error) {
@@ -236,8 +234,8 @@ export class SqlGraphStore implements GraphStore {
     const { queries, isShort = false } = request;
     const pages = [...split.values()].flatMap((each) => each.pages);
     const counts = await this.#countRows([...queries.filter((query) => !split.has(query)), ...pages]);
-    const shortLists = await this.#shortLists(
-      request.keys.filter((key) => key.kind === 'list' && !guessedLists.has(key)),
+    const shortLists = await this.#lengths.count(request.keys, guessedLists, (keys) =>
+      this.#read({ keys, queries: [], mutations: [] }, new Map()),
     );
     const plan = new ReadPlan({ ...this.#parts(), counts, split, shortLists, guessedLists, isShort }, request);
     const reads = plan.reads();
@@ -277,22 +275,6 @@ export class SqlGraphStore implements GraphStore {
     this.statements += wanted.length;
     const counted = await this.#engine.read(wanted.map(({ statement }) => [statement]));
     return new Map(wanted.map(({ query }, position) => [query, (counted[position]?.[0] ?? []).map(Number)]));
-  }
-
-  /**
-   * The lists that have hardly more edges than are asked for. Reading these whole, in one branch, takes a fraction of the time in which a
-   * server plans a branch for each. The counts only choose the branches, so they need not come from the snapshot that is read.
-   */
-  async #shortLists(keys: readonly CacheKey[]): Promise<ReadonlySet<ListKey>> {
-    const all = keys.filter((key) => key.kind === 'list');
-    const [known, lists] = [all.filter(({ isShort }) => isShort), all.filter(({ isShort }) => !isShort)];
-    // SQLite plans each branch only once.
-    if (lists.length < sharedListsMin || this.#engine.flavour === 'sqlite') return new Set(known);
-    const counts = lists.map(({ from, type }): CacheKey => ({ kind: 'count', from, type }));
-    const { values } = await this.#read({ keys: counts, queries: [], mutations: [] }, new Map());
-    const isShort = ({ length }: ListKey, value: CacheValue | undefined): boolean =>
-      value?.kind === 'count' && value.count <= length + spareEdgesMax;
-    return new Set([...known, ...lists.filter((key, position) => isShort(key, values[position]))]);
   }
 
   /** Only queries with several orders are split. */
