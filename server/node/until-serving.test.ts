@@ -6,28 +6,35 @@ import { untilCaughtUp, untilDatabaseAnswers } from './until-serving.ts';
 const leader = 'n1' as NodeId;
 const never = new AbortController().signal;
 const long = 60_000;
+const behind = { ready: false, leader, reasons: ['catching up'] };
 const away = { available: false };
 
 test('it waits as long as the node is behind', async () => {
   let looks = 0;
-  await untilCaughtUp(() => ({ ready: ++looks > 3, leader }), never, { catchUpMs: long, leaderMs: 0 });
+  await untilCaughtUp(() => ({ ...behind, ready: ++looks > 3 }), never, { catchUpMs: long, leaderMs: 0 });
+  expect(looks).toBe(4);
+});
+
+test('it waits for a cold node to catch up, but not to warm up', async () => {
+  let looks = 0;
+  const reasons = () => (++looks > 3 ? ['warming up'] : ['catching up', 'warming up']);
+  await untilCaughtUp(() => ({ ...behind, reasons: reasons(), warming: true }), never);
   expect(looks).toBe(4);
 });
 
 test('a node that knows no leader is not waited for as long', () =>
-  untilCaughtUp(() => ({ ready: false, leader: null }), never, { catchUpMs: long, leaderMs: 30 }));
+  untilCaughtUp(() => ({ ...behind, leader: null }), never, { catchUpMs: long, leaderMs: 30 }));
 
-test('nor one that does not catch up', () =>
-  untilCaughtUp(() => ({ ready: false, leader }), never, { catchUpMs: 30, leaderMs: long }));
+test('nor one that does not catch up', () => untilCaughtUp(() => behind, never, { catchUpMs: 30, leaderMs: long }));
 
 test('nor one that needs an operator', () =>
-  untilCaughtUp(() => ({ ready: false, leader, code: 'DATABASE_REFUSED' }), never, {
+  untilCaughtUp(() => ({ ...behind, code: 'DATABASE_REFUSED' }), never, {
     catchUpMs: long,
     leaderMs: long,
   }));
 
 test('a node that is stopped meanwhile is not waited for', () =>
-  untilCaughtUp(() => ({ ready: false, leader }), AbortSignal.abort(), { catchUpMs: long, leaderMs: long }));
+  untilCaughtUp(() => behind, AbortSignal.abort(), { catchUpMs: long, leaderMs: long }));
 
 test('it waits for the database', async () => {
   let looks = 0;

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
+import { isOnlyWarming } from '#server/cluster/telemetry/health.ts';
 
 const pollMs = 10;
 /** The longest that a starting node waits while it catches up with a leader, and while it knows no leader. */
@@ -14,14 +15,14 @@ const databaseMsMax = 10_000;
  * operator can ask it. It does not wait for warm caches, since those of the gateway threads do not exist yet.
  */
 export function untilCaughtUp(
-  health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code' | 'warming'> & Partial<Pick<NodeHealth, 'reasons'>>,
+  health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code' | 'warming' | 'reasons'>,
   signal: AbortSignal,
   { catchUpMs, leaderMs } = timeouts,
 ): Promise<void> {
   return until(signal, (waitedMs) => {
-    const { code, ready, leader, reasons, warming } = health();
-    const isOnlyCold = warming === true && reasons?.length === 1;
-    return ready || isOnlyCold || code !== undefined || waitedMs > (leader === null ? leaderMs : catchUpMs);
+    const now = health();
+    const waitMsMax = now.leader === null ? leaderMs : catchUpMs;
+    return now.ready || isOnlyWarming(now) || now.code !== undefined || waitedMs > waitMsMax;
   });
 }
 

@@ -124,6 +124,11 @@ export function healthOf(node: {
   };
 }
 
+/** Whether the node would be ready if its caches were warm. */
+export function isOnlyWarming({ reasons, warming }: Pick<NodeHealth, 'reasons' | 'warming'>): boolean {
+  return warming === true && reasons.length === 1;
+}
+
 /** Describes the links that only an operator can fix. */
 export function refusals(links: readonly LinkState[]): readonly string[] {
   return links.flatMap(({ to, failure }) => {
