@@ -21,7 +21,7 @@ function projectOf(file: string) {
   const text = readFileSync(file, 'utf8');
   if (file.startsWith('web/')) return /\bvi\./.test(text) ? 'mockedWeb' : 'web';
   if (file.startsWith('tests/tidy/')) return 'tidy';
-  if (/^tests\/e2e\/(compose|operating)\./.test(file)) return 'compose';
+  if (/^tests\/e2e\/(compose|deploying|operating)\./.test(file)) return 'compose';
   // The second searches the whole heap, which takes many seconds in a process that has run other files.
   if (file.startsWith('tests/') || file.includes('/disconnected-clients.')) return 'system';
   // A fake clock would also catch the timers of work that an earlier file has begun in the same process.

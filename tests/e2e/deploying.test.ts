@@ -41,7 +41,16 @@ const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
 const [back = ''] = blocks({ chapter: 'Go back to the last image', language: 'sh' });
 const [backUp = '', restore = ''] = blocks({ chapter: 'Back up and restore', language: 'sh' });
 const [bucket = ''] = blocks({ chapter: 'Three machines', language: 'text' });
-const [folders = '', script = '', first = '', again = '', allBack = '', remoteBackUp = ''] = blocks({
+const [
+  folders = '',
+  script = '',
+  first = '',
+  again = '',
+  allBack = '',
+  remoteBackUp = '',
+  restoreScript = '',
+  remoteRestore = '',
+] = blocks({
   chapter: 'Three machines',
   language: 'sh',
 });
@@ -109,10 +118,9 @@ async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promis
   );
   appendFileSync(join(folder, 'instaface.functions.ts'), "export const greet = () => 'hello';");
   expect(await run(status + build)).toMatch(/^(mysql|mariadb): written[^]*It fits everything that is stored/m);
-  // This node starts, and later stops, with threads that share the ready port, as on a larger machine.
+  // The nodes start, and later stop, with threads that share the ready port, as on a larger machine.
   await run('cp secrets/app.env .. && echo INSTAFACE_GATEWAY_THREADS=2 >> secrets/app.env');
   await run(replace.replace('n1 n2 n3', 'n1'));
-  await run('mv ../app.env secrets');
   await areReady(urls, [warning.trim(), 'the functions of n1 differ from those of n2, n3']);
   await expect.poll(() => run(status), { timeout: stepMsMax }).toContain(warning.trim());
   await run(replace.replace('n1 n2 n3', 'n2 n3'));
@@ -120,6 +128,7 @@ async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promis
   expect(await ada.mutate('mutation { greet }')).toEqual({ greet: 'hello' });
   expect(await ada.query('{ photos { nodes { isOld } } }')).toEqual({ photos: { nodes: [{ isOld: false }] } });
   await run(back);
+  await run('mv ../app.env secrets');
   await areReady(urls, []);
   await expect(ada.mutate('mutation { greet }')).rejects.toThrow('Cannot query field');
 }
@@ -181,7 +190,8 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   await run(folders.replace('db.example.org', database).replace('tls=on', 'tls=unverified'));
   const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
   // The engine has the image already.
-  writeFileSync(join(folder, 'deploy.sh'), ssh + local(script).replace(/.*docker load\n/, ''));
+  for (const [path, text] of Object.entries({ 'deploy.sh': script, 'restore.sh': restoreScript }))
+    writeFileSync(join(folder, path), ssh + local(text).replace(/.*docker load\n/, ''));
   const file = join(folder, 'instaface.graphql');
   const schema = readFileSync(file, 'utf8');
   appendFileSync(
@@ -216,6 +226,18 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   await run(allBack);
   await areReady(urls, []);
   await expect(ada.query('{ me { city } }')).rejects.toThrow('Cannot query field');
+
+  await expect(run(remoteRestore)).rejects.toThrow('n1 still has its volume');
+  await run('docker rm --force my-app-n{1,2,3} && docker volume rm my-app-n{1,2,3} && rm -r ../10.0.0.{1,2,3}');
+  await run(`${mysql} -e 'drop database instaface'`);
+  // Nothing is stored under this prefix of the bucket.
+  await run("sed -i '/^INSTAFACE_PICTURE_STORE=/s/?/-new?/' secrets/app.env");
+  await run(remoteRestore);
+  await areReady(urls, []);
+  const restored = connect(urls, { patienceMs: stepMsMax });
+  await restored.signIn('ada', nextPassword);
+  expect(await restored.query('{ me { notes { totalCount } } }')).toEqual({ me: { notes: { totalCount: 1 } } });
+  expect(await statusOf(`${urls[2]}/${picture}`)).toBe(200);
 }
 
 /** A folder with only the packed file, and a shell in it. */
