@@ -30,6 +30,7 @@ export const kinds = {
     'one node',
     'three nodes',
     'gateway threads',
+    'ready ports',
     'a lagging database',
     'a tiny cache',
     'no cached answers',

@@ -20,6 +20,8 @@ export interface HostSetup {
   readonly folder: string;
   /** The port of each node for clients. The ports for the other nodes follow the last one. */
   readonly ports: readonly number[];
+  /** Only for nodes in the process of the test. */
+  readonly readyPorts: readonly number[] | undefined;
   readonly env: Readonly<Record<string, string>>;
   /** Takes each line that a node logs as an error, and the error with which a node has ended. */
   readonly onError: (line: string) => void;
@@ -64,9 +66,13 @@ export class InProcessHost implements Host {
   }
 
   async #start(nth: number): Promise<void> {
-    const { folder, onError, ports } = this.#setup;
+    const { folder, onError, ports, readyPorts } = this.#setup;
     // So the model judges both memory and SQL, and cursors pass from one to the other.
-    const env = { ...this.#setup.env, ...(nth === 1 && sqlOnly) };
+    const env = {
+      ...this.#setup.env,
+      ...(nth === 1 && sqlOnly),
+      ...(readyPorts && { INSTAFACE_READY_PORT: String(readyPorts[nth]) }),
+    };
     const peerPorts = ports.map((port) => port + ports.length);
     const flags = {
       id: idOf(nth),

@@ -27,6 +27,8 @@ export interface Setup {
   readonly lagMs: number;
   readonly isCacheTiny: boolean;
   readonly cachesAnswers: boolean;
+  /** Clients reach the nodes as a proxy does, at ports that are open only while a node is ready. */
+  readonly usesReadyPorts: boolean;
   /** Otherwise the nodes have misses, however small the graph is. */
   readonly isPreloaded: boolean;
   /** Outsiders watch the whole run. Their queries fill the caches, so some runs have none. */
@@ -120,13 +122,15 @@ export class Site {
       ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),
       ...(isPreloaded ? {} : { INSTAFACE_PRELOAD_PERCENT: '0' }),
     };
-    const ports = (await freePorts(2 * nodes)).slice(0, nodes);
+    const free = await freePorts(3 * nodes);
+    const ports = free.slice(0, nodes);
+    const readyPorts = host === 'in process' && this.setup.usesReadyPorts ? free.slice(2 * nodes) : undefined;
     const onError = (line: string): void => {
       // One function has this mistake on purpose.
       if (!isOutOfTime(line) && !line.includes("reading 'here'")) this.errors.push(line);
     };
-    const hosting = { folder, ports, env, onError };
-    this.urls = ports.map((port) => `http://127.0.0.1:${port}`);
+    const hosting = { folder, ports, readyPorts, env, onError };
+    this.urls = (readyPorts ?? ports).map((port) => `http://127.0.0.1:${port}`);
     if (typeof host === 'object') this.#host = new UpHost(hosting, host.program);
     else this.#host = host === 'start()' ? new EmbeddedHost(hosting) : new InProcessHost(hosting, lagMs);
     await this.#host.start();
@@ -270,6 +274,9 @@ export class Site {
   async #leader(): Promise<number> {
     const find = async (): Promise<number | null> => {
       const healths = await Promise.all(this.urls.map((url) => healthAt(url, 1_000)));
+      // The decoder and the store work in every run, so a warning about them is a false alarm.
+      const warnings = healths.flatMap((health) => health?.['degraded']).map(String);
+      this.errors.push(...warnings.filter((warning) => warning.includes('pictures')));
       const nth = healths.findIndex((health) => health?.['role'] === 'LEADER');
       return nth >= 0 && healths.every((health) => health?.ready) ? nth : null;
     };
