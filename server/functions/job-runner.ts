@@ -18,7 +18,7 @@ export type JobOutcome =
   | { readonly kind: 'interrupted' }
   | { readonly kind: 'failed'; readonly error: JobError };
 
-/** How the error of a job begins that has ended or blocked its process. */
+/** Begins the error of a job that has ended or blocked its process. Stored jobs are recognized by it, so it must not change. */
 const endedProcess = 'its process has ended';
 /** One for new jobs, and the others for jobs that run alone or are the last ones of their process. */
 const processesMax = 4;

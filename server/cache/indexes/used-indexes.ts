@@ -20,7 +20,7 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
   const byShape = new Map<string, { recipe: ShapeRecipe; scopes: IndexScope[] }>();
   for (const { definition } of largest) {
     const { scope, shape } = definition;
-    // The name of a shape does not say of which association its columns are.
+    // The name of a shape lacks the association that its columns belong to.
     const name = scope.kind === 'list' ? `${shape.name}, ${scope.list.association}` : shape.name;
     const used = byShape.get(name) ?? { recipe: shape.recipe, scopes: [] };
     used.scopes.push(scope);

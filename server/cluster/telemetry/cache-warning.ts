@@ -1,4 +1,4 @@
-/** A start preloads at most nine tenths of the cache, so this leaves the graph a fifth to grow. `alerts.yml` has it too. */
+/** A start preloads at most nine tenths of the cache, so this leaves the graph a fifth to grow. `alerts.yml` has the same threshold. */
 const nearlyFull = 0.75;
 
 /** A warning if the graph is about to outgrow the cache, or has; else null. `fill`: see `ReadView.cacheFill`. */

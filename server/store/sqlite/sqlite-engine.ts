@@ -178,6 +178,7 @@ export class SqliteThread {
   /** Null: the thread has not opened the file. */
   #opened: Promise<unknown> | null = null;
   #lastId = 0;
+  /** `birpc` would keep the calls in a plain Map, and with it the rows of past answers: see `BriefMap`. */
   readonly #waiting = new BriefMap<number, Waiting>();
 
   constructor(options: ThreadOptions) {
