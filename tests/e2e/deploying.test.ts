@@ -107,7 +107,35 @@ async function onOneMachine(app: App): Promise<void> {
     me: { isSupporter: true, readUpTo: 'after' },
   });
   expect(await statusOf(`${site}/${await photoAddress(restored)}`)).toBe(200);
+  await servePagesWithTls(app);
   await run('docker compose rm --stop --force proxy n1 n2 n3');
+}
+
+/** The manual gives these changes in sentences. */
+async function servePagesWithTls({ folder, run }: App): Promise<void> {
+  const manual = readFileSync(join(root, 'docs', 'deploying.md'), 'utf8');
+  const quoted = (start: string): string =>
+    manual.split('`').find((text) => text.startsWith(start)) ?? expect.unreachable(`the manual lacks ${start}`);
+  const [tls] = codeBlocks(join(root, 'docs', 'operating.md'), { language: 'nginx' });
+  const [port] = await freePorts(1);
+  const site = `https://127.0.0.1:${port}`;
+  const file = join(folder, 'nginx.conf');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('listen 8080;', `${tls?.text} ${quoted('location /app/')}`));
+  const volumes = [quoted('./dist:'), quoted('./secrets/tls:')];
+  const ports = [quoted('0.0.0.0:443').replace('0.0.0.0:443', `127.0.0.1:${port}`)];
+  writeFileSync(
+    join(folder, 'docker-compose.override.yml'),
+    JSON.stringify({ services: { proxy: { volumes, ports } } }),
+  );
+  await run(`mkdir dist secrets/tls && printf 'my page' > dist/index.html && touch dist/main.js
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=site -addext subjectAltName=IP:127.0.0.1 -keyout secrets/tls/site.key -out secrets/tls/site.crt
+    docker compose up --detach --no-deps --wait proxy`);
+  const curl = (path: string, options = ''): Promise<string> =>
+    run(`curl -fsS --cacert secrets/tls/site.crt ${options} ${site}${path}`);
+  await expect.poll(() => curl('/app/photos/1'), { timeout: stepMsMax }).toBe('my page');
+  expect(await curl('/app/main.js', '--head')).toMatch(/^content-type: \w+\/javascript/im);
+  const query = `-H 'Origin: ${site}' -H 'Content-Type: application/json' -d '{"query":"{ __typename }"}'`;
+  expect(JSON.parse(await curl('/graphql', query))).toMatchObject({ data: { __typename: 'Query' } });
 }
 
 async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promise<void> {
