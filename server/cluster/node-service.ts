@@ -189,8 +189,8 @@ export interface NodeReport {
   /** Its log lost entries, and it does not vote until it has them again. */
   readonly repairing: boolean;
   readonly cache: CacheReport;
-  /** It has been ready, and all its caches are warm. For mixed nodes of 0.4.0: absent. */
-  readonly isWarm?: boolean;
+  /** It has been ready, and all its caches are warm. */
+  readonly isWarm: boolean;
   readonly uptimeSeconds: number;
   readonly version: string;
   /** Why it is not ready, and what an operator should know of. Everybody may read it. */

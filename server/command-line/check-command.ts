@@ -169,7 +169,7 @@ async function guardsAt({ client }: ExportReader): Promise<readonly Guard[]> {
     const document = 'query Guards { undeclared { guards { kind type name right } } }';
     return (await client.query<{ undeclared: { guards: readonly Guard[] } }>(document)).undeclared.guards;
   } catch (error) {
-    // For commands that ask nodes of 0.3.0: they lack the field.
+    // For stored data of 0.3.0: before the upgrade it is checked through its own nodes, which lack the field.
     if (error instanceof GraphError && error.code === 'BAD_INPUT') return [];
     throw error;
   }

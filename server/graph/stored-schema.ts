@@ -173,8 +173,8 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
 }
 
 /**
- * For nodes of 0.4.0: as leaders they write entities without the keys of combinations. Before that, they drop the
- * backfills that they do not know. So each combination has a mark among these, and is checked again if it is gone.
+ * For stored data of 0.4.0: its leaders wrote entities without the keys of combinations. Before that, they dropped the
+ * backfills that they did not know. So each combination has a mark among these, and is checked again if it is gone.
  */
 function withMarkedCombinations(stored: StoredSchema): StoredSchema {
   const unmarked = [...stored.keys].filter(([space]) => isCombinationSpace(space) && !stored.computed.has(space));

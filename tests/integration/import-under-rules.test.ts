@@ -47,12 +47,9 @@ async function watchedGraph(env: Readonly<Record<string, string>> = {}) {
   };
   const seenByEve = new Set<string>();
   const batches = { left: Infinity };
-  const node = { isOld: false };
   const { fetch } = globalThis;
   const spy = vi.spyOn(globalThis, 'fetch').mockImplementation(async (url, request) => {
-    // A node of 0.3.0 does not know this field.
-    const body = node.isOld && typeof request?.body === 'string' && request.body.replace('undeleteNeeds', 'unknown');
-    const response = await fetch(url, body ? { ...request, body } : request);
+    const response = await fetch(url, request);
     if (typeof request?.body !== 'string' || !request.body.includes('mutation Import')) return response;
     for (const key of await keysFor(graph.as('eve'))) seenByEve.add(key);
     const errors = [{ message: 'interrupted', extensions: { code: 'FORBIDDEN' } }];
@@ -64,7 +61,7 @@ async function watchedGraph(env: Readonly<Record<string, string>> = {}) {
     writeFileSync(file, text);
     return (await importFile({ file, urls: [graph.url], onProgress: () => {}, ...options })).summary;
   };
-  return { put, seenByEve, batches, node, stored: (list?: string) => keysFor(graph, list) };
+  return { put, seenByEve, batches, stored: (list?: string) => keysFor(graph, list) };
 }
 
 test('an export shows nothing in between, keeps its order, and goes on after an interruption', async () => {
@@ -121,12 +118,4 @@ test('without the token of an operator, an export is only imported with --allow-
   // A table needs no flag: each row is written together with its foreign keys.
   await put('key,author\nb,ada', { type: 'Post' });
   expect(await stored()).toEqual(['a', 'b']);
-});
-
-test.each([true, false])('an import warns if the node is too old to say what rules need: %s', async (isOld) => {
-  const { put, node } = await watchedGraph();
-  node.isOld = isOld;
-  const notices: string[] = [];
-  expect(await put(people, { onNotice: (text) => notices.push(text) })).toMatchObject({ entities: 3, associations: 1 });
-  expect(notices.filter((text) => text.includes('people may see'))).toHaveLength(isOld ? 1 : 0);
 });

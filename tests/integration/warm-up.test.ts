@@ -43,7 +43,7 @@ test('a cold node does not take over, and is ready when it has preloaded', async
   await cluster.stopNode(leader.nodeId);
   expect((await cluster.leader()).nodeId).toBe(warm.nodeId);
   release();
-  await waitFor('a warm node', () => cold.report().isWarm === true, waitMsMax);
+  await waitFor('a warm node', () => cold.report().isWarm, waitMsMax);
   expect([cold.health().ready, cold.cacheStats().whole, cold.raftStatus().isWarming]).toEqual([true, 1, false]);
 });
 

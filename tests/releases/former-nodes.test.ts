@@ -1,6 +1,5 @@
 // Goal: the commands of this version work with nodes of the former release, which an operator may not have replaced yet. Method: the original
 // program of that release.
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -29,13 +28,4 @@ test('nodes of the former release can be imported into, exported from, checked a
   expect(await importGraph({ ...options, file })).toMatchObject({ entities: 3, associations: 2 });
   expect(await status({ urls, json: false })).toContain('n1');
   expect(await checkCommand({ flags: {}, data: null, urls, json: false })).toMatchObject({ usable: true });
-});
-
-test('the former release refuses a strict schema, instead of serving it as an open one', () => {
-  const { program } = unpackProgram(readFixture(formerRelease).program);
-  const cwd = testFolder();
-  writeFileSync(join(cwd, 'instaface.graphql'), 'extend schema @strict\ntype Note @entity { text: String }');
-  const { status: code, stdout } = spawnSync(process.execPath, [program, 'check'], { cwd, encoding: 'utf8' });
-  expect(stdout).toMatch(/instaface\.graphql:1: Unknown directive "@strict"[^]*a node would not start/);
-  expect(code).toBe(1);
 });

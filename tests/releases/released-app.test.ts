@@ -21,7 +21,9 @@ import {
   albumQuery,
   bearing,
   coverBytes,
+  createRemark,
   longText,
+  remarkWords,
   signIn,
   type AlbumAnswer,
 } from '#tests/support/stored-data/fixture-app.ts';
@@ -57,6 +59,8 @@ describe.each([
   ['backup file and archive of 0.3.0', 'archive', fromBackup],
   ['data folder of 0.4.0', 'pictures', fromFolder],
   ['backup file and archive of 0.4.0', 'pictures', fromBackup],
+  ['data folder of 0.5.0', 'strict', fromFolder],
+  ['backup file and archive of 0.5.0', 'strict', fromBackup],
 ] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
@@ -89,7 +93,13 @@ describe.each([
 
   test('a picture has the same bytes', async () => {
     const { cover } = await album((await signIn(url(), 'noor')).token);
-    const sent = await fetch(`${url()}/${cover}`);
+    // In a strict app, only operators get the original.
+    const sent = await (fixture === 'strict'
+      ? fetch(`${url()}/pictures/export?address=${cover}`, {
+          method: 'POST',
+          ...bearing((await signIn(url(), 'mira')).token),
+        })
+      : fetch(`${url()}/${cover}`));
     expect(Buffer.from(await sent.arrayBuffer())).toEqual(coverBytes);
   });
 
@@ -137,5 +147,22 @@ describe.each([
     );
     expect(await sideOf(`${gallery.poster}?size=tiny`)).toBe(160);
     for (const scan of gallery.scans) expect((await fetch(`${url()}/${scan.split('?')[0]}`)).ok).toBe(false);
+  });
+
+  if (fixture === 'pictures') return;
+
+  test('texts keep their order, inherited rules hold, and a combination is still taken', async () => {
+    type Answer = { readonly essay: { readonly id: string }; readonly remarks: unknown };
+    const query = '{ essay(title: "Open") { id } remarks(orderBy: { word: ASC }) { nodes { word } } }';
+    const { essay, remarks } = await askUntilAnswered<Answer>(
+      url(),
+      query,
+      {},
+      bearing((await signIn(url(), 'noor')).token),
+    );
+    expect(remarks).toEqual({ nodes: remarkWords.map((word) => ({ word })) });
+    const again = { essay: essay.id, word: remarkWords[0] };
+    const { errors } = await ask(url(), createRemark, again, bearing((await signIn(url(), 'mira')).token));
+    expect(errors?.[0]?.extensions?.['code']).toBe('CONFLICT');
   });
 });

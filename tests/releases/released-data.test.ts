@@ -23,7 +23,15 @@ import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** All statuses, also those whose authors have been deleted. */
-const statuses = { 'v0.1': 0, 'log-2': 706, 'log-2-search': 704, accounts: 617, archive: 628, pictures: 610 } as const;
+const statuses = {
+  'v0.1': 0,
+  'log-2': 706,
+  'log-2-search': 704,
+  accounts: 617,
+  archive: 628,
+  pictures: 610,
+  strict: 624,
+} as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {
   const fixture = readFixture(name);

@@ -1,14 +1,12 @@
-// Goal: during an upgrade, all nodes sort and search texts as the former release does. Afterwards they use the rebuilt
-// indexes, and earlier cursors still work. Method: the same queries at every node, under leaders of both releases.
+// Goal: the indexes of texts that 0.4.0 has built are rebuilt, and its cursors still work. Method: its program writes,
+// and this version goes on with the data.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
 import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
-import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
-import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -44,16 +42,14 @@ function textsIn(lists: Lists): Record<string, string[]> {
   );
 }
 
-test('texts keep their order and their words until the upgrade is over, and cursors outlast it', async () => {
+test('texts of 0.4.0 get the present order and words, and cursors outlast that', async () => {
   const file = join(testFolder(), 'instaface.graphql');
   writeFileSync(file, schema);
-  const { program } = unpackProgram(readFixture(formerRelease).program);
-  const cluster = new RollingCluster(
-    await startSteadyCluster({ program, env: { INSTAFACE_SCHEMA: file, ...sqlOnly } }),
-  );
-  onTestFinished(() => cluster.stop());
-  const { urls } = cluster;
-  const [first = ''] = urls;
+  const { program } = unpackProgram(readFixture('pictures').program);
+  const env = { INSTAFACE_SCHEMA: file };
+  const former = await startSteadyCluster({ program, env: { ...env, ...sqlOnly } });
+  onTestFinished(() => former.stop());
+  const [first = ''] = former.urls;
   const create = (text: string, shelf: string) =>
     askForData(first, `mutation { createNote(input: { text: "${text}", shelf: "${shelf}" }) { note { id } } }`);
   await askForData(first, 'mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }');
@@ -62,36 +58,13 @@ test('texts keep their order and their words until the upgrade is over, and curs
   const before = await read(first);
   expect(textsIn(before)['sorted']?.toSorted()).toEqual(inOrder.toSorted());
 
-  const lead = (id: string) =>
-    waitFor(
-      `${id} to lead`,
-      async () => {
-        const leader = await cluster.leader();
-        if (leader.options.id !== id) await ask(leader.url, `mutation { transferLeadership(to: "${id}") { term } }`);
-        return leader.options.id === id;
-      },
-      stepMsMax,
-    );
-  await cluster.replaceEach(
-    // Only the first node answers from memory.
-    (options) => ({
-      ...options,
-      program: ownProgram,
-      env: { ...options.env, ...(options.id === 'n1' && { INSTAFACE_MEMORY_INDEXES: '1' }) },
-    }),
-    async ({ options: { id } }) => {
-      for (const leader of id === 'n3' ? [] : [id, 'n3']) {
-        await lead(leader);
-        // The leader writes the rows of all notes again, and no cached answer is left.
-        for (const shelf of ['публ', 'публічне'])
-          await askForData(
-            first,
-            `mutation { updateNotes(input: { where: { shelf: { startsWith: "публ" } }, set: { shelf: "${shelf}" } }) { count } }`,
-          );
-        for (const url of urls) expect(await read(url)).toEqual(before);
-      }
-    },
-  );
+  await Promise.all(former.nodes.map((node) => node.stop(10_000)));
+  const cluster = await startSteadyCluster({
+    data: former.folder,
+    env,
+    overrides: ({ nth }) => ({ env: { ...env, ...(nth === 1 && sqlOnly) } }),
+  });
+  onTestFinished(() => cluster.stop());
 
   const cursor = (list: string, text: string) =>
     JSON.stringify(before[list]?.edges.find(({ node }) => node.text === text)?.cursor);
@@ -101,7 +74,7 @@ test('texts keep their order and their words until the upgrade is over, and curs
     year: searchNotes(text: "٢٠٢٤", after: ${cursor('year', 'C++ ٢٠٢٤')}) ${edges}
     book: searchNotes(text: "كتاب") ${edges}
   }`;
-  for (const url of urls) {
+  for (const url of cluster.urls) {
     await waitFor('the new order', async () => textsIn(await read(url))['sorted']?.[3] === 'Євген', stepMsMax);
     expect(textsIn(await read(url))).toEqual({
       sorted: inOrder,

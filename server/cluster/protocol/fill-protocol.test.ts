@@ -1,29 +1,24 @@
-// Goal: nodes of this version and of 0.4.0 understand each other's fills. Method: they are compared with the forms that 0.4.0 has.
+// Goal: nodes of this version and of 0.5.0 understand each other's fills. Method: they are compared with the forms that 0.5.0 has.
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { readFillAnswer, readFillRequest, sentFillAnswer, sentFillRequest } from './fill-protocol.ts';
+import { readFillAnswer, readFillRequest, sentFillAnswer } from './fill-protocol.ts';
 import type { FillAnswer, FillRequest } from './fill-protocol.ts';
 
 const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, isBackground: false, waitMs: 5 };
 const words = { type: 'User', text: 'ada', isNear: false, isFormer: false };
 const where = [{ kind: 'ids', ids: [7 as EntityId] }] as const;
 
-test.each<[string, StoreQuery]>([
-  ['find', { kind: 'find', ...words, after: null, length: 3 }],
-  ['find', { kind: 'find', ...words, where, after: null, length: 3 }],
-  ['count-found', { kind: 'count-found', ...words }],
-  ['count-found', { kind: 'count-found', ...words, where }],
-  [
-    'indexed-reversed',
-    { kind: 'indexed', type: 'User', within: null, where, order: null, isOldestFirst: true, after: null, length: 3 },
-  ],
-  ['count-indexed', { kind: 'count-indexed', type: 'User', within: null, where }],
-])('a query is read as it is, and as %s', (kind, query) => {
+test.each<StoreQuery>([
+  { kind: 'find', ...words, after: null, length: 3 },
+  { kind: 'find', ...words, where, after: null, length: 3 },
+  { kind: 'count-found', ...words },
+  { kind: 'count-found', ...words, where },
+  { kind: 'indexed', type: 'User', within: null, where, order: null, isOldestFirst: true, after: null, length: 3 },
+  { kind: 'count-indexed', type: 'User', within: null, where },
+])('a query of the kind $kind is read as it is', (query) => {
   const request = { ...nothing, queries: [query] };
-  const sent = { ...nothing, queries: [{ ...query, kind }], takesJson: true };
   expect(readFillRequest(request)).toEqual(request);
-  expect(readFillRequest(sent)).toEqual({ ...request, takesJson: true });
 });
 
 test('an answer is sent and read with labels and stretches', () => {
@@ -36,12 +31,7 @@ test('an answer is sent and read with labels and stretches', () => {
   expect(readFillAnswer(sent, request)).toEqual(answer);
 });
 
-test('a search from a node of 0.4.0 asks for the words of that release', () => {
-  const query = { kind: 'search', type: 'User', text: 'C++', length: 3 };
-  expect(readFillRequest({ ...nothing, queries: [query] }).queries).toEqual([{ ...query, isFormer: true }]);
-});
-
-test('conditions are sent as nodes of 0.4.0 read them', () => {
+test('conditions are also read as nodes of 0.5.0 send them', () => {
   const compared = { property: 'name', operator: '=', values: ['1ada'] } as const;
   const asking = <const Inner>(inner: Inner) => {
     const nested = [{ kind: 'not', where: [{ kind: 'any', of: [inner] }] }] as const;
@@ -49,7 +39,6 @@ test('conditions are sent as nodes of 0.4.0 read them', () => {
   };
   const request = asking([{ kind: 'value', ...compared }, { kind: 'deleting' }]);
   const sent = asking([compared, { kind: 'type', type: '__Deleting' }]);
-  expect(sentFillRequest(request)).toStrictEqual(sent);
   expect([readFillRequest(sent), readFillRequest(request)]).toEqual([request, request]);
   expect(() => readFillRequest(asking([{}]))).toThrow('does not understand');
 });

@@ -8,7 +8,7 @@ import type { Group } from '#server/graph/query/indexed-query.ts';
 import { unparsedProperties, withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import { pagedTables } from '#server/graph/query/table-page.ts';
 import { findStages } from '#server/graph/query/word-search.ts';
-import { isWhere, withReceivedWhere, withSentWhere } from './sent-conditions.ts';
+import { isWhere, withReceivedWhere } from './sent-conditions.ts';
 
 const isIndex = is.branded<LogIndex>(is.count);
 const isEntity = is.branded<EntityId>(is.count);
@@ -136,25 +136,13 @@ export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
 const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
 
-export function sentFillRequest(request: FillRequest): unknown {
-  return { ...request, queries: request.queries.map((query) => ('where' in query ? withSentWhere(query) : query)) };
-}
-
 export function readFillRequest(payload: unknown): FillRequest {
   if (hasQueries(payload)) {
-    // For mixed nodes of 0.4.0: they send a backward page as a kind of its own, such as `page-reversed`.
-    const queries = payload.queries.map((query) =>
-      withReceivedWhere({ ...query, kind: query.kind.replace(/-reversed$/, '') }),
-    );
+    const queries = payload.queries.map(withReceivedWhere);
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
-    if (isRequest(request)) return { ...request, queries: request.queries.map(withWordsOfSender) };
+    if (isRequest(request)) return request;
   }
   throw new GraphError('BAD_INPUT', 'this version does not understand the request for values');
-}
-
-/** For mixed nodes of 0.4.0: their searches lack `isFormer`, which later nodes always state. */
-function withWordsOfSender(query: StoreQuery): StoreQuery {
-  return 'text' in query ? { isFormer: true, ...query } : query;
 }
 
 /** Checks that every value has the kind of its key. Another kind would be misread later on. */

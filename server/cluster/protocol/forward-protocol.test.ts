@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.4.0 understand each other's commands and answers. Method: they are compared with the forms that 0.4.0 has.
+// Goal: nodes of this version and of 0.5.0 understand each other's commands and answers. Method: they are compared with the forms that 0.5.0 has.
 import { expect, test } from 'vitest';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { forOtherNode, readCommandAnswer, readForwardRequest, sentForm } from './forward-protocol.ts';
@@ -20,17 +20,6 @@ test.each([{ operations }, { operations, actor: 'ada' }, { operations, actor: nu
   },
 );
 
-test.each<[string, Command, object]>([
-  ['a command with an actor', { operations, actor: 'ada' }, { actor: 'ada', judgedOperations: operations }],
-])('%s is read in the form of 0.4.0', (_name, command, form) => {
-  expect(readForwardRequest(asked(form as Command))).toEqual(asked(command));
-});
-
-test('a command with an actor is sent in the plain form, which 0.4.0 reads too', () => {
-  const sent = sentForm(asked({ operations, actor: 'ada' }));
-  expect(sent).toHaveProperty('request.command', { actor: 'ada', operations });
-});
-
 test('what the leader finds invalid, and the node that was asked does not, is a difference between their schemas', () => {
   const message = 'the mutation names the association type "repliesto"; there are friend, likes';
   const answer = { kind: 'rejected', code: 'BAD_INPUT', message, details: {} } as const;
@@ -40,10 +29,10 @@ test('what the leader finds invalid, and the node that was asked does not, is a 
   expect([forOtherNode(ofClock), readCommandAnswer(ofClock)]).toEqual([ofClock, ofClock]);
 });
 
-test('an operation with createdAt is sent as a kind that a leader of 0.4.0 refuses', () => {
-  const dated = { kind: 'create-entity', type: 'Status', properties: {}, createdAt: 0 } as const;
-  for (const request of [asked({ operations: [dated] }), asked({ operations: [dated, ...operations] })]) {
-    expect(sentForm(request)).toHaveProperty('request.command.operations.0.kind', 'dated');
-    expect(readForwardRequest(structuredClone(sentForm(request)))).toEqual(request);
-  }
+test('an operation with createdAt is sent as it is, and also read in the form of 0.5.0', () => {
+  const operation = { kind: 'create-entity', type: 'Status', properties: {}, createdAt: 0 } as const;
+  const plain = asked({ operations: [operation, ...operations] });
+  const command = { operations: [{ kind: 'dated', operation }, ...operations] };
+  expect(sentForm(plain)).toEqual(plain);
+  expect(readForwardRequest({ ...plain, request: { idempotencyKey: 'k', hash: 'h', command } })).toEqual(plain);
 });

@@ -1,12 +1,12 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
-import type { Command, CommandRequest, Operation } from '#server/graph/evaluation/command.ts';
+import type { CommandRequest, Operation } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode, type RecordedDetails } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import type { Commit, MutationAnswer, MutationStatusAnswer } from '../node-service.ts';
-import { isWhere, withReceivedWhere, withSentWhere } from './sent-conditions.ts';
+import { isWhere, withReceivedWhere } from './sent-conditions.ts';
 
 const shortCharactersMax = 64;
 const isClient: is.Check<string> = (value): value is string => is.string(value) && value.length <= shortCharactersMax;
@@ -36,25 +36,14 @@ export type ForwardRequest = is.Checked<typeof isRequest>;
 /** A request as it is sent to another node. */
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
-  const { intent: _, matches, ...rest } = withDatedKinds(asked.request.command);
-  const command = matches === undefined ? rest : { ...rest, matches: withSentWhere(matches) };
+  const { intent: _, ...command } = asked.request.command;
   return { ...asked, request: { ...asked.request, command } };
 }
 
 // `validateCommand` checks the inner operation.
 const isDated = is.variants('kind', { dated: { operation: is.recordOf<Operation>() } });
 
-/**
- * For mixed nodes of 0.4.0: such a leader would ignore `createdAt` in an operation. So the operation is sent inside
- * one of the kind `dated`, which that leader refuses.
- */
-function withDatedKinds(command: Command): Omit<Command, 'operations'> & { readonly operations: readonly object[] } {
-  const operations = command.operations.map((operation) =>
-    'createdAt' in operation ? { kind: 'dated', operation } : operation,
-  );
-  return { ...command, operations };
-}
-
+/** For mixed nodes of 0.5.0: they send an operation with `createdAt` inside one of the kind `dated`. */
 function withoutDatedKinds(request: CommandRequest): CommandRequest {
   const { command } = request;
   if (!Array.isArray(command.operations) || !command.operations.some(isDated)) return request;
@@ -82,16 +71,6 @@ function withReceivedMatches(request: CommandRequest): CommandRequest {
   const matches = withReceivedWhere(request.command.matches);
   if (!isMatches(matches)) throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
   return { ...request, command: { ...request.command, matches } };
-}
-
-/** For mixed nodes of 0.4.0: they send the operations of a command with an actor under another name. */
-function receivedCommand(request: CommandRequest): CommandRequest {
-  const sent: Command & { readonly judgedOperations?: Command['operations'] } = request.command;
-  const { judgedOperations: operations, ...command } = sent;
-  if (!isSender(request.command))
-    throw new GraphError('BAD_INPUT', 'the subject must be a string, and the session that of a person');
-  // `validateCommand` checks them.
-  return operations === undefined ? request : { ...request, command: { ...command, operations } };
 }
 
 /** The leader's answer to one command. */
@@ -148,10 +127,12 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
   if (!isRequest(payload)) throw new GraphError('BAD_INPUT', 'this version does not understand the forwarded request');
   const waitMs = Math.max(0, Math.min(60_000, payload.waitMs));
   if (payload.kind === 'status') return { ...payload, waitMs };
+  if (!isSender(payload.request.command))
+    throw new GraphError('BAD_INPUT', 'the subject must be a string, and the session that of a person');
   const requestId = payload.requestId?.slice(0, shortCharactersMax) ?? null;
   return {
     ...payload,
-    request: withReceivedMatches(receivedCommand(withoutDatedKinds(payload.request))),
+    request: withReceivedMatches(withoutDatedKinds(payload.request)),
     requestId,
     waitMs,
   };

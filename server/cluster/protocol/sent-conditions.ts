@@ -1,7 +1,4 @@
-/**
- * Conditions in messages. For mixed nodes of 0.4.0: they know a condition on a value only without a kind, and `deleting` only as a condition on a
- * pretended type. So both are sent in these forms. Both forms of each are read.
- */
+/** Conditions in messages. */
 import * as is from '#consensus/collections/checks.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { indexOperators, type Condition, type Conditions } from '#server/graph/query/indexed-query.ts';
@@ -36,19 +33,10 @@ export function isWhere(value: unknown): value is Conditions {
   return Array.isArray(value) && value.every(isCondition);
 }
 
-export function withSentWhere(holder: { readonly where?: Conditions }): object {
-  return holder.where === undefined ? holder : { ...holder, where: holder.where.map(sent) };
-}
-
-function sent(condition: Condition): object {
-  if (condition.kind === 'deleting') return { kind: 'type', type: deletingType };
-  if (condition.kind === 'any') return { ...condition, of: condition.of.map((where) => where.map(sent)) };
-  if (condition.kind !== 'value') return 'where' in condition ? withSentWhere(condition) : condition;
-  const { kind: _, former, ...rest } = condition;
-  return former === undefined ? rest : { ...rest, former: sent(former) };
-}
-
-/** It checks nothing. Call `isWhere` on the result. */
+/**
+ * For mixed nodes of 0.5.0: they send a condition on a value without a kind, and `deleting` as a condition on a
+ * pretended type. This checks nothing, so call `isWhere` on the result.
+ */
 export function withReceivedWhere(holder: unknown): unknown {
   return is.record(holder) && 'where' in holder ? { ...holder, where: received(holder['where']) } : holder;
 }

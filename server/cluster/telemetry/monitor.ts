@@ -274,6 +274,7 @@ function placeholderReport(
     lastIndex: none,
     commitIndex: none,
     appliedIndex: none,
+    isWarm: false,
     plugged: true,
     repairing: false,
     cache: { entries: 0, bytes: 0, hits: 0, misses: 0, leaderFetches: 0, databaseFetches: 0 },

@@ -4,9 +4,8 @@ import { ManualClock } from '../testing/manual-clock.ts';
 import { WarmWait } from './warm-wait.ts';
 
 const id = 'n2' as NodeId;
-const ofFormerVersion = { id, plugged: true, knownLeader: id as NodeId | null };
-const warm = { ...ofFormerVersion, isWarm: true };
-type Other = typeof ofFormerVersion & { readonly isWarm?: boolean };
+const warm = { id, plugged: true, knownLeader: id as NodeId | null, isWarm: true };
+type Other = typeof warm;
 
 function starting(others: readonly Other[]) {
   const [clock, log] = [new ManualClock(), { info: vi.fn(), warn: vi.fn() }];
@@ -18,7 +17,6 @@ function starting(others: readonly Other[]) {
 
 test.each<[string, boolean, Other[]]>([
   ['a warm node', true, [warm]],
-  ['a node of 0.4.0', true, [ofFormerVersion]],
   ['no node', false, []],
   ['a cold node', false, [{ ...warm, isWarm: false }]],
   ['an unplugged node', false, [{ ...warm, plugged: false }]],

@@ -68,17 +68,16 @@ export class WarmWait {
    */
   async indexesOfOthers(leader: NodeId | null): Promise<readonly UsedIndexes[]> {
     const { links, others } = this.#options;
-    const warm = others().flatMap(({ id, isWarm }) => (isWarm === true ? [id] : []));
+    const warm = others().flatMap(({ id, isWarm }) => (isWarm ? [id] : []));
     const answers = [...new Set(leader === null || leader === links.self ? warm : [leader, ...warm])]
       .slice(0, askedMax)
       .map((id) => links.request(id, 'monitor', { about: 'indexes' }, { timeoutMs: askMsMax }).catch(() => null));
     return (await Promise.all(answers)).flatMap(readIndexesAnswer);
   }
 
-  /** For mixed nodes of 0.4.0: they do not report `isWarm`, and count as warm. */
   #serving() {
     return this.#options
       .others()
-      .filter(({ isWarm = true, knownLeader, plugged }) => isWarm && plugged && knownLeader !== null);
+      .filter(({ isWarm, knownLeader, plugged }) => isWarm && plugged && knownLeader !== null);
   }
 }

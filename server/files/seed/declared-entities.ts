@@ -1,6 +1,6 @@
 /** The entity types that the nodes declare, and what their fields take. */
 import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
-import { GraphError, type Client } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/files/formats/column.ts';
 
 /** What a single value of the property is. Enums and all other scalars are written as text. */
@@ -28,14 +28,8 @@ export async function askForDeclaredTypes(client: Client): Promise<readonly Decl
 }
 
 export async function maySetCreatedAt(client: Client): Promise<boolean> {
-  try {
-    const { declared } = await client.query<{ readonly declared: { readonly maySetCreatedAt: boolean } }>(
-      'query MaySetCreatedAt { declared { maySetCreatedAt } }',
-    );
-    return declared.maySetCreatedAt;
-  } catch (error) {
-    // For mixed nodes of 0.4.0: they lack the field, and cannot set the time. The commands report that.
-    if (error instanceof GraphError && error.code === 'BAD_INPUT') return false;
-    throw error;
-  }
+  const { declared } = await client.query<{ readonly declared: { readonly maySetCreatedAt: boolean } }>(
+    'query MaySetCreatedAt { declared { maySetCreatedAt } }',
+  );
+  return declared.maySetCreatedAt;
 }

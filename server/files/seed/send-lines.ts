@@ -151,13 +151,7 @@ function refusedOperation({ errors, message, operation }: GraphError): {
   readonly problem: string;
 } {
   const problem = errors[0]?.extensions['problem'];
-  if (typeof problem === 'string') return { operation, problem };
-  // For commands that ask nodes of 0.3.0: they have both only in the message.
-  const [, digits] = /^operations?[ [](\d+)/.exec(message) ?? [];
-  return {
-    operation: digits === undefined ? undefined : Number(digits),
-    problem: message.replace(/^(?:operations\[\d+\](?:\.|: ))?(?:properties\.)?/, '').replace(/^operation \d+ /, 'it '),
-  };
+  return { operation, problem: typeof problem === 'string' ? problem : message };
 }
 
 function locationOf(lines: readonly LineOperation[], refused: LineOperation | undefined): string {

@@ -62,9 +62,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
     if (graph.hasCreatedAt && !target.maySetCreatedAt)
-      options.onNotice?.(
-        'Attention: new entities get the time of the import: only operators may set createdAt, at nodes from 0.5.0 on.',
-      );
+      options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, target.clients[0], options.file);
     for await (const line of graph.largePictures?.() ?? []) await sendPictures(target.clients[0], options.file, line);

@@ -24,7 +24,6 @@ import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } 
 import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
 import { indexedListOf, type SchemaOfList } from './filterable.ts';
 import { withFormerCursors } from './former-cursors.ts';
-import { queryAnyLeader } from './former-leader.ts';
 import { compareSorted, ListLookups, type Match } from './list-lookups.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
@@ -176,7 +175,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const sorted = this.#plan;
     const byValue = (): ListPlan => sorted.withForm(valueForm);
     const ask = (plan: ListPlan): MaybePromise<Answer> =>
-      andThen(queryAnyLeader(this.#context.reader, queryOf(plan)), (result) =>
+      andThen(this.#context.reader.query(queryOf(plan)), (result) =>
         result.kind === 'index-missing' && plan === sorted && start?.order === undefined
           ? ask(byValue())
           : { result: available(result, plan.asked), plan },

@@ -31,6 +31,7 @@ export function clusterOfOne(id: NodeId): ClusterState {
           commitIndex: index,
           appliedIndex: index,
           plugged: true,
+          isWarm: true,
           repairing: false,
           cache: { entries: 3, bytes: 4096, hits: 3, misses: 1, leaderFetches: 0, databaseFetches: 1 },
           uptimeSeconds: 12.5,

@@ -81,7 +81,7 @@ function endsOf(graph: GraphDraft, { combination, id }: CombinedEntity): readonl
 function isTaken(draft: GraphDraft, { combination, id }: CombinedEntity, key: string): boolean {
   const holder = draft.unique(combination.space, key);
   if (holder === null || holder === id) return false;
-  // For nodes of 0.4.0: as leaders they change entities and leave these keys behind.
+  // For stored data of 0.4.0: its leaders changed entities and left these keys behind.
   if (combinationKey(draft, { combination, id: holder }) !== key) return false;
   // A large deletion frees the combination for its own command, as a small one does.
   const involved = [holder, ...endsOf(draft, { combination, id })];

@@ -36,7 +36,7 @@ async function requestPicture(
   const token = await client.token();
   const headers = token === null ? {} : { authorization: `Bearer ${token}` };
   const original = await fetch(`${origin}/pictures/export?address=${address}`, { method: 'POST', headers, signal });
-  // For nodes of 0.3.0: they lack the route.
+  // For stored data of 0.3.0: it may be exported through its own nodes, which lack the route.
   if (isPrivate(address) || ![401, 403, 404, 405].includes(original.status)) return original;
   await original.body?.cancel();
   // A client that is no operator gets what everybody gets. In a strict app, that is a copy without metadata.

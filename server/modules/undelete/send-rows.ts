@@ -1,5 +1,4 @@
 import { GraphError, type connect } from '#server/client/client.ts';
-import { UsageError } from '#server/config/usage-error.ts';
 import { withoutAccumulators } from '#server/graph/computed/accumulator.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { Properties } from '#server/graph/entity.ts';
@@ -7,11 +6,10 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { BackupEdge, BackupRows } from '#server/store/backup-rows.ts';
 import { textIn, textReferences, withTexts } from '#server/graph/long-texts.ts';
-import { askForNeededPaths, unlessTooOld } from './ask-for-paths.ts';
+import { askForNeededPaths } from './ask-for-paths.ts';
 import { BackupNeeds, type Needs } from './backup-needs.ts';
 import { inDependencyOrder } from './dependency-order.ts';
 import { neededEdgesMax, type Rows } from './evaluate-undelete.ts';
-import type { NeededPaths } from './needed-paths.ts';
 import { SentLists } from './sent-lists.ts';
 
 interface Sending {
@@ -48,7 +46,7 @@ const noRows = { entities: [], associations: [], needs: [], needed: [] };
 /** Sends the entities, then their associations. Returns how many of the entities are in the graph afterwards. */
 export async function sendRows(ids: readonly string[], sending: Sending): Promise<number> {
   const { backup, onLeftOut, sendPictures } = sending;
-  const paths = await askForPaths(sending);
+  const paths = await askForNeededPaths(sending.client);
   const chosen = new Map<EntityId, string>();
   for (const text of ids) {
     const entity = backup.entity(decodeGlobalId(text).id);
@@ -79,13 +77,6 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
   for await (const [{ association }, reason] of sender.send(associations()))
     if (association !== undefined) leaveOut(association, reason);
   return chosen.size;
-}
-
-/** Also makes sure that the leader heeds what the rows need. */
-async function askForPaths(sending: Sending): Promise<NeededPaths> {
-  const paths = await askForNeededPaths(sending.client);
-  if (paths !== null && (await unlessTooOld(commit(noRows, sending))) !== null) return paths;
-  throw new UsageError('undelete needs version 0.4.0 or newer on all nodes: finish the upgrade first.');
 }
 
 class GroupSender {

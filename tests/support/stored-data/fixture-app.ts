@@ -1,6 +1,6 @@
 /**
  * What the fixtures with a folder `app` have: accounts, pictures, computed values and jobs. From 0.3.0 on, they also
- * have essays, with long texts and rules.
+ * have essays, with long texts and rules. From 0.5.0 on, the app is strict, and essays have remarks.
  */
 import { connect } from '#server/client/client.ts';
 import { askForData } from '../cluster/cluster-process.ts';
@@ -47,6 +47,15 @@ export async function signIn(url: string, name: keyof typeof passwords): Promise
 
 const createEssay = 'mutation ($input: CreateEssayInput!) { createEssay(input: $input) { essay { id } } }';
 
+/** In the order of their alphabet, which is not that of their code points. */
+export const remarkWords = ['Андрій', 'Євген', 'Катерина'];
+
+/** The remark also gets an undeclared property. */
+export const createRemark = `mutation ($essay: ID!, $word: String!) { batch(input: { operations: [
+  { createRemark: { essay: $essay, word: $word } }
+  { updateEntity: { id: "#0", properties: { source: "import" } } }
+] }) { ids } }`;
+
 /** Writes into a cluster with accounts. `token`: that of an operator. */
 export async function writeApp(url: string, token: string): Promise<void> {
   const send = <Data>(document: string, variables: Readonly<Record<string, unknown>> = {}): Promise<Data> =>
@@ -75,8 +84,10 @@ export async function writeApp(url: string, token: string): Promise<void> {
     { title: 'Open', body: longText, notes: `Notes: ${longText}` },
     { title: 'Draft', isDraft: true },
     { title: 'Denied', album },
-  ])
-    await send(createEssay, { input });
+  ]) {
+    const { essay } = (await send<{ createEssay: { essay: { id: string } } }>(createEssay, { input })).createEssay;
+    for (const word of remarkWords) await send(createRemark, { essay: essay.id, word });
+  }
   await waitFor(
     'the scheduled job',
     async () => (await send<{ jobs: { totalCount: number } }>('{ jobs { totalCount } }')).jobs.totalCount === 2,

@@ -1,5 +1,5 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/pictures
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/strict
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
 // That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded

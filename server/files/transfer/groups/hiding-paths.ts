@@ -19,10 +19,6 @@ const noPaths: PathsOfSchema = { entities: [], associations: [], entityNames: []
 
 export const adviceOnExposure = 'Nothing was imported: import with --allow-exposure while people have no access.';
 
-const oldNodeWarning =
-  'Attention: a node runs a version before 0.4.0, so entities are written before their associations. ' +
-  'Until the import ends, people may see entities that rules will hide.';
-
 /** Null: the file needs no groups. An interrupted import goes on as it began, since its progress counts the records in their order. */
 export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promise<HidingPaths | null> {
   const { notes, options, kinds } = of;
@@ -57,14 +53,10 @@ async function assumedPaths({ options, kinds }: GraphImport): Promise<PathsOfSch
 }
 
 /** Null: the nodes tell only operators. */
-async function askForPaths({ options, target }: GraphImport): Promise<PathsOfSchema | null> {
+async function askForPaths({ target }: GraphImport): Promise<PathsOfSchema | null> {
   const [client] = target.clients;
   try {
     const paths = await askForNeededPaths(client);
-    if (paths === null) {
-      options.onNotice?.(oldNodeWarning);
-      return noPaths;
-    }
     const declared = await askForDeclaredTypes(client);
     const renamed = [...(await askForAssociationNames(client, declared))].filter(([stored, name]) => stored !== name);
     return {
