@@ -1,7 +1,7 @@
 /**
  * Authorizes a command by the rules of the schema, on the same state that the command changes. Everything that the command names or changes is
  * checked before the first operation. New and changed entities are checked again at the end, so that a client cannot create an entity in
- * another's name, or give one away. All consequences of an allowed deletion are allowed.
+ * another's name, or lose the right to one. These rights must not rest on the change itself (`founding.ts`). All consequences of an allowed deletion are allowed.
  */
 import { instantOf, isDateTime } from '../date-time.ts';
 import { declaredAssociation, declaredInverse, owningEnds, type PropertyDeclaration } from '../declarations.ts';
@@ -18,6 +18,8 @@ import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
+import { unfoundedOf, type Claim } from './founding.ts';
+import type { PendingEdge } from './pending-changes.ts';
 import { nameOf, Refusal } from './refusal.ts';
 import { refuseUndeclared } from './strict-writes.ts';
 
@@ -30,6 +32,22 @@ interface ChangedEdge {
   /** The rules decide even if an end is hidden: the client replaces the association, or takes it back. */
   readonly mayBeHidden?: boolean;
 }
+
+/** An association that the command names, with the checks that it still needs at the end. */
+interface NamedEdge {
+  readonly edge: ChangedEdge;
+  /** The ends that must allow the change, since it has no grants of its own. */
+  readonly owners: readonly EntityReference[];
+  /** The clauses about new entities. Their paths can only be followed at the end. */
+  readonly later: { readonly edge: ChangedEdge; readonly rule: Rule }[];
+}
+
+interface RefusableClaim extends Claim {
+  /** `remark`: follows the name of the change in the message. */
+  readonly refuse: (remark: string) => void;
+}
+
+const unfoundedRemark = ', since a change cannot give the right to make it';
 
 /** By how much the clock of a client may be ahead. */
 const clockErrorMsMax = 60_000;
@@ -48,8 +66,9 @@ export class CommandAuthorization {
   readonly #operations: readonly Operation[];
   /** Entities that the command changes, as they were before it. */
   readonly #changed = new Map<EntityId, Entity>();
-  /** Associations of new entities. Their paths can only be followed at the end. */
-  readonly #ofCreated: { readonly edge: ChangedEdge; readonly rule: Rule }[] = [];
+  readonly #edges: NamedEdge[] = [];
+  /** The rights that are checked at the end. */
+  readonly #claims: RefusableClaim[] = [];
   /** Properties that the command names and the subject may not write. They must keep their values. */
   readonly #kept: { readonly before: Entity; readonly property: PropertyDeclaration; readonly rule: Rule }[] = [];
   /** On the graph before the command, then on that after it. */
@@ -83,7 +102,8 @@ export class CommandAuthorization {
 
   /** Call it when all operations are evaluated. Throws as before. */
   authorizeAfter(results: readonly OperationResult[]): void {
-    const hasChecksLeft = this.#changed.size + this.#ofCreated.length + this.#kept.length > 0;
+    const hasChecksLeft =
+      this.#changed.size + this.#kept.length > 0 || this.#edges.some(({ later }) => later.length > 0);
     if (!hasChecksLeft && results.every(({ id }) => id === null)) return this.#end();
     if (this.#draft.deletions.length > 0) this.#view = graphForRules(this.#scope);
     this.#check = new RuleCheck(this.#view, this.#actor, this.#check);
@@ -91,16 +111,39 @@ export class CommandAuthorization {
     if (!this.#hadSubject && this.#operations.length > 1) this.#authorizeAction(anyChange);
     for (const { id, type } of results) if (id !== null && type) this.#authorizeCreated(id);
     for (const [id, before] of this.#changed) this.#authorizeChanged(id, before);
-    const idOf = (reference: EntityReference): EntityId =>
-      typeof reference === 'number' ? reference : (results[reference.created]?.id ?? (0 as EntityId));
-    for (const { edge, rule } of this.#ofCreated)
-      if (this.#allows(rule, idOf(edge.from), idOf(edge.to)) === false) this.#refuseEdge(edge);
+    const edges = this.#edges.map((named) => this.#authorizeLater(named, results));
     for (const { before, property, rule } of this.#kept) {
       const after = this.#view.entity(before.id);
       if (after && !jsonEqual(valueOf(property, before), valueOf(property, after)))
         this.#refuse(`change the ${propertyName(property)} of ${this.#nameOf(before)}`, rule);
     }
     this.#end();
+    const command = { scope: this.#scope, check: this.#check, changed: this.#changed, edges };
+    for (const claim of unfoundedOf(this.#claims, command).slice(0, 1)) claim.refuse(unfoundedRemark);
+    this.#end();
+  }
+
+  #authorizeLater({ edge, owners, later }: NamedEdge, results: readonly OperationResult[]): PendingEdge {
+    const idOf = (reference: EntityReference): EntityId =>
+      typeof reference === 'number' ? reference : (results[reference.created]?.id ?? (0 as EntityId));
+    const change = Symbol();
+    for (const { edge: stated, rule } of later) {
+      const refuse = (remark: string): void => this.#refuseEdge(stated, remark);
+      this.#claim({ change, rule, from: idOf(stated.from), to: idOf(stated.to), refuse });
+    }
+    const [from, to] = [idOf(edge.from), idOf(edge.to)];
+    const created = [from, to].filter((id) => this.#draft.view.hasCreated(id));
+    return { from, type: edge.type, to, needs: [change, ...created, ...owners.map(idOf)] };
+  }
+
+  #claim(claim: RefusableClaim): void {
+    if (this.#allows(claim.rule, claim.from, claim.to) === false) claim.refuse('');
+    this.#claims.push(claim);
+  }
+
+  /** `what`: names the change in a refusal. */
+  #claimAt(id: EntityId, rule: Rule, what: (remark: string) => string): void {
+    this.#claim({ change: id, rule, from: id, refuse: (remark) => this.#refuse(what(remark), rule) });
   }
 
   get #subject(): EntityId | null {
@@ -160,7 +203,7 @@ export class CommandAuthorization {
   #takeBackEntity(operation: OperationOf<'delete-entity'>): void {
     const entity = this.#isHidden(operation.id) && this.#view.entity(existing(operation.id));
     if (!entity) return;
-    const rule = ruleOfTakingBack(this.#rules.types.get(entity.type)?.delete ?? noRule);
+    const rule = ruleOfTakingBack(this.#ruleOf('delete', entity));
     if (this.#allows(rule, entity.id) === true) this.#takingBack.add(operation);
   }
 
@@ -239,7 +282,7 @@ export class CommandAuthorization {
         ? ''
         : `, to which the association ${associationName(declaredAssociation(this.#draft.declarations, association))} belongs`;
     const verb = act === 'update' ? 'change' : act;
-    this.#refuse(`${verb} ${this.#nameOf(entity)}${reason}`, this.#rules.types.get(entity.type)?.[act]);
+    this.#refuse(`${verb} ${this.#nameOf(entity)}${reason}`, this.#ruleOf(act, entity));
   }
 
   #changeProperties({ id, properties }: OperationOf<'update-entity'>): void {
@@ -278,15 +321,17 @@ export class CommandAuthorization {
     const isStatedBack = !associations.has(type) && inverse !== null && associations.has(inverse.type);
     const stated = isStatedBack ? { ...edge, type: inverse.type, from: to, to: from } : edge;
     const rule = associations.get(stated.type)?.[act] ?? noRule;
-    if (!isOpen(rule)) this.#authorizeStated(stated, rule);
+    const owners = rule.grants === null ? owningEnds(declaration, inverse).map((end) => edge[end]) : [];
+    const named: NamedEdge = { edge, owners, later: [] };
+    this.#edges.push(named);
+    if (!isOpen(rule)) this.#authorizeStated(named, stated, rule);
     // The client chooses from which end it names a symmetric association.
     if (inverse === declaration && rule.denials.length > 0)
-      this.#authorizeStated({ ...edge, from: to, to: from }, { grants: null, denials: rule.denials });
-    if (rule.grants !== null) return;
-    const owners = owningEnds(declaration, inverse).map((end) => edge[end]);
+      this.#authorizeStated(named, { ...edge, from: to, to: from }, { grants: null, denials: rule.denials });
     for (const owner of owners) this.#change(owner, 'update', type);
     // Otherwise the evaluation refuses with NOT_FOUND.
-    if (edge.mayBeHidden === true && owners.some((owner) => this.#isHidden(owner))) this.#refuseEdge(edge);
+    if (edge.mayBeHidden === true && owners.some((owner) => this.#isHidden(owner)))
+      this.#refuseEdge(edge, ', which needs the right to change the present one');
   }
 
   #hasOwnGrants(type: AssociationType): boolean {
@@ -297,7 +342,7 @@ export class CommandAuthorization {
   }
 
   /** Clauses about entities that exist are decided at once, and those about new entities at the end. */
-  #authorizeStated(edge: ChangedEdge, { grants, denials }: Rule): void {
+  #authorizeStated(named: NamedEdge, edge: ChangedEdge, { grants, denials }: Rule): void {
     const { from, to } = edge;
     // The evaluation refuses with NOT_FOUND.
     if ((this.#isHidden(from) || this.#isHidden(to)) && edge.mayBeHidden !== true) return;
@@ -313,7 +358,7 @@ export class CommandAuthorization {
     const isDenied =
       denials.some(isNow) && this.#subject !== null && !allows({ grants: null, denials: denials.filter(isNow) });
     if (isDenied || later.grants?.length === 0) this.#refuseEdge(edge);
-    else if (!isOpen(later)) this.#ofCreated.push({ edge, rule: later });
+    else if (!isOpen(later)) named.later.push({ edge, rule: later });
   }
 
   #authorizeCreated(id: EntityId): void {
@@ -323,14 +368,10 @@ export class CommandAuthorization {
     const isPerson = entity.type === subject?.type && typeof entity.properties[subject.property] === 'string';
     const name = entityTypeName(this.#draft.declarations, entity.type);
     if (isPerson && id !== this.#subject) this.#refuse(`create a ${name} for somebody else's ${this.#subjectName}`);
-    else if (this.#may('create', entity) === false)
-      this.#refuse(`create such a ${name}`, this.#rules.types.get(entity.type)?.create);
+    else this.#claimAt(id, this.#ruleOf('create', entity), (remark) => `create such a ${name}${remark}`);
     for (const { property, write } of this.#rulesOfProperties(entity))
-      if (
-        !jsonEqual(valueOf(property, entity), valueOf(property, { properties: {} })) &&
-        this.#allows(write, id) === false
-      )
-        this.#refuse(`set the ${propertyName(property)} of a new ${name}`, write);
+      if (!jsonEqual(valueOf(property, entity), valueOf(property, { properties: {} })))
+        this.#claimAt(id, write, (remark) => `set the ${propertyName(property)} of a new ${name}${remark}`);
   }
 
   #authorizeChanged(id: EntityId, before: Entity): void {
@@ -340,14 +381,21 @@ export class CommandAuthorization {
     const isOther = (property: string): boolean => entity.properties[property] !== before.properties[property];
     if (entity.type === subject?.type && isOther(subject.property))
       this.#refuse(`change the ${this.#subjectName} of ${this.#nameOf(entity)}, by which tokens find it`);
-    else if (this.#may('update', entity) === false)
-      this.#refuse(`change ${this.#nameOf(entity)} in such a way that you could not change it afterwards`);
+    else
+      this.#claimAt(id, this.#ruleOf('update', entity), (remark) => {
+        const how = remark === '' ? 'such a way that you could not change it afterwards' : `this way${remark}`;
+        return `change ${this.#nameOf(entity)} in ${how}`;
+      });
+  }
+
+  #ruleOf(right: EntityRight, { type }: Entity): Rule {
+    return this.#rules.types.get(type)?.[right] ?? noRule;
   }
 
   /** Undefined: not known yet. */
-  #may(act: EntityRight, { id, type }: Entity): boolean | undefined {
-    const rule = this.#rules.types.get(type)?.[act] ?? noRule;
-    return act === 'read' ? this.#check.allows(rule, id) : this.#allows(rule, id);
+  #may(act: EntityRight, entity: Entity): boolean | undefined {
+    const rule = this.#ruleOf(act, entity);
+    return act === 'read' ? this.#check.allows(rule, entity.id) : this.#allows(rule, entity.id);
   }
 
   /** For changes. These need an entity of the client, if the schema has a subject. */
@@ -356,18 +404,18 @@ export class CommandAuthorization {
     return target === undefined ? this.#check.allows(rule, from) : this.#check.allowsEdge(rule, from, target);
   }
 
-  #refuseEdge({ act, type, from, to, mayBeHidden = false }: ChangedEdge): void {
+  #refuseEdge({ act, type, from, to, mayBeHidden = false }: ChangedEdge, remark = ''): void {
     const { declarations } = this.#draft;
     const declaration = declaredAssociation(declarations, type);
     const { fromType, toType } = declaration;
     const association = associationName(declaration);
-    if (mayBeHidden) return this.#refuse(`replace this ${association}`);
+    const allowed = this.#rules.associations.get(type)?.[act];
+    if (mayBeHidden) return this.#refuse(`replace this ${association}${remark}`, allowed);
     const name = (end: EntityReference, ofType: string): string =>
       typeof end === 'number'
         ? this.#nameOf({ type: this.#view.entity(end)?.type ?? ofType, id: end })
         : `the new ${entityTypeName(declarations, ofType)}`;
-    const allowed = this.#rules.associations.get(type)?.[act];
-    this.#refuse(`${act} the ${association} from ${name(from, fromType)} to ${name(to, toType)}`, allowed);
+    this.#refuse(`${act} the ${association} from ${name(from, fromType)} to ${name(to, toType)}${remark}`, allowed);
   }
 
   #refuse(what: string, rule = noRule): void {

@@ -22,7 +22,7 @@ export class CheckedGraph implements GraphView, ScannedGraph {
   readonly #view: GraphOverlay;
   readonly #budget: Budget;
   readonly #missing: CacheKey[] = [];
-  readonly #searched = new Map<AssociatedCondition, Map<string, Truth>>();
+  readonly #searched = new SearchResults();
   #reads = 0;
 
   constructor(view: GraphOverlay, declarations: Declarations, budget: Budget) {
@@ -83,10 +83,7 @@ export class CheckedGraph implements GraphView, ScannedGraph {
   };
 
   once(condition: AssociatedCondition, part: string, search: () => Truth): Truth {
-    const results = this.#searched.get(condition) ?? new Map<string, Truth>();
-    this.#searched.set(condition, results);
-    if (!results.has(part)) results.set(part, search());
-    return results.get(part);
+    return this.#searched.once(condition, part, search);
   }
 
   #noted<Value>(value: Value | undefined, key: CacheKey): Value | undefined {
@@ -95,5 +92,21 @@ export class CheckedGraph implements GraphView, ScannedGraph {
     // With the missing values, the check may end sooner.
     this.needAll();
     throw this.#budget.exceeded();
+  }
+}
+
+/** Remembers the searches of lists in one state of the graph (`ScannedGraph.once`). */
+export class SearchResults {
+  readonly #results = new Map<AssociatedCondition, Map<EntityId | string, Truth>>();
+
+  once(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth {
+    const results = this.#results.get(condition) ?? new Map<EntityId | string, Truth>();
+    this.#results.set(condition, results);
+    if (!results.has(part)) results.set(part, search());
+    return results.get(part);
+  }
+
+  clear(): void {
+    this.#results.clear();
   }
 }

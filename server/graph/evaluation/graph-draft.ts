@@ -51,6 +51,7 @@ export class GraphDraft {
   #deletions = noDeletions;
   /** How many effects the drafts below this one have (`allOrNothing`). */
   #effectsBelow = 0;
+  #below: GraphDraft | null = null;
 
   constructor(options: DraftOptions) {
     this.#base = options.view;
@@ -104,6 +105,25 @@ export class GraphDraft {
     throw this.#missing([{ kind: 'list', from, type, length }]);
   }
 
+  /** Whether the command has created the entity, also in an earlier call of its function. */
+  isNew(id: EntityId): boolean {
+    return this.view.hasCreated(id) || this.#below?.isNew(id) === true;
+  }
+
+  /** The graph without the effects of this draft. It knows that the new entities are absent. */
+  viewBefore(): GraphOverlay {
+    const before = new GraphOverlay(this.#base);
+    for (const effect of this.#effects)
+      if (effect.kind === 'entity-put' && effect.created)
+        before.apply([effect, { kind: 'entity-removed', id: effect.entity.id, type: effect.entity.type }]);
+    return before;
+  }
+
+  /** The edge as it was before the effects of this draft. Undefined: the view does not know. */
+  associationBefore({ from, type, to }: EdgeName): Association | null | undefined {
+    return this.view.hasCreated(from) || this.view.hasCreated(to) ? null : this.#base.association(from, type, to);
+  }
+
   /** The entities at the other ends of a whole list. */
   ends(from: EntityId, type: AssociationType): readonly EntityId[] {
     const count = this.count(from, type);
@@ -120,6 +140,7 @@ export class GraphDraft {
   allOrNothing<Result>(change: (step: GraphDraft) => Result): Result {
     const { declarations, index, now, view } = this;
     const step = new GraphDraft({ view, declarations, index, now });
+    step.#below = this;
     step.#writtenTexts = this.writtenTexts;
     step.#deletions = this.#deletions;
     step.#effectsBelow = this.#effectsBelow + this.effectsCount;
@@ -257,9 +278,8 @@ export class GraphDraft {
   }
 
   /** Whether the graph held the edge before the command. */
-  #wasThere({ from, type, to }: EdgeName): boolean {
-    if (this.view.hasCreated(from) || this.view.hasCreated(to)) return false;
-    return this.#base.association(from, type, to) !== null;
+  #wasThere(edge: EdgeName): boolean {
+    return this.associationBefore(edge) !== null;
   }
 
   /** Whether an effect changes nothing: the command created the row and removed it again, or restored its old value. */

@@ -2,7 +2,7 @@ import type { DeletionScope } from '../deletion/doomed.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
-import { Scan, some, type Truth } from '../query/scan.ts';
+import { Scan, some, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { isOpen, type Clause, type Rule } from '../rules/access-rules.ts';
 import { callersOf, type MetCallers } from '../rules/callers.ts';
 import { clientParameter, variantsOf } from '../rules/compiled-rules.ts';
@@ -34,6 +34,11 @@ export function graphForRules(scope: DeletionScope): CheckedGraph {
   );
 }
 
+/** The same without the effects of the draft. */
+export function formerGraphForRules({ draft }: DeletionScope): CheckedGraph {
+  return new CheckedGraph(draft.viewBefore(), draft.declarations, budget);
+}
+
 /** Decides rules at the leader, for one client and one state of the graph. */
 export class RuleCheck {
   /** The entity of the client; null: it has none. */
@@ -51,9 +56,14 @@ export class RuleCheck {
     this.subject = (property && subjectEntity(graph, property, actor)) ?? null;
     this.#graph = graph;
     this.#conditions = graph.rulesFor(this.subject, before && this.#callersAfter(before));
-    const parameters = new Map([[clientParameter, this.subject === null ? [] : [this.subject]]]);
-    this.#scan = new Scan(graph.declarations, graph, { parameters });
+    this.#scan = this.scanOf(graph);
     graph.needAll();
+  }
+
+  /** Decides compiled rules for this client in any graph. */
+  scanOf(graph: ScannedGraph): Scan {
+    const parameters = new Map([[clientParameter, this.subject === null ? [] : [this.subject]]]);
+    return new Scan(this.#graph.declarations, graph, { parameters });
   }
 
   /** The caller counts as it was before the command, so nobody signs up as a moderator by a moderator's right. Denials hold for a new person at once. */
@@ -64,11 +74,11 @@ export class RuleCheck {
   }
 
   allowsAction(rule: Rule): boolean {
-    return isOpen(rule) || !isNever(this.#compiled(rule));
+    return isOpen(rule) || !isNever(this.compiled(rule));
   }
 
   /** A command names few entities, so denials are followed from these, and not from the client. */
-  #compiled(rule: Rule): Conditions {
+  compiled(rule: Rule): Conditions {
     const { situation } = this.#conditions;
     return variantsOf(this.#graph.declarations, rule, situation.isDeleting).variantFor(situation, () => null).where;
   }
@@ -76,7 +86,7 @@ export class RuleCheck {
   allows(rule: Rule, id: EntityId): Truth {
     if (isOpen(rule)) return true;
     const decided = this.#decided.get(rule) ?? {
-      where: this.#compiled(rule),
+      where: this.compiled(rule),
       truths: new Map<EntityId, Truth>(),
     };
     this.#decided.set(rule, decided);
@@ -111,11 +121,19 @@ export class RuleCheck {
     return this.#conditions.ofTypes(toType);
   }
 
-  /** `from`: the end of the association that states the rule. The association need not exist. */
-  allowsEdge(rule: Rule, from: EntityId, to: EntityId): Truth {
+  /** All conditions that `allowsEdge` may decide, each with its end. */
+  askedOfEnds(rule: Rule, from: EntityId, to: EntityId): readonly (readonly [EntityId, Conditions])[] {
     const { grants, denials } = this.#conditions.inForce(rule);
-    const holdsAt = (id: EntityId, part: Clause): Truth =>
-      this.#graph.scan.holdsFor(id, this.#conditions.ofClause(part));
+    return [...(grants ?? []), ...denials].flatMap((clause) => [
+      [from, this.#conditions.ofClause(inParts(clause).from)] as const,
+      [to, this.#conditions.ofClause(inParts(clause).to)] as const,
+    ]);
+  }
+
+  /** `from`: the end of the association that states the rule. The association need not exist. */
+  allowsEdge(rule: Rule, from: EntityId, to: EntityId, scan: Pick<Scan, 'holdsFor'> = this.#graph.scan): Truth {
+    const { grants, denials } = this.#conditions.inForce(rule);
+    const holdsAt = (id: EntityId, part: Clause): Truth => scan.holdsFor(id, this.#conditions.ofClause(part));
     const holds = (clause: Clause): Truth => holdsAt(from, inParts(clause).from) && holdsAt(to, inParts(clause).to);
     const [isGranted, isDenied] = [grants === null || some(grants, holds), some(denials, holds)];
     return isDenied === undefined ? undefined : !isDenied && isGranted;
