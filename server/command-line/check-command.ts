@@ -48,7 +48,7 @@ export async function checkCommand(
       : [...errors, `${count}: a node would not start with this schema.`].join('\n');
     return { text, usable: false };
   }
-  const { declarations, renames, typeDefs, warnings } = read;
+  const { declarations, renames, typeDefs, warnings, functionFields } = read;
   const findings =
     urls !== null
       ? await compareSchema(declarations, await graphAt(urls))
@@ -83,7 +83,7 @@ export async function checkCommand(
       ...warnings,
       ...findings.map(describeFinding),
       leftOutOf(schema) ?? [],
-      describeRules(declarations),
+      describeRules({ declarations, functionFields }),
     ]
       .flat()
       .join('\n'),

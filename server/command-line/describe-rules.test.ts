@@ -5,7 +5,7 @@ import { describeRules } from './describe-rules.ts';
 const own = { path: null, workingFolder: '.', social: true };
 
 test('a schema without rules has no table', () => {
-  expect(describeRules(readNodeSchema(own).declarations)).toEqual([]);
+  expect(describeRules(readNodeSchema(own))).toEqual([]);
 });
 
 test('the table names everybody who may do something, as the schema calls them', () => {
@@ -13,7 +13,7 @@ test('the table names everybody who may do something, as the schema calls them',
     extend type User @subject @access(write: ["self"]) @access(field: "friends", add: ["self"], remove: ["self", "target"])
     extend type Status @access(read: [], write: ["author"])
   `;
-  expect(describeRules(readNodeSchema(own, types).declarations)).toEqual([
+  expect(describeRules(readNodeSchema(own, types))).toEqual([
     '',
     'Clients act as the User whose handle is the subject of their token. Operators may do everything.',
     '',
@@ -21,8 +21,8 @@ test('the table names everybody who may do something, as the schema calls them',
     'User    everybody  self    self    self',
     'Status  nobody     author  author  author',
     '',
-    'association   read       add   remove',
-    'User.friends  everybody  self  self, target',
+    'association   read                    add   remove',
+    'User.friends  who may read both ends  self  self, target',
   ]);
 });
 
@@ -38,7 +38,7 @@ test('conditions and denials have lines of their own, and properties and lists t
       open: Boolean @index
       by: Person @association(type: "by")
     }`;
-  const lines = describeRules(readNodeSchema({ ...own, social: false }, types).declarations);
+  const lines = describeRules(readNodeSchema({ ...own, social: false }, types));
   expect(lines.slice(3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
     'type | read | create | update | delete',
     'Person | everybody | every Person | every Person | every Person',
@@ -47,12 +47,26 @@ test('conditions and denials have lines of their own, and properties and lists t
     'but not by.foes',
     '',
     'property | read | write',
-    'Person.role | everybody | nobody',
+    'Person.role | who may read the Person | nobody',
+    'Of these, only those count who may also read or update the entity.',
     '',
     'association | read | add | remove',
     'Person.foes | self | who may change it | who may change it',
     '',
     'list | read',
     'Person.allies | self',
+  ]);
+});
+
+test('every function has a row, with the denials of all changes', () => {
+  const types = `
+    extend type User @subject { isBanned: Boolean @index }
+    extend type Query { weather: String @async @visitors }
+    extend type Mutation @deny(caller: { isBanned: { eq: true } }) { expel: Boolean }`;
+  const lines = describeRules(readNodeSchema({ ...own, functions: '' }, types));
+  expect(lines.slice(-3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
+    'Query.weather | everybody',
+    'Mutation.expel | everybody who may write',
+    'but not everybody if the caller has {isBanned: {eq: true}}',
   ]);
 });

@@ -1,3 +1,4 @@
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import {
   associationRights,
@@ -10,6 +11,7 @@ import {
   textsOf,
 } from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, Clause, Rule } from '#server/graph/rules/access-rules.ts';
+import { ruleOfAction } from '#server/graph/rules/actions.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { textTable } from './text-table.ts';
 
@@ -17,17 +19,23 @@ import { textTable } from './text-table.ts';
 interface Row {
   readonly name: string;
   readonly rules: readonly Rule[];
+  /** Who has the first right if no grant narrows it. Absent: everybody. */
+  readonly widest?: string;
 }
 
 /** Describes the access rules of a schema as lines with tables. Empty if there are no rules. */
-export function describeRules(declarations: Declarations): readonly string[] {
+export function describeRules({
+  declarations,
+  functionFields,
+}: Pick<SchemaDeclarations, 'declarations' | 'functionFields'>): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
-  const { subject, types, properties, associations, lists, actions = [] } = rules;
+  const { subject, types, properties, associations, lists } = rules;
   const nameOf = (type: string, name: string): string => {
     const property = entities.get(type)?.properties.get(name);
     return property ? propertyName(property) : name;
   };
+  const readersOf = (type: string): string => `who may read the ${entityTypeName(declarations, type)}`;
   const ofTypes = [...entities.keys()].map((type): Row => {
     return {
       name: entityTypeName(declarations, type),
@@ -36,28 +44,38 @@ export function describeRules(declarations: Declarations): readonly string[] {
   });
   const ofProperties = [...properties].flatMap(([type, byName]) =>
     [...byName].map(([name, { read, write }]): Row => {
-      return { name: `${entityTypeName(declarations, type)}.${nameOf(type, name)}`, rules: [read, write] };
+      return {
+        name: `${entityTypeName(declarations, type)}.${nameOf(type, name)}`,
+        rules: [read, write],
+        widest: readersOf(type),
+      };
     }),
   );
   const ofAssociations = [...associations.values()].map(({ field, read, add, remove }): Row => ({
     name: field,
     rules: [read, add, remove],
+    widest: 'who may read both ends',
   }));
   const ofLists = [...lists].flatMap(([type, byName]) =>
-    [...byName].map(([name, read]): Row => ({ name: `${entityTypeName(declarations, type)}.${name}`, rules: [read] })),
+    [...byName].map(([name, read]): Row => ({
+      name: `${entityTypeName(declarations, type)}.${name}`,
+      rules: [read],
+      widest: readersOf(type),
+    })),
   );
-  const ofActions = [...actions].map(([name, rule]): Row => ({ name, rules: [rule] }));
+  const ofActions = actionRows(rules, functionFields);
   const clauses = [...ofLists, ...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) =>
     row.rules.flatMap(clausesOf),
   );
   if (subject === null && clauses.length + properties.size + associations.size + lists.size === 0)
-    return ['', reserved(declarations, rules)];
+    return ['', reserved(declarations, rules), ...table(['action', 'allowed to'], ofActions, '')];
   const person = subject && entityTypeName(declarations, subject.type);
   return [
     '',
     `${subject ? `Clients act as the ${person} whose ${nameOf(subject.type, subject.property)} is the subject of their token. ` : ''}Operators may do everything.`,
     ...table(['type', ...entityRights], ofTypes, person ? `every ${person}` : 'everybody'),
     ...table(['property', ...propertyRights], ofProperties, 'who may change it'),
+    ...(ofProperties.length > 0 ? ['Of these, only those count who may also read or update the entity.'] : []),
     ...table(['association', ...associationRights], ofAssociations, 'who may change it'),
     ...table(['list', 'read'], ofLists, ''),
     ...table(['action', 'allowed to'], ofActions, ''),
@@ -65,6 +83,18 @@ export function describeRules(declarations: Declarations): readonly string[] {
       ? ['', `Where a path goes on after a list, it follows the newest ${followedMax} entries.`]
       : []),
   ];
+}
+
+/** Every function has a row, so that a forgotten rule shows. */
+function actionRows(rules: AccessRules, functions: SchemaDeclarations['functionFields']): readonly Row[] {
+  const names = new Set([...(rules.actions?.keys() ?? []), ...functions.map(({ action }) => action)]);
+  return [...names].map((name) => ({
+    name,
+    rules: [ruleOfAction(rules, name)],
+    widest: functions.some((each) => each.action === name && each.isForVisitors)
+      ? 'everybody'
+      : 'everybody who may write',
+  }));
 }
 
 function reserved(declarations: Declarations, { types }: AccessRules): string {
@@ -77,8 +107,8 @@ function reserved(declarations: Declarations, { types }: AccessRules): string {
 
 /** The first right is `read`. `writers`: who has the others if no grant is stated. A rule with conditions or denials takes several lines. */
 function table(head: readonly string[], rows: readonly Row[], writers: string): readonly string[] {
-  const lines = rows.flatMap(({ name, rules }) => {
-    const cells = [[name], ...rules.map((rule, position) => linesOf(rule, position === 0 ? 'everybody' : writers))];
+  const lines = rows.flatMap(({ name, rules, widest = 'everybody' }) => {
+    const cells = [[name], ...rules.map((rule, position) => linesOf(rule, position === 0 ? widest : writers))];
     return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, line) =>
       cells.map((cell) => cell[line] ?? ''),
     );

@@ -19,6 +19,7 @@ const samples: Readonly<Record<string, readonly [given: string, type: string]>> 
   deny: ['(read: ["everybody"])', 'String'],
   entity: ['', 'String'],
   index: ['', 'String'],
+  intended: ['(who: "self", may: ["read Box"])', 'String'],
   propertiesOf: ['(association: "has")', 'String'],
   search: ['', 'String'],
   strict: ['', 'String'],

@@ -75,7 +75,8 @@ function remainderOf(inherited: ConstDirectiveNode, stated: readonly ConstDirect
   const name = inherited.name.value;
   const same = stated.filter((each) => each.name.value === name);
   if (same.length === 0) return inherited;
-  if (name === 'deny') return same.some((each) => print(each) === print(inherited)) ? null : inherited;
+  if (name === 'deny' || name === 'intended')
+    return same.some((each) => print(each) === print(inherited)) ? null : inherited;
   if (name !== 'access') return null;
   const replaced = new Set(same.flatMap(rightsIn));
   const rest = {

@@ -3,7 +3,7 @@ import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
 import { noRule } from '#server/graph/rules/access-rules.ts';
-import type { AccessRules, CallerCondition, Clause, Rule } from '#server/graph/rules/access-rules.ts';
+import type { CallerCondition, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, sendingPictures } from '#server/graph/rules/actions.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { builtInName } from './later-files.ts';
@@ -12,7 +12,6 @@ import type { SchemaErrors } from './schema-errors.ts';
 import { accessOf, directiveValue, locationOf } from './type-nodes.ts';
 import { asFormerCondition } from '#server/graph/query/former-texts.ts';
 import type { RuleContext } from './rule-paths.ts';
-import { UnprotectedRoles } from './unprotected-roles.ts';
 
 /** It asks about the account, unless the type of people has a field of this name. */
 const ofAccount = 'hasConfirmedEmail';
@@ -45,7 +44,6 @@ interface CallerOptions extends RuleContext {
 
 export class CallerReader {
   readonly #options: CallerOptions;
-  readonly #read = new Map<ConstValueNode, CallerCondition>();
 
   constructor(options: CallerOptions) {
     this.#options = options;
@@ -59,7 +57,6 @@ export class CallerReader {
     try {
       const stated = { ...this.#conditionsIn(value), isOfDenial: directive.name.value === 'deny' };
       const caller = { ...stated, key: JSON.stringify(stated, asFormerCondition) };
-      this.#read.set(value, caller);
       return { text, caller };
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
@@ -103,17 +100,6 @@ export class CallerReader {
       else rules.set(action, { grants: [...(grants ?? []), clause], denials });
     }
     return rules;
-  }
-
-  warnOfUnprotected(rules: AccessRules): void {
-    const { declared, errors, subject } = this.#options;
-    const roles = new UnprotectedRoles(declared, rules);
-    const reported = new Set<string>();
-    for (const [node, { where, isOfDenial }] of this.#read)
-      for (const warning of roles.in(where, subject?.type ?? '', isOfDenial)) {
-        if (!reported.has(warning)) errors.warn(node, warning);
-        reported.add(warning);
-      }
   }
 }
 

@@ -4,6 +4,8 @@ import type { GraphQLError, DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
+import { functionFieldsIn, type FunctionField } from './function-fields.ts';
+import { warnOfGains } from './gains/warn-of-gains.ts';
 import { warnOfIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
@@ -24,6 +26,8 @@ export interface SchemaDeclarations {
   readonly renames: readonly Rename[];
   /** The definitions that the app has written, as SDL in one format and without comments. */
   readonly ownDefinitions: readonly string[];
+  /** The fields that functions of the app answer. */
+  readonly functionFields: readonly FunctionField[];
   /** Directives that have no effect, or more than it seems, each with file and line. */
   readonly warnings: readonly string[];
 }
@@ -46,9 +50,11 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const typeDefs = withNullableProperties(document, declared.declarations);
   if (options.path || options.text) checkTypes(typeDefs);
-  const idle = new SchemaErrors();
-  warnOfIdleDirectives(document, { sources, calls, errors: idle });
-  return { typeDefs, ownDefinitions, ...declared, warnings: [...declared.warnings, ...idle.warnings] };
+  const functionFields = functionFieldsIn(document, calls);
+  const late = new SchemaErrors();
+  warnOfIdleDirectives(document, { sources, calls, errors: late });
+  if (sources.size > 0) warnOfGains(document, declared.declarations, late);
+  return { typeDefs, ownDefinitions, functionFields, ...declared, warnings: [...declared.warnings, ...late.warnings] };
 }
 
 /** Throws SchemaError, which also lists `reported`: those that GraphQL itself has found in the document. */
@@ -56,7 +62,7 @@ export function declarationsOf(
   typeDefs: DocumentNode,
   reported: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
-): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions'> {
+): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields'> {
   const errors = new SchemaErrors();
   const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();

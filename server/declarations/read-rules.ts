@@ -82,7 +82,6 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
     { ...known, types: reader.types, properties: reader.properties },
     directives.find((each) => !isInBuiltInFile(each)),
   );
-  callers.warnOfUnprotected(rules);
   return rules;
 }
 

@@ -72,13 +72,13 @@ describe('what a caller depends on', () => {
     [`${ranks} @access(add: ["self"])`, 'write: []', `@access${hasAny}`, 'people can add Person.ranks'],
     [`${ranks} @access(remove: ["self"])`, 'write: []', `@access${hasAny}`, null],
     [`${ranks} @access(remove: ["self"])`, 'write: []', `@deny${hasAny}`, 'people can remove Person.ranks'],
-    [ranks, 'delete: ["heldby"]', `@deny${hasAny}`, 'people can remove Person.ranks by deleting its Rank'],
+    [ranks, 'delete: ["heldby"]', `@deny${hasAny}`, 'people can delete Rank'],
     ['isAdmin: Boolean @index @access(write: ["self"])', 'write: []', isAdmin, 'people can set their own isAdmin'],
     ['isAdmin: Boolean @index @access(write: ["everybody"])', 'write: []', isAdmin, null],
   ])('%s; %s; %s', (field, ofRank, rule, warning) => {
     const type = `type Rank @entity @access(read: [], ${ofRank}) { title: String @index }`;
     expect(warningsOf(strict, person(field), type, note(`@access(read: []) ${rule}`))).toEqual(
-      only(warning && `schema:4: ${warning}`),
+      only(warning && `schema:${warning.includes('Rank') ? 3 : 2}: ${warning}`),
     );
   });
 });

@@ -23,8 +23,8 @@ export class SchemaErrors {
   }
 
   /** Reports something that is probably a mistake, and with which nodes start. */
-  warn(at: ASTNode, message: string): void {
-    this.#warnings.add(`${locationOf(at)}: ${message}`);
+  warn(at: ASTNode | string, message: string): void {
+    this.#warnings.add(`${typeof at === 'string' ? at : locationOf(at)}: ${message}`);
   }
 
   add(at: ASTNode | string, message: string): void {

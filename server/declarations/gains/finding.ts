@@ -1,0 +1,26 @@
+import { needsRole } from './demands.ts';
+import { pathOf } from './rights.ts';
+import type { Way } from './search.ts';
+
+/** Something that the rules allow, and that their author has probably not seen. */
+export interface Finding {
+  /** The type or field to mend, such as `Club.owner`. */
+  readonly place: string;
+  /** The path of the grant that allows it. */
+  readonly who: string;
+  /** What they can do then, as `@intended` states it, such as `delete Club`. */
+  readonly gain: string;
+  /** The beginning of the sentence, such as `"admins" may change Club.owner`. */
+  readonly deed: string;
+  readonly mend: string;
+  /** The line of the rule that is concerned. It is reported if the place is not in a file of the app. */
+  readonly location: string | undefined;
+}
+
+/** Who makes a change: the first grant that says anything about them. Undefined: no grant is stated. */
+export function whoIn({ grants }: Pick<Way, 'grants'>): string | undefined {
+  const paths = grants
+    .filter(({ demand }) => demand.right !== 'read')
+    .map(({ clause }) => (needsRole(clause) && pathOf(clause) === 'everybody' ? 'caller' : pathOf(clause)));
+  return paths.find((path) => path !== 'everybody') ?? paths[0];
+}

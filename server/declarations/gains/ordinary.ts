@@ -1,0 +1,95 @@
+/** Tells the gains that an app is built for, such as by an invitation, from those that nobody has thought of. */
+import type { Change } from './changes.ts';
+import { allows, grants, needsRole, ofEdge, ofEntity, type Demand } from './demands.ts';
+import type { Right } from './rights.ts';
+import type { Reason, Way } from './search.ts';
+import { isClient, type Thing, type Value } from './sketch.ts';
+
+/** A change that would give the client a right. */
+export interface Attempt {
+  readonly change: Change;
+  /** The thing that has the property or association. */
+  readonly holder: Thing;
+  /** The thing in which the client gets a role. For the role of a membership, it is the group. */
+  readonly scope: Thing;
+  /** The change ends an obstacle, such as a ban. */
+  readonly isLifting: boolean;
+}
+
+interface Gain {
+  readonly right: Right;
+  /** See `entryTypes`. */
+  readonly entries: ReadonlySet<string>;
+}
+
+export function isOrdinary(way: Way, attempt: Attempt, gain: Gain): boolean {
+  const { change, scope, holder, isLifting } = attempt;
+  const { right, at } = gain.right;
+  const standing = standingIn(way, scope);
+  const byRole = way.grants.filter(({ demand, clause }) => demand.right !== 'read' && needsRole(clause));
+  if (standing.length + byRole.length === 0) return !isLifting && isJoining(way, attempt, gain);
+  const takesOver = at === scope && (right === 'update' || right === 'delete') && !isLifting;
+  // The right to update an entity is not about this field, unless its conditions name it.
+  const isStated =
+    freeValueIn(way, attempt) === undefined &&
+    (change.act === 'set' || [...standing, ...byRole].some(({ demand }) => demand.right !== 'update'));
+  if (isStated)
+    return !takesOver || standing.every((reason) => !isOneOfMany(reason, scope) || isInvited(way, reason, scope));
+  // Those who may update a group decide on the roles in it, but they do not move it or choose its owner.
+  const isMoved = change.act === 'change' && holder === scope;
+  return !takesOver && !isMoved && (byRole.length > 0 || grants(way, ofEntity(way, 'update', scope)));
+}
+
+/** What the rules of a change ask the client to be in the scope. */
+export function standingIn({ reasons }: Way, scope: Thing): readonly Reason[] {
+  return reasons.filter(({ demand, trail, value }) => demand.right !== 'read' && !value && trail.includes(scope));
+}
+
+/** Whether the rules of a change ask for a property of the scope, such as `isOpen`. */
+export function isOpenToAll({ reasons }: Way, scope: Thing): boolean {
+  return reasons.some(({ demand, trail, value }) => demand.right !== 'read' && value && trail.includes(scope));
+}
+
+/** A value that the client chooses, and that no rule of the change is about. */
+export function freeValueIn(way: Way, { change, scope }: Attempt): Value | undefined {
+  const guards = [...standingIn(way, scope), ...way.grants.filter(({ clause }) => needsRole(clause))];
+  if (guards.some(({ demand }) => demand.right === 'write')) return undefined;
+  const asked = way.reasons.flatMap(({ demand, value }) => (demand.right !== 'read' && value) || []);
+  return change.chosen.find(
+    ({ thing, property }) => !asked.some((value) => value.thing === thing && value.property === property),
+  );
+}
+
+/** Whether the client has set up the obstacle, such as a block or a mute. A ban in a group is never their own. */
+export function isOwnObstacle({ change: { start, demands }, scope, isLifting }: Attempt): boolean {
+  const gone = start.only.before;
+  if (!isLifting || gone === undefined) return false;
+  const isAmongPeople = scope.type === start.client.type;
+  const may = (demand: Demand): boolean => allows({ ...start, only: {} }, demand);
+  if (!('to' in gone)) return isAmongPeople && may(ofEntity(start, 'create', gone));
+  if (isAmongPeople && demands.some(({ at, target }) => target && isClient(start, at))) return true;
+  return (isAmongPeople || start.only.after === undefined) && ofEdge(start, 'add', gone).every(may);
+}
+
+/** People join what is open to them, and take part. That gives them no power over what others have made. */
+function isJoining(way: Way, attempt: Attempt, { right: { right, at, target }, entries }: Gain): boolean {
+  const { change, scope } = attempt;
+  if (change.act === 'set' || freeValueIn(way, attempt)) return false;
+  const isOwn = at !== scope && way.edges.some(({ from, to }) => from === at && isClient(way, to));
+  if ((right === 'update' || right === 'delete') && !isOwn) return false;
+  if (isOpenToAll(way, scope)) return true;
+  if (change.act !== 'add' || !way.grants.some(({ demand }) => demand.right === 'add')) return false;
+  // The list says that people add themselves. Either only some can see it, or it only lets them contribute.
+  if (way.reasons.some(({ trail }) => trail.includes(scope))) return true;
+  return !entries.has(at.type) && (isOwn || right === 'create' || (right === 'add' && target === scope));
+}
+
+/** Whether the client is in a list of the scope, and not its one owner, or somebody above it. */
+function isOneOfMany({ trail }: Reason, scope: Thing): boolean {
+  return trail[trail.indexOf(scope) + 1]?.via?.association.single === false;
+}
+
+/** Whether the same grant also asks that the role goes to the client, as in «the person, if invited». */
+function isInvited({ reasons }: Way, { demand }: Reason, scope: Thing): boolean {
+  return reasons.some((other) => other.demand === demand && !other.value && !other.trail.includes(scope));
+}

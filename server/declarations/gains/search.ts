@@ -1,0 +1,150 @@
+/** Finds the smallest sketches in which conditions hold, by adding what they ask for. */
+import { declaredAssociation, typesIn, type Declarations } from '#server/graph/declarations.ts';
+import type { AssociatedCondition, Condition, IndexCondition } from '#server/graph/query/indexed-query.ts';
+import type { Clause } from '#server/graph/rules/access-rules.ts';
+import { allows, applies, grants, partsOf, type Demand, type Part } from './demands.ts';
+import { endsOf, isPossible, isSame, propertyOf, type Sketch, type Thing, type Time, type Value } from './sketch.ts';
+
+/** A sketch, and why the demands allow the client there. */
+export interface Way extends Sketch {
+  readonly grants: readonly { readonly demand: Demand; readonly clause: Clause }[];
+  readonly reasons: readonly Reason[];
+  /** What must not come about, such as a ban. */
+  readonly obstacles: readonly Part[];
+}
+
+/** A condition has arrived at the client, or has asked for a value. */
+export interface Reason {
+  readonly demand: Demand;
+  /** The things through which it has gone. */
+  readonly trail: readonly Thing[];
+  readonly value?: Value;
+}
+
+interface Place extends Pick<Reason, 'demand' | 'trail'> {
+  readonly thing: Thing;
+  readonly time: Time;
+}
+
+/** The most steps for one schema. An app with a dozen types takes a few thousand. */
+export const stepsMax = 300_000;
+
+export class Search {
+  /** The sketch that has only the client. */
+  readonly empty: Way;
+  #steps = 0;
+
+  constructor(declarations: Declarations) {
+    const client = { type: declarations.rules?.subject?.type ?? '' };
+    const facts = { aliases: [], edges: [], values: [], only: {} };
+    this.empty = { declarations, client, ...facts, grants: [], reasons: [], obstacles: [] };
+  }
+
+  /** The steps are used up, and nothing more is found. */
+  get isCut(): boolean {
+    return this.#steps > stepsMax;
+  }
+
+  /** The ways in which all demands allow the client. `isIdle`: a way is of no interest, whatever is added to it. */
+  passing(start: Way, demands: readonly Demand[], isIdle?: (way: Way) => boolean): IteratorObject<Way> {
+    return inTurn(start, demands, (way, demand) => this.#passing(way, demand).filter((each) => !isIdle?.(each))).filter(
+      (way) => demands.every((demand) => allows(way, demand)),
+    );
+  }
+
+  /** The ways in which these parts of a clause hold. */
+  meeting(start: Way, demand: Demand, parts: readonly Part[]): IteratorObject<Way> {
+    return inTurn(start, parts, (way, { thing, where, time }) =>
+      inTurn(way, where, (each, condition) => this.#assume(each, condition, { demand, thing, time, trail: [thing] })),
+    );
+  }
+
+  *#passing(start: Way, demand: Demand): Generator<Way> {
+    const { rule } = demand;
+    const withoutDenials = (granted: Way) =>
+      inTurn(granted, rule.denials, (way, clause) => this.#escaping(way, demand, clause));
+    if (rule.grants === null) return yield* withoutDenials(start);
+    const isBefore =
+      demand.time === 'before' && ![demand.at, demand.target].some((end) => end && end === start.only.after);
+    // A client who is allowed already needs no further role. After the change, that might rest on the change itself.
+    const isSettled = isBefore && grants(start, demand);
+    const clauses = isSettled
+      ? rule.grants.filter((clause) => applies(start, demand, clause)).slice(0, 1)
+      : rule.grants;
+    for (const clause of clauses) {
+      const way = { ...start, grants: [...start.grants, { demand, clause }] };
+      yield* this.meeting(way, demand, partsOf(way, demand, clause)).flatMap(withoutDenials);
+    }
+  }
+
+  *#escaping(way: Way, demand: Demand, denial: Clause): Generator<Way> {
+    if (denial.caller) return yield way;
+    for (const { thing, where, time } of partsOf(way, demand, denial))
+      for (const condition of where) yield* this.#refute(way, condition, { demand, thing, time, trail: [thing] });
+  }
+
+  *#assume(way: Way, condition: Condition, place: Place): Generator<Way> {
+    if (++this.#steps > stepsMax) return;
+    const { thing, demand, trail } = place;
+    if (condition.kind === 'value') yield* withValue(way, { condition, isMet: true }, place);
+    else if (condition.kind === 'type' && condition.type === thing.type) yield way;
+    else if (condition.kind === 'ids' && thing.type === way.client.type)
+      yield { ...way, aliases: [...way.aliases, thing], reasons: [...way.reasons, { demand, trail }] };
+    else if (condition.kind === 'not') for (const each of condition.where) yield* this.#refute(way, each, place);
+    else if (condition.kind === 'any')
+      for (const where of condition.of) yield* inTurn(way, where, (next, each) => this.#assume(next, each, place));
+    else if (condition.kind === 'associated')
+      for (const [longer, end] of followed(way, condition, place))
+        yield* inTurn(longer, condition.where, (next, each) => this.#assume(next, each, end));
+  }
+
+  *#refute(way: Way, condition: Condition, place: Place): Generator<Way> {
+    if (++this.#steps > stepsMax) return;
+    const { thing, time } = place;
+    if (condition.kind === 'value') yield* withValue(way, { condition, isMet: false }, place);
+    else if (condition.kind === 'not')
+      yield* inTurn(way, condition.where, (next, each) => this.#assume(next, each, place));
+    else if (condition.kind === 'any')
+      yield* inTurn(way, condition.of, (next, where) => this.#assume(next, { kind: 'not', where }, place));
+    else if (condition.kind !== 'associated') yield way;
+    else if (hasOneEnd(way, condition, place))
+      for (const [longer, end] of followed(way, condition, place))
+        yield* this.#assume(longer, { kind: 'not', where: condition.where }, end);
+    else yield { ...way, obstacles: [...way.obstacles, { thing, time, where: [condition] }] };
+  }
+}
+
+/** Extends a way by each item in turn, in every possible manner. */
+function inTurn<Item>(start: Way, items: readonly Item[], extend: (way: Way, item: Item) => Iterable<Way>) {
+  return items.reduce<IteratorObject<Way>>((ways, item) => ways.flatMap((way) => extend(way, item)), [start].values());
+}
+
+function withValue(way: Way, asked: { condition: IndexCondition; isMet: boolean }, place: Place): readonly Way[] {
+  const { thing, time, demand, trail } = place;
+  const property = propertyOf(way, thing, asked.condition);
+  if (property === undefined) return [way];
+  const isChanged = way.changed?.property === property && isSame(way, way.changed.thing, thing);
+  const value = { ...asked, thing, property, ...(isChanged && { time }) };
+  if (!isPossible(way, value, time)) return [];
+  return [{ ...way, values: [...way.values, value], reasons: [...way.reasons, { demand, trail, value }] }];
+}
+
+function hasOneEnd(way: Way, { association }: AssociatedCondition, { thing, time }: Place): boolean {
+  const { single, required = false } = declaredAssociation(way.declarations, association);
+  return required || (single && endsOf(way, thing, association, time).length > 0);
+}
+
+/** A list always gets a new entry. So a change never rests on what it brings about. */
+function followed(way: Way, condition: AssociatedCondition, place: Place): readonly (readonly [Way, Place])[] {
+  const { thing: from, time, trail } = place;
+  const association = declaredAssociation(way.declarations, condition.association);
+  const at = (thing: Thing): Place => ({ ...place, thing, trail: [...trail, thing] });
+  const [known] = association.single ? endsOf(way, from, association.type, time) : [];
+  if (known) return [[way, at(known)]];
+  // The change sets or clears it, and at this time it leads nowhere.
+  if (association.single && endsOf({ ...way, only: {} }, from, association.type, time).length > 0) return [];
+  return typesIn(condition.type).map((type) => {
+    const to = { type, via: { from, association } };
+    return [{ ...way, edges: [...way.edges, { from, association, to }] }, at(to)];
+  });
+}
