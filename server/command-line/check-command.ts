@@ -72,7 +72,9 @@ export async function checkCommand(
   );
   const isCompared = data !== null || urls !== null;
   const stored =
-    isCompared && findings.every(({ code }) => code === 'RENAMED') ? ' It fits everything that is stored.' : '';
+    isCompared && findings.every(({ code }) => code === 'RENAMED' || code === 'RULE_WIDENED')
+      ? ' It fits everything that is stored.'
+      : '';
   return {
     text: [
       `${name} can be used. Entity types: ${types}.${stored}`,

@@ -4,8 +4,6 @@ import {
   associationRights,
   clausesOf,
   entityRights,
-  followedMax,
-  goesOnAfterList,
   noRule,
   propertyRights,
   textsOf,
@@ -79,9 +77,6 @@ export function describeRules({
     ...table(['association', ...associationRights], ofAssociations, 'who may change it'),
     ...table(['list', 'read'], ofLists, ''),
     ...table(['action', 'allowed to'], ofActions, ''),
-    ...(clauses.some(goesOnAfterList)
-      ? ['', `Where a path goes on after a list, it follows the newest ${followedMax} entries.`]
-      : []),
   ];
 }
 

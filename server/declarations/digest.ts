@@ -8,6 +8,8 @@ import {
   type Rule,
   type Rules,
 } from '#server/graph/rules/access-rules.ts';
+import { plainPathOf } from '#server/graph/rules/client-conditions.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { constraintBounds } from '#server/graph/declarations.ts';
 import type { Declarations, PropertyConstraint, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { asFormerCondition } from '#server/graph/query/former-texts.ts';
@@ -64,14 +66,13 @@ function withoutNewest(key: string, value: unknown): unknown {
 }
 
 /** Equal for clauses that mean the same, however they are written. */
-export function clauseKey({ isFromTarget, steps, where, caller, provisos = [] }: Clause): string {
-  return [
-    isFromTarget,
-    ...(steps?.map(({ type }) => type) ?? ['*']),
-    ...where.map((each) => JSON.stringify(each, withoutNewest)).toSorted(),
-    ...(caller === undefined ? [] : [caller.key]),
-    ...provisos.map((each) => JSON.stringify([each.isAtTarget, textsOf(each)])),
-  ].join(' ');
+export function clauseKey({ where, ofTarget = [], caller }: Clause): string {
+  const keysOf = (all: Conditions) => all.map((each) => JSON.stringify(each, withoutNewest)).toSorted();
+  const isAtTarget = ofTarget.length > 0;
+  const [first, second] = isAtTarget ? [ofTarget, where] : [where, ofTarget];
+  const path = plainPathOf(first[0]);
+  const rest = keysOf(path === null ? first : first.slice(1)).map((key) => (isAtTarget ? `target ${key}` : key));
+  return [isAtTarget, ...(path ?? ['*']), ...rest, ...keysOf(second), ...(caller ? [caller.key] : [])].join(' ');
 }
 
 function textsOf({ grants, denials }: Rule): unknown {

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { clientParameter, variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { clientParameter } from '#server/graph/query/id-parameters.ts';
+import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { nestedConditions } from '#server/graph/rules/logic.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { readDeclarations } from './read-declarations.ts';
 
@@ -34,6 +36,18 @@ test('an inherited rule becomes the rule that an author would copy', () => {
 });
 
 test.each([
+  ['post.author', 'post: { author: { id: { isMe: true } } }'],
+  ['post(isDraft: false).author', 'post: { isDraft: { eq: false }, author: { id: { isMe: true } } }'],
+  ['quoted(isDraft: { eq: null }).author', 'quoted: { some: { isDraft: null, author: { id: { isMe: true } } } }'],
+])('the path %s is short for a condition', (path, where) => {
+  const partsOf = (directive: string) =>
+    nestedConditions(rightsOf(read(directive)).ruleOf('Comment').grants?.[0]?.where ?? [])
+      .map((each) => JSON.stringify({ ...each, where: 'where' in each && each.where.length }))
+      .toSorted();
+  expect(partsOf(`@access(read: ["${path}"])`)).toEqual(partsOf(`@access(read: ["everybody"], where: { ${where} })`));
+});
+
+test.each([
   ['@access(read: ["mayRead(post)"])', true],
   ['@access(read: ["mayRead(post)", "parent.post.author"])', true],
   ['@access(read: ["post.author"])', false],
@@ -43,7 +57,7 @@ test.each([
   expect(rightsOf(read(directives)).listOf('comments').isOwnerEnough).toBe(isEnough);
 });
 
-test('a compiled rule follows a step once, and has no proviso that cannot concern the client', () => {
+test('a compiled rule follows a step once, and has no denial that cannot concern the client', () => {
   const declarations = read('@access(read: ["mayRead(post)", "post.author.blockedby"])');
   const variants = variantsOf(declarations, rightsOf(declarations).ruleOf('Comment'), false);
   const client = { subject: clientParameter, callers: new Set<string>(), isDeleting: false, isPaired: () => true };
@@ -60,8 +74,12 @@ test.each([
   ['@access(read: ["mayRead(posts)"])', 'Comment has no association posts'],
   ['@access(read: ["post"])', 'write "mayRead(post)"'],
   ['@deny(read: ["mayRead(post)"])', 'can only grant'],
-  ['@access(read: ["mayRead(quoted)"])', 'leads through a list'],
-  ['@access(read: ["mayRead(parent.parent.parent.post)"])', 'has 6 steps with those that it inherits'],
+  ['@access(read: ["post(isDraft).author"])', 'Write them like (role: ADMIN)'],
+  ['@access(read: ["post(isDraft: 7).author"])', 'has invalid conditions at post'],
+  ['@access(read: ["post().author"])', 'it states no condition'],
+  ['@access(read: ["post(isDraft: true.author"])', 'is not a path'],
+  ['@deny(read: ["everybody"], where: { post: { id: { isMe: true } } })', 'isMe is at the id of a Post'],
+  [`@access(read: ["mayRead(${'parent.'.repeat(10)}post)"])`, 'has 13 steps with those that it inherits'],
 ])('%s is refused with its line', (directive, message) => {
   expect(() => read(directive)).toThrow(/^schema:2: /);
   expect(() => read(directive)).toThrow(message);

@@ -3,23 +3,31 @@
  * becomes `channel.group.members`. So such a rule needs no evaluation of its own, and is as fast as the copy.
  */
 import { typesIn } from '#server/graph/declarations.ts';
-import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { associated } from '#server/graph/query/where.ts';
-import { clausesOf, isForAll, isOpen, nobody } from '#server/graph/rules/access-rules.ts';
-import type { CallerCondition, Clause, EntityRight, Proviso, Rule } from '#server/graph/rules/access-rules.ts';
-import { leafConditions } from '#server/graph/rules/logic.ts';
+import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
+import { ruleStepsMax } from '#server/graph/query/where.ts';
+import { conditionsIn, isForAll, nobody } from '#server/graph/rules/access-rules.ts';
+import type { Clause, EntityRight, Rule } from '#server/graph/rules/access-rules.ts';
+import { anyPerson } from '#server/graph/rules/callers.ts';
+import { ifCaller } from '#server/graph/rules/client-conditions.ts';
+import { implies } from '#server/graph/rules/implied-rules.ts';
+import { anyOf, nestedConditions, stepsIn } from '#server/graph/rules/logic.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { clauseKey } from './digest.ts';
-import { stepsMax, type Inheritance, type RuleContext } from './rule-paths.ts';
+import type { Inheritance, RuleContext } from './rule-paths.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { Stated, type StatedClause, type StatedRule } from './stated-rules.ts';
 
-/** The most clauses that one inherited grant may stand for. Each is checked for every entity. */
+/** The most clauses that one inherited grant may stand for, and their conditions together. Each is checked for every entity. */
 const clausesMax = 200;
+const conditionsMax = 20_000;
 
-const everybody: Clause = { text: 'everybody', isFromTarget: false, steps: null, where: [] };
-/** Met by every client that has an entity. */
-const anyPerson: CallerCondition = { key: 'person', where: [], hasConfirmedEmail: null, isOfDenial: false };
+const everybody: Clause = { text: 'everybody', where: [], isToEverybody: true };
+
+/** A grant, and the inherited denials that limit it. */
+interface Limited {
+  readonly grant: Clause;
+  readonly denials: readonly Clause[];
+}
 
 interface ExpanderOptions extends RuleContext {
   readonly types: ReadonlyMap<string, Stated>;
@@ -67,18 +75,18 @@ export class RuleExpander {
   expand({ grants, denials }: StatedRule, right: string, isSymmetric = false): Rule {
     if (grants === null) return { grants, denials };
     const expanded = grants.flatMap((grant) => this.#clausesOf(grant, right));
-    const rule = isSymmetric ? { grants: expanded, denials } : withCommonDenials(expanded, denials);
+    const rule = isSymmetric ? { grants: expanded.map(folded), denials } : withCommonDenials(expanded, denials);
     const openedBy = rule.grants.filter(isForAll);
     return right === 'read' && openedBy.length > 0 ? { ...rule, grants: null, openedBy } : rule;
   }
 
-  #clausesOf({ node, clause, inherits }: StatedClause, right: string): readonly Clause[] {
-    if (inherits === undefined) return [clause];
+  #clausesOf({ node, clause, inherits }: StatedClause, right: string): readonly Limited[] {
+    if (inherits === undefined) return [{ grant: clause, denials: [] }];
     try {
       const grants = typesIn(inherits.toType)
         .flatMap((type) => this.#grantsAt(type, inherits, right))
-        .map((grant) => joined(clause, atStart(grant, inherits, clause), inherits));
-      refuseTooLarge(grants);
+        .map((grant) => inheritedBy(clause, grant, inherits));
+      refuseTooLarge(grants.map(folded));
       return grants;
     } catch (error) {
       if (!(error instanceof NotInheritable)) throw error;
@@ -88,112 +96,87 @@ export class RuleExpander {
   }
 
   /** Who has the inherited right to an entity of one type. `granted`: the right that inherits it. */
-  #grantsAt(type: string, { right, associations, toType }: Inheritance, granted: string): readonly Clause[] {
+  #grantsAt(type: string, { right, associations, toType }: Inheritance, granted: string): readonly Limited[] {
     const { grants, denials } = this.ofType(type, right);
     // Nobody changes what they cannot read. For `self` and `target`, that is checked anyway.
     const reading = right !== 'read' && associations.length > 0 ? this.ofType(type, 'read') : null;
     // In a right to change, `everybody` does not include visitors.
     const needsPerson = right !== 'read' && granted === 'read' && this.#options.subject !== null;
-    return (grants ?? [everybody]).map((grant) => {
-      const mayRead = reading?.grants?.some((each) => clauseKey(each) === clauseKey(grant));
-      const limited = withProvisos(grant, [
-        ...(grant.provisos ?? []),
-        {
-          grants: mayRead ? null : (reading?.grants ?? null),
-          denials: [...denials, ...(reading?.denials ?? [])],
-          isAtTarget: false,
-        },
-      ]);
-      const clause = needsPerson && grant.steps === null ? { caller: anyPerson, ...limited } : limited;
-      if (type === toType) return clause;
-      return mapClauses(clause, (each) => ({ ...each, where: [{ kind: 'type', type }, ...each.where] }));
+    const ofType = (clause: Clause): Clause =>
+      type === toType ? clause : { ...clause, where: [{ kind: 'type', type }, ...clause.where] };
+    return (grants ?? [everybody]).map(unfolded).map(({ grant, denials: own }) => {
+      const readers = reading?.grants ?? null;
+      const mayRead = readers === null || implies({ grants: [grant], denials: own }, { grants: readers, denials: [] });
+      const where = mayRead ? grant.where : [...grant.where, ...anyOf(readers.map(conditionsIn))];
+      const person = needsPerson && grant.isToEverybody && { caller: anyPerson({ isOfDenial: false }) };
+      return {
+        grant: ofType({ ...person, ...grant, where }),
+        denials: distinct([...own, ...denials, ...(reading?.denials ?? [])]).map(ofType),
+      };
     });
   }
 }
 
-/** Restates a grant at the end of a path as one at its start. `heir`: the clause that inherits it. */
-function atStart(grant: Clause, { associations, path }: Inheritance, heir: Clause): Clause {
-  // Each part would be free to choose another entry of the list.
-  const hasSeveralParts = Boolean(grant.provisos?.length) || (grant.steps !== null && grant.where.length > 0);
-  if (hasSeveralParts && associations.some(({ single }) => !single))
-    throw new NotInheritable(
-      'leads through a list, so it cannot inherit a denial, a path with conditions, or paths of several types: state the paths instead',
-    );
-  const before = associations.map(({ type, single }) => ({ type, single }));
-  const atEnd = (where: Conditions) =>
-    associations.reduceRight((inner, each): Conditions => [associated(each, each.inverse, inner)], where);
-  const moved = mapClauses(grant, ({ text, location, origins = [], steps, where, ...rest }) => ({
+/** Restates a grant at the end of a path as one at its start, limited by the `where` and `caller` of its heir. */
+function inheritedBy(heir: Clause, limited: Limited, route: Inheritance): Limited {
+  // Apart, a grant and its denials would each be free to choose another entry of a list.
+  const { grant, denials } = route.associations.every(({ single }) => single)
+    ? limited
+    : { grant: { ...folded(limited), exceptions: [] }, denials: [] };
+  const moved = atStart(grant, route, heir);
+  const where = [...moved.where, ...heir.where, ...ifCaller(heir.caller && moved.caller)];
+  return { grant: { ...moved, ...heir, where }, denials: denials.map((denial) => atStart(denial, route, heir)) };
+}
+
+function atStart({ text, location, origins = [], where, ...rest }: Clause, route: Inheritance, heir: Clause): Clause {
+  const { associations, hasConditions, isFromTarget, leadingTo, path } = route;
+  const alwaysHolds = where.length === 0 && !hasConditions && associations.every(({ required }) => required);
+  const conditions: Conditions = alwaysHolds ? [] : leadingTo(where);
+  return {
     ...rest,
     text: path === 'self' ? text : `${text} (at ${path})`,
     ...(heir.location !== undefined && { location: heir.location }),
     origins: [{ text, ...(location !== undefined && { location }) }, ...origins],
-    steps: steps && [...before, ...steps],
-    where: where.length === 0 ? where : atEnd(where),
-  }));
-  const followsPath = grant.steps !== null || grant.where.length > 0;
-  return followsPath || associations.every(({ required }) => required) ? moved : { ...moved, where: atEnd([]) };
-}
-
-/** The inherited grant, limited by the `where` and `caller` of its heir. */
-function joined(heir: Clause, grant: Clause, { isFromTarget }: Inheritance): Clause {
-  const { provisos = [], ...plain } = grant;
-  // A clause has one `caller`, and its `where` is never about the target.
-  const fits = !(heir.caller && grant.caller) && !(isFromTarget && grant.where.length > 0);
-  const rest = fits ? provisos : [{ grants: [{ ...plain, steps: null }], denials: [] }, ...provisos];
-  const clause = {
-    ...plain,
-    ...heir,
-    isFromTarget: isFromTarget && grant.steps !== null,
-    steps: grant.steps,
-    where: fits ? [...heir.where, ...grant.where] : heir.where,
+    ...(isFromTarget ? { where: [], ofTarget: conditions } : { where: conditions }),
   };
-  return withProvisos(
-    clause,
-    rest.map((rule) => ({ ...rule, isAtTarget: isFromTarget })),
-  );
 }
 
 /** A denial that limits every grant becomes one of the rule. Those are faster: they are dropped for a client whom they cannot concern. */
-function withCommonDenials(grants: readonly Clause[], own: readonly Clause[]) {
-  const limits = grants.map(({ provisos = [] }) => provisos.flatMap((each) => (each.isAtTarget ? [] : each.denials)));
-  const denials = [...own];
-  const has = (clauses: readonly Clause[], clause: Clause) =>
-    clauses.some((each) => clauseKey(each) === clauseKey(clause));
-  for (const denial of limits[0] ?? [])
-    if (!has(denials, denial) && limits.every((each) => has(each, denial))) denials.push(denial);
-  const reduced = (proviso: Proviso): Proviso =>
-    proviso.isAtTarget ? proviso : { ...proviso, denials: proviso.denials.filter((each) => !has(denials, each)) };
-  return { grants: grants.map((grant) => withProvisos(grant, grant.provisos?.map(reduced) ?? [])), denials };
+function withCommonDenials(all: readonly Limited[], own: readonly Clause[]) {
+  const common = all[0]?.denials.filter((denial) => all.every((each) => includes(each.denials, denial))) ?? [];
+  const denials = [...own, ...common.filter((denial) => !includes(own, denial))];
+  const rest = all.map((each) => ({ ...each, denials: each.denials.filter((denial) => !includes(denials, denial)) }));
+  return { grants: rest.map(folded), denials };
 }
 
-/** Replaces the provisos of a clause, and leaves out those that allow everybody. */
-function withProvisos(clause: Clause, provisos: readonly Proviso[]): Clause {
-  return { ...clause, provisos: provisos.filter((proviso) => !isOpen(proviso)) };
+/** The grant, with one more condition for each of its denials. */
+function folded({ grant, denials }: Limited): Clause {
+  if (denials.length === 0) return grant;
+  const end = grant.ofTarget === undefined ? 'where' : 'ofTarget';
+  const negations = denials.map((denial): Condition => ({ kind: 'not', where: conditionsIn(denial) }));
+  return { ...grant, [end]: [...(grant[end] ?? []), ...negations], exceptions: denials };
 }
 
-/** Changes a clause and all clauses of its provisos. */
-function mapClauses(clause: Clause, change: (clause: Clause) => Clause): Clause {
-  const mapped = (clauses: readonly Clause[]) => clauses.map((each) => mapClauses(each, change));
-  const provisos = (clause.provisos ?? []).map(({ grants, denials, isAtTarget }) => ({
-    grants: grants && mapped(grants),
-    denials: mapped(denials),
-    isAtTarget,
-  }));
-  return withProvisos(change(clause), provisos);
+/** Undoes `folded` for the grant of a type. */
+function unfolded({ exceptions = [], where, ...grant }: Clause): Limited {
+  return { grant: { ...grant, where: where.slice(0, where.length - exceptions.length) }, denials: exceptions };
+}
+
+function distinct(clauses: readonly Clause[]): readonly Clause[] {
+  return clauses.filter((clause, position) => !includes(clauses.slice(0, position), clause));
+}
+
+function includes(clauses: readonly Clause[], clause: Clause): boolean {
+  return clauses.map(clauseKey).includes(clauseKey(clause));
 }
 
 function refuseTooLarge(grants: readonly Clause[]): void {
-  const clauses = clausesOf({ grants, denials: [] });
-  if (clauses.length > clausesMax)
-    throw new NotInheritable(`stands for ${clauses.length} grants and denials; at most ${clausesMax} are allowed`);
-  const longest = Math.max(...clauses.flatMap(({ steps, where }) => [steps?.length ?? 0, depthOf(where)]));
-  if (longest > stepsMax)
-    throw new NotInheritable(`has ${longest} steps with those that it inherits; at most ${stepsMax} are followed`);
-}
-
-function depthOf(where: Conditions): number {
-  return Math.max(
-    0,
-    ...leafConditions(where).map((each) => (each.kind === 'associated' ? 1 + depthOf(each.where) : 0)),
-  );
+  if (grants.length > clausesMax)
+    throw new NotInheritable(`stands for ${grants.length} grants; at most ${clausesMax} are allowed`);
+  const all = grants.flatMap(conditionsIn);
+  const [count, steps] = [nestedConditions(all).length, stepsIn(all)];
+  if (count > conditionsMax)
+    throw new NotInheritable(`stands for ${count} conditions; at most ${conditionsMax} are allowed`);
+  if (steps > ruleStepsMax)
+    throw new NotInheritable(`has ${steps} steps with those that it inherits; at most ${ruleStepsMax} are followed`);
 }

@@ -1,13 +1,15 @@
-/** Reads the argument `caller` of `@access` and `@deny`, and the rules of actions, which have no other. */
+/** Reads the argument `caller` of `@access` and `@deny`, and the rules of actions, which ask only about the caller. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
-import { noRule } from '#server/graph/rules/access-rules.ts';
+import { isForAll, mapValues, noRule } from '#server/graph/rules/access-rules.ts';
 import type { CallerCondition, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, sendingPictures } from '#server/graph/rules/actions.ts';
+import { anyPerson } from '#server/graph/rules/callers.ts';
+import { namesIds } from '#server/graph/rules/logic.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { builtInName } from './later-files.ts';
-import type { RuleWhere } from './rule-where.ts';
+import { needsSubject, type RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { accessOf, directiveValue, locationOf } from './type-nodes.ts';
 import { asFormerCondition } from '#server/graph/query/former-texts.ts';
@@ -56,6 +58,8 @@ export class CallerReader {
     const text = ` if the caller has ${print(value)}`;
     try {
       const stated = { ...this.#conditionsIn(value), isOfDenial: directive.name.value === 'deny' };
+      if (stated.where.some(namesIds))
+        throw new GraphError('BAD_INPUT', 'it is about the client already, so it takes no isMe: use where for that');
       const caller = { ...stated, key: JSON.stringify(stated, asFormerCondition) };
       return { text, caller };
     } catch (error) {
@@ -86,20 +90,34 @@ export class CallerReader {
     for (const { directive, action } of statements) {
       const problem = problemOf({ directive, action });
       if (problem !== null) this.#options.errors.add(directive, `@${directive.name.value} of ${action} ${problem}`);
-      const { text, ...caller } = this.of(directive);
-      const clause = {
-        ...caller,
-        text: `everybody${text}`,
-        location: locationOf(directive),
-        isFromTarget: false,
-        steps: null,
-        where: [],
-      };
+      const clauses = this.#clausesOfAction(directive);
       const { grants, denials } = rules.get(action) ?? noRule;
-      if (directive.name.value === 'deny') rules.set(action, { grants, denials: [...denials, clause] });
-      else rules.set(action, { grants: [...(grants ?? []), clause], denials });
+      if (directive.name.value === 'deny') rules.set(action, { grants, denials: [...denials, ...clauses] });
+      else rules.set(action, { grants: [...(grants ?? []), ...clauses], denials });
     }
-    return rules;
+    return mapValues(rules, (rule) => {
+      const openedBy = rule.grants?.filter(isForAll) ?? [];
+      return openedBy.length > 0 ? { ...rule, grants: null, openedBy } : rule;
+    });
+  }
+
+  /** Without `call`, the directive is about everybody who meets its `caller`. */
+  #clausesOfAction(directive: ConstDirectiveNode): readonly Clause[] {
+    const { errors, subject } = this.#options;
+    const { text, ...caller } = this.of(directive);
+    const everybody = { ...caller, text: `everybody${text}`, location: locationOf(directive), where: [] };
+    const value = directiveValue(directive, 'call');
+    if (value === undefined) return [everybody];
+    return (value.kind === Kind.LIST ? value.values : [value]).flatMap((node): Clause | [] => {
+      const who = node.kind === Kind.STRING ? node.value : null;
+      if (who === 'everybody') return everybody;
+      if (who === 'signedIn' && subject !== null)
+        return { caller: anyPerson({ isOfDenial: directive.name.value === 'deny' }), ...everybody, text: who + text };
+      const problem =
+        who === 'signedIn' ? needsSubject : 'is not "everybody" or "signedIn": for only operators, state call: []';
+      errors.add(node, `call: ${print(node)} ${problem}`);
+      return [];
+    });
   }
 }
 
@@ -108,6 +126,7 @@ function problemOf({ directive, action }: ActionStatement): string | null {
     return 'has no meaning: state it at an @entity type, at the field of a function, at Mutation or at Picture';
   if (action === anyChange && directive.name.value === 'access')
     return 'would let nobody sign up: state who is refused, with @deny';
-  const names = directive.arguments?.map(({ name }) => name.value).join();
-  return names === 'caller' ? null : 'is about no entity, so it takes caller and nothing else';
+  const names = directive.arguments?.map(({ name }) => name.value) ?? [];
+  const areValid = names.length > 0 && names.every((name) => name === 'call' || name === 'caller');
+  return areValid ? null : 'is about no entity, so it takes call or caller and nothing else';
 }

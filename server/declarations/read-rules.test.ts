@@ -1,6 +1,7 @@
 // Goal: a schema with contradictory or impossible rules is rejected, with the line of each mistake. Method: small schemas.
 import { print } from 'graphql';
 import { expect, test } from 'vitest';
+import { isClient } from '#server/graph/rules/client-conditions.ts';
 import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
 import { readDeclarations } from './read-declarations.ts';
 
@@ -62,27 +63,6 @@ test.each([
     '2: @deny of Note.by takes no write: it must state one or more of read, add, remove',
   ],
   [
-    'a denial that goes on after a list',
-    `${person}\nextend type Person @deny(read: ["foes.foes"]) { foes: [Person!]! @association(type: "foe") }`,
-    '2: read: "foes.foes" goes on after a list',
-  ],
-  ...[
-    ['{ size: { eq: 1 } }', 'Field "size" is not defined by type "NoteFilter"'],
-    ['{ isDraft: { eq: "no" } }', 'at isDraft.eq: Boolean cannot represent'],
-    ['{ isDraft: { lt: true } }', 'at isDraft: Field "lt" is not defined'],
-    ['{ createdAt: { lt: "soon" } }', 'at createdAt.lt: Expected type "DateTime". A time is written like'],
-    ['{ id: { eq: "abc" } }', 'ids differ from one graph to the next'],
-    ['{ likes: { gt: 3 } }', 'likes is computed'],
-    ['{ isDraft: {} }', 'isDraft in where states no condition'],
-    ['{}', 'it states no condition'],
-    ['"isDraft"', 'it must be an object'],
-  ].map(([where, fault]) => [
-    `the condition ${where}`,
-    `${person}\ntype Note @entity @deny(read: ["everybody"], where: ${where}) { size: Int isDraft: Boolean @index
-      fans: [Person!]! @association(type: "fan", inverse: "fanof") likes: Int! @index @computed(count: "fans", includeHidden: true) }`,
-    `2: where of @deny is invalid: ${fault}`,
-  ]),
-  [
     'a count of hidden associations',
     `${person}\nextend type Person { foes: [Person!]! @association(type: "foe", inverse: "foeof") @access(read: ["self"]) foeCount: Int! @computed(count: "foes") }`,
     'state includeHidden: true',
@@ -116,10 +96,12 @@ test.each([
     ['extend type Person @deny(write: ["self"], caller: { rank: { eq: 1 } })', 'caller of @deny is invalid'],
     ['extend type Person @access(read: ["everybody"], caller: null)', 'it must be an object'],
     ['extend type Person @access(read: ["everybody"], caller: {})', 'it states no condition'],
-    ['extend type Person @access(read: ["everybody"], where: { id: { isMe: true } })', 'isMe is for queries'],
+    ['extend type Person @access(read: ["everybody"], caller: { id: { isMe: true } })', 'takes no isMe'],
+    ['extend type Person @access(call: [])', 'takes no call'],
+    ['extend scalar Picture @access(call: ["self"])', 'for only operators, state call: []'],
     ['extend type Mutation @access(caller: { hasConfirmedEmail: true })', 'would let nobody sign up'],
     ['extend type Query @deny(caller: { hasConfirmedEmail: false })', '@deny of Query has no meaning'],
-    ['extend scalar Picture @deny(write: ["everybody"])', 'takes caller and nothing else'],
+    ['extend scalar Picture @deny(write: ["everybody"])', 'takes call or caller and nothing else'],
   ].map(([sdl = '', fault = '']) => [sdl, `${person}\n${sdl}`, fault]),
 ])('refuses %s', (_name, sdl, fault) => {
   expect(faultsIn(sdl).join('\n')).toContain(fault);
@@ -148,13 +130,9 @@ test('the built-in types take rules by extensions', () => {
   expect(rules?.types.get('Status')?.read.grants).toMatchObject([
     {
       text: 'author.friends',
-      isFromTarget: false,
-      steps: [
-        { type: 'postedby', single: true },
-        { type: 'friend', single: false },
-      ],
+      where: [{ association: 'postedby', where: [{ association: 'friend', where: [isClient] }] }],
     },
-    { text: 'author', isFromTarget: false, steps: [{ type: 'postedby', single: true }] },
+    { text: 'author', where: [{ association: 'postedby', where: [isClient] }] },
   ]);
   expect(rules?.associations.get('friend')?.remove.grants?.map(({ text }) => text)).toEqual(['self', 'target']);
 });

@@ -65,7 +65,7 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
     .flatMap((each) => directiveOf(each, 'strict') ?? []);
   const isStrict = strict.length > 0;
   if (!isStrict && subject === null && statements.length + ofActions.length === 0) return undefined;
-  const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared) };
+  const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared, subject) };
   const callers = new CallerReader(known);
   const reader = new RuleReader({ ...known, callers });
   for (const statement of statements) reader.add(statement);
@@ -276,7 +276,7 @@ class RuleReader {
       // GraphQL accepts a single value for a list.
       const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((node): readonly StatedClause[] => {
         const written = node.kind === Kind.STRING ? node.value : '';
-        const path = this.#paths.read(written, only ? { ...ends, type: joinTypes(only) } : ends, isDenial);
+        const path = this.#paths.read(written, only ? { ...ends, type: joinTypes(only) } : ends, { right, isDenial });
         if (typeof path === 'string') {
           errors.add(node, `${right}: ${JSON.stringify(written)} ${path}`);
           return [];
@@ -287,7 +287,14 @@ class RuleReader {
           {
             node,
             inherits,
-            clause: { ...route, ...ofCaller, text, location: locationOf(node), where: scope.where, isBuiltIn },
+            clause: {
+              ...route,
+              ...ofCaller,
+              text,
+              location: locationOf(node),
+              where: [...route.where, ...scope.where],
+              isBuiltIn,
+            },
           },
         ];
       });

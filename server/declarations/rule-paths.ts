@@ -1,8 +1,16 @@
-/** Reads the paths of `@access` and `@deny`, such as `club.members` and `mayRead(channel)`. */
-import type { ObjectTypeDefinitionNode } from 'graphql';
+/** Reads the paths of `@access` and `@deny` into conditions: `club.members`, `memberships(role: ADMIN).person` and `mayRead(channel)`. */
+import { GraphQLError, Kind, parseConstValue } from 'graphql';
+import type { ConstObjectFieldNode, ConstValueNode, ObjectTypeDefinitionNode } from 'graphql';
 import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
-import { goesOnAfterList, type Clause, type SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import { associated, ruleStepsMax } from '#server/graph/query/where.ts';
+import type { Clause, SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { anyPerson } from '#server/graph/rules/callers.ts';
+import { isClient } from '#server/graph/rules/client-conditions.ts';
+import { stepsIn } from '#server/graph/rules/logic.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
+import { needsSubject, type RuleWhere } from './rule-where.ts';
 import { directiveOf, directiveText } from './type-nodes.ts';
 
 /** What the readers of rules know of the schema. */
@@ -24,6 +32,10 @@ interface Route {
   readonly associations: readonly AssociationDeclaration[];
   /** The types at its end. */
   readonly toType: string;
+  /** Whether a step has conditions. */
+  readonly hasConditions: boolean;
+  /** Turns conditions on the entity at its end into conditions on the one at its start. */
+  readonly leadingTo: (where: Conditions) => Conditions;
 }
 
 /** Stands for all who have a right to the entity at the end of a path. */
@@ -33,13 +45,22 @@ export interface Inheritance extends Route {
   readonly path: string;
 }
 
-export interface StatedPath extends Pick<Clause, 'isFromTarget' | 'steps'> {
+export interface StatedPath extends Pick<Clause, 'where' | 'ofTarget' | 'caller' | 'isToEverybody'> {
   readonly inherits?: Inheritance;
 }
 
-/** The longest path. Each step is a look-up, for which the next one has to wait. */
-export const stepsMax = 5;
+/** The argument of `@access` or `@deny` in which a path stands. */
+interface Place {
+  readonly right: string;
+  readonly isDenial: boolean;
+}
 
+interface PathOptions extends RuleContext {
+  readonly where: RuleWhere;
+}
+
+/** A name, perhaps with conditions in parentheses, and the dot that follows. */
+const stepPattern = /([^.()]+)(?:\(((?:"(?:[^"\\]|\\.)*"|[^()"])*)\))?(?:\.(?!$)|$)/gy;
 /** In a path, the name for the other end of an association. */
 const target = 'target';
 const inheritedRights: ReadonlyMap<string, Inheritance['right']> = new Map([
@@ -49,57 +70,94 @@ const inheritedRights: ReadonlyMap<string, Inheritance['right']> = new Map([
 ]);
 
 export class RulePaths {
-  readonly #options: RuleContext;
+  readonly #options: PathOptions;
 
-  constructor(options: RuleContext) {
+  constructor(options: PathOptions) {
     this.#options = options;
   }
 
   /** Returns an error message if the path is invalid. */
-  read(text: string, ends: Ends, isDenial: boolean): StatedPath | string {
-    if (text === 'everybody' && this.associationAt(ends.type, text) === null)
-      return { isFromTarget: false, steps: null };
-    if (!text.includes('(')) return this.#toSubject(text, ends, isDenial);
-    const [, name = '', path = ''] = /^(\w+)\(([\w.]+)\)$/.exec(text) ?? [];
+  read(text: string, ends: Ends, { right: stated, isDenial }: Place): StatedPath | string {
+    if ((text === 'everybody' || text === 'signedIn') && this.associationAt(ends.type, text) === null) {
+      if (text === 'signedIn' && this.#options.subject === null) return needsSubject;
+      // Changes need an entity anyway.
+      const isNarrower = text === 'signedIn' && stated === 'read';
+      return { where: [], isToEverybody: true, ...(isNarrower && { caller: anyPerson({ isOfDenial: isDenial }) }) };
+    }
+    const [, name = '', path = ''] = /^(may[A-Z]\w*)\((.+)\)$/s.exec(text) ?? [];
     const right = inheritedRights.get(name);
-    if (right === undefined) return 'is none of mayRead(PATH), mayUpdate(PATH) and mayDelete(PATH)';
+    if (right === undefined)
+      return name === '' || this.associationAt(ends.type, name) !== null
+        ? this.#toSubject(text, ends, isDenial)
+        : 'is none of mayRead(PATH), mayUpdate(PATH) and mayDelete(PATH)';
     if (isDenial) return 'can only grant: as a denial, it would let another grant take a right away';
     const route = this.#route(path, ends);
-    return typeof route === 'string'
-      ? route
-      : { isFromTarget: false, steps: null, inherits: { ...route, right, path } };
+    return typeof route === 'string' ? route : { where: [], inherits: { ...route, right, path } };
   }
 
   #toSubject(text: string, ends: Ends, isDenial: boolean): StatedPath | string {
     const { declared, subject } = this.#options;
-    if (subject === null)
-      return 'needs to know whom a token stands for: mark one property with @subject, such as handle: String! @subject';
+    if (subject === null) return needsSubject;
     const route = this.#route(text, ends);
     if (typeof route === 'string') return route;
-    const steps = route.associations.map(({ type, single }) => ({ type, single }));
     if (!isOneOf(route.toType, subject.type)) {
-      const advice = isDenial || steps.length === 0 ? '' : `: for all who may read it, write "mayRead(${text})"`;
+      const advice =
+        isDenial || route.associations.length === 0 ? '' : `: for all who may read it, write "mayRead(${text})"`;
       return `leads to a ${entityTypeName(declared, route.toType)}, and tokens stand for a ${entityTypeName(declared, subject.type)}${advice}`;
     }
-    if (isDenial && goesOnAfterList({ steps }))
-      return 'goes on after a list, of which only a part is followed: a denial must miss nobody';
-    return { isFromTarget: route.isFromTarget, steps };
+    const where = route.leadingTo([isClient]);
+    return route.isFromTarget ? { where: [], ofTarget: where } : { where };
   }
 
   #route(text: string, { type, other }: Ends): Route | string {
-    const isFromTarget = other !== null && (text === target || text.startsWith(`${target}.`));
-    const names = (isFromTarget ? text.slice(target.length + 1) : text === 'self' ? '' : text).split('.');
-    const associations: AssociationDeclaration[] = [];
+    const written = [...text.matchAll(stepPattern)];
+    if (written.map(([whole]) => whole).join('') !== text)
+      return 'is not a path, such as club.members or memberships(role: ADMIN).person';
+    const isFromTarget = other !== null && written[0]?.[1] === target;
+    const namesStart = isFromTarget || (written.length === 1 && written[0]?.[1] === 'self');
+    const steps: { readonly association: AssociationDeclaration | undefined; readonly where: Conditions }[] = [];
     let toType = isFromTarget ? other : type;
-    for (const name of names[0] === '' ? [] : names) {
-      const association = this.associationAt(toType, name) ?? this.#inverseAt(toType, name);
+    for (const [nth, [, name = '', conditions]] of written.entries()) {
+      const association =
+        nth === 0 && namesStart ? undefined : (this.associationAt(toType, name) ?? this.#inverseAt(toType, name));
       if (association === null)
         return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}`;
-      associations.push(association);
-      toType = association.toType;
+      toType = association?.toType ?? toType;
+      const where = conditions === undefined ? [] : this.#conditionsOfStep(conditions, toType);
+      if (typeof where === 'string') return `has invalid conditions at ${name}: ${where}`;
+      steps.push({ association, where });
     }
-    if (associations.length > stepsMax) return `has ${associations.length} steps; at most ${stepsMax} are followed`;
-    return { isFromTarget, associations, toType };
+    const leadingTo = (atEnd: Conditions): Conditions =>
+      steps.reduceRight((rest, { association, where }) => {
+        const all = [...rest, ...where];
+        return association === undefined ? all : [associated(association, association.inverse, all)];
+      }, atEnd);
+    const length = stepsIn(leadingTo([]));
+    if (length > ruleStepsMax) return `has ${length} steps; at most ${ruleStepsMax} are followed`;
+    const associations = steps.flatMap(({ association }) => association ?? []);
+    return {
+      isFromTarget,
+      associations,
+      toType,
+      leadingTo,
+      hasConditions: steps.some(({ where }) => where.length > 0),
+    };
+  }
+
+  /** `text`: what stands in the parentheses. Returns an error message if it is invalid. */
+  #conditionsOfStep(text: string, type: string): Conditions | string {
+    const { declared, objects, where } = this.#options;
+    const object = declared.entities.has(type) ? objects.get(entityTypeName(declared, type)) : undefined;
+    if (object === undefined) return 'it leads to several types, which have no conditions in common';
+    try {
+      const value = parseConstValue(`{${text}}`);
+      const fields = value.kind === Kind.OBJECT ? value.fields.map(withOperator) : [];
+      return where.read({ kind: Kind.OBJECT, fields }, object, type);
+    } catch (error) {
+      if (error instanceof GraphError) return error.message;
+      if (error instanceof GraphQLError) return `${error.message} Write them like (role: ADMIN).`;
+      throw error;
+    }
   }
 
   /** `types`: if there are several, the fields of all of them must be the same association. */
@@ -120,4 +178,13 @@ export class RulePaths {
       ? association
       : null;
   }
+}
+
+/** In a step, a value is short for `{ eq: value }`, and a list of values for `{ in: values }`. */
+function withOperator(field: ConstObjectFieldNode): ConstObjectFieldNode {
+  const { value, name } = field;
+  const isFilter = ({ kind }: ConstValueNode): boolean => kind === Kind.OBJECT;
+  if (value.kind === Kind.NULL || (value.kind === Kind.LIST ? value.values : [value]).some(isFilter)) return field;
+  const operator = { ...name, value: value.kind === Kind.LIST ? 'in' : 'eq' };
+  return { ...field, value: { kind: Kind.OBJECT, fields: [{ ...field, name: operator }] } };
 }

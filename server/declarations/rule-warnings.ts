@@ -1,6 +1,7 @@
 /** Finds what the rules of a schema probably do not mean. */
 import type { ASTNode } from 'graphql';
-import { entityRights, isForAll, noRule, type AccessRules } from '#server/graph/rules/access-rules.ts';
+import { isNever, withoutIds } from '#server/graph/rules/logic.ts';
+import { conditionsIn, entityRights, isForAll, noRule, type AccessRules } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { clauseKey } from './digest.ts';
 import { isBuiltIn } from './later-files.ts';
@@ -77,7 +78,7 @@ function warnOfPublicAddress({ types }: AccessRules, options: WarningOptions): v
   const [type, name] = [entityTypeName(declared, person.type), propertyName(property)];
   const isAddress = /mail|phone|address/i.test(name) || (person.key ?? property.name) !== property.name;
   const { grants } = types.get(person.type)?.read ?? noRule;
-  const isPublic = grants === null || grants.some(({ steps, caller }) => steps === null && caller === undefined);
+  const isPublic = grants === null || grants.some((grant) => !isNever(withoutIds(conditionsIn(grant))));
   const field = objects.get(type)?.fields?.find((each) => each.name.value === name);
   if (isAddress && isPublic && field)
     errors.warn(

@@ -2,26 +2,38 @@
 import { buildASTSchema, coerceInputValue, isInputObjectType, isObjectType, Kind, valueFromASTUntyped } from 'graphql';
 import type { ConstValueNode, DocumentNode, GraphQLSchema, ObjectTypeDefinitionNode } from 'graphql';
 import { isDateTime } from '#server/graph/date-time.ts';
-import type { Declarations } from '#server/graph/declarations.ts';
+import { isOneOf, type Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Where } from '#server/graph/query/where.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { namesClient } from '#server/graph/rules/client-conditions.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { filterableIn } from './filterable.ts';
 import { directiveOf } from './type-nodes.ts';
 import { inputsOf } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 
+export const needsSubject =
+  'needs to know whom a token stands for: mark one property with @subject, such as handle: String! @subject';
+
 export class RuleWhere {
   readonly #typeDefs: DocumentNode;
   readonly #declarations: Pick<Declarations, 'entities' | 'associations'>;
+  readonly #subject: SubjectProperty | null;
   /** Undefined: no rule has needed it. Null: it has errors, which others report. */
   #schema: GraphQLSchema | null | undefined;
 
   /** `declarations`: with the stored names. */
-  constructor(typeDefs: DocumentNode, declarations: Pick<Declarations, 'entities' | 'associations'>) {
+  constructor(
+    typeDefs: DocumentNode,
+    declarations: Pick<Declarations, 'entities' | 'associations'>,
+    subject: SubjectProperty | null,
+  ) {
+    this.#subject = subject;
     this.#typeDefs = typeDefs;
     this.#declarations = declarations;
   }
@@ -40,7 +52,7 @@ export class RuleWhere {
       );
     }) as Where;
     const idOf = (): never => {
-      throw invalid('ids differ from one graph to the next: name the entity by a property');
+      throw invalid('ids differ from one graph to the next: name the entity by a property, or the client by isMe');
     };
     const context = { declarations: this.#declarations, schema, idOf, isPaired: () => true, isComputed: () => true };
     const conditions = conditionsOf(filterableIn(context, { type, association: null }), where, sortForm, {
@@ -49,7 +61,20 @@ export class RuleWhere {
     });
     if (conditions.length === 0) throw invalid('it states no condition');
     this.#refuseComputed(schema, type, conditions);
+    this.#refuseOthersAsMe(type, conditions);
     return conditions;
+  }
+
+  /** Such a condition would never hold, and a denial with it would deny nothing. */
+  #refuseOthersAsMe(type: string, where: Conditions): void {
+    for (const each of leafConditions(where)) {
+      if (each.kind === 'associated') this.#refuseOthersAsMe(each.type, each.where);
+      if (!namesClient(each)) continue;
+      if (this.#subject === null) throw invalid(`isMe ${needsSubject}`);
+      if (isOneOf(type, this.#subject.type)) continue;
+      const [found, person] = [type, this.#subject.type].map((name) => entityTypeName(this.#declarations, name));
+      throw invalid(`isMe is at the id of a ${found}, and tokens stand for a ${person}`);
+    }
   }
 
   /** Their values are incomplete while they are backfilled, and follow a change only after its rules were checked. */

@@ -44,6 +44,22 @@ async function batch(client: Pick<Graph, 'mutate'>, ...operations: readonly obje
   return (await change<{ batch: { ids: string[] } }>(client, text, { operations })).batch.ids;
 }
 
+test('check names a list of which earlier releases followed only a part', async () => {
+  const app = storedApp();
+  const schemaWith = (path: string) => `${person()}
+    type Team @entity { isActive: Boolean @index members: [Person!]! @association(type: "has", inverse: "isin") }
+    type Doc @entity @access(read: ["${path}"]) { teams: [Team!]! @association(type: "shownto", inverse: "sees") }`;
+  const schema = schemaWith('teams.members');
+  const graph = await app.restart(schema);
+  const [last, ...teams] = await batch(graph, ...Array.from({ length: 101 }, () => ({ createTeam: {} })));
+  const [id] = await batch(graph, { createDoc: { teams } });
+  expect(await app.check(schema)).toEqual([]);
+  await batch(await app.restart(schema), { updateDoc: { id, teams: { connect: [last] } } });
+  expect(await app.check(schema)).toEqual(['RULE_WIDENED Doc.teams']);
+  await app.restart(schema);
+  expect(await app.check(schemaWith('teams(isActive: true).members'))).toEqual([]);
+});
+
 test('removed properties stay protected over restarts, until they are declared again', async () => {
   const app = storedApp();
   const fields = 'mobile: String @was(name: "phone") @access(read: ["self"]) rank: Int @access(write: []) city: String';

@@ -66,7 +66,12 @@ export function combinedKey(
     return comparable(part, value ?? part.defaultValue);
   });
   const all = [...values, ...ends];
-  return all.includes(null) ? null : hash('sha256', JSON.stringify(all), 'base64url');
+  return all.includes(null) ? null : keyOfValues(all);
+}
+
+/** `values`: those of the properties, and then the ends of the associations. */
+export function keyOfValues(values: readonly JsonValue[]): string {
+  return hash('sha256', JSON.stringify(values), 'base64url');
 }
 
 /** Texts are equal however their accents are typed, and times whatever their offset. */

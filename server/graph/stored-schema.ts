@@ -24,6 +24,7 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from './identifi
 import { formerGuards, guardsOf, withFormerRules, type Guard } from './former-rules.ts';
 import { jsonEqual } from './json.ts';
 import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-inverses.ts';
+import type { UniquePair } from './query/indexed-query.ts';
 
 /** No entry creates this id, clients cannot name it, and no type that begins with `__` can be declared. */
 export const schemaEntityId = 0 as EntityId;
@@ -206,21 +207,41 @@ export type Restrictions = {
   readonly guards: readonly Guard[];
   /** The inverses that rules need and that are not backfilled yet. */
   readonly inverses: readonly AssociationType[];
+  readonly pairs: readonly UniquePair[];
 };
 
 export function restrictionsOf(own: Declarations, stored: StoredSchema): Restrictions {
   const unfinished = inverseBackfills(own, stored.associations).filter(
     ({ key }) => stored.computed.get(key) !== 'done',
   );
-  return { guards: formerGuards(stored.guards, own), inverses: unfinished.map(({ inverse }) => inverse) };
+  return {
+    guards: formerGuards(stored.guards, own),
+    inverses: unfinished.map(({ inverse }) => inverse),
+    pairs: completePairs(own, stored),
+  };
+}
+
+/** A key proves that there is no such entity only if all keys are built, and no two entities share one. */
+function completePairs(own: Declarations, stored: StoredSchema): readonly UniquePair[] {
+  if (own.rules === undefined) return [];
+  return [...combinationsOf(own).values()].flatMap(({ type, space, property, properties, associations }) => {
+    const key = stored.keys.get(space);
+    const isBuilt = key?.property === property && key.change === null && key.checked && key.conflicts.length === 0;
+    const isUnchanged = associations
+      .map((each) => stored.associations.get(each))
+      .every((each) => each?.single === true && each.fromType === type);
+    const isPair = associations.length === 2 && properties.length === 0;
+    return isPair && isBuilt && isUnchanged ? { type, space, associations } : [];
+  });
 }
 
 export function withRestrictions(
   own: Declarations,
-  { guards, inverses }: Restrictions,
+  { guards, inverses, pairs }: Restrictions,
   stored: StoredSchema,
 ): Declarations {
-  return withFormerRules(withoutInverses(own, inverses), guards, associationsInForce(own, stored));
+  const restricted = withFormerRules(withoutInverses(own, inverses), guards, associationsInForce(own, stored));
+  return pairs.length === 0 ? restricted : { ...restricted, pairs };
 }
 
 /** An entity type or an association type, by its stored name. */

@@ -1,5 +1,7 @@
 /** The conditions of a query, as the rows of the tables show whether they hold. Each look-up is by the id of the entity. */
 import { sql, type RawBuilder } from 'kysely';
+import { bound } from '#server/graph/bound.ts';
+import { assert } from '#server/graph/errors.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
 import type {
   AnyIndexedQuery,
@@ -37,6 +39,11 @@ export interface ValueCriterion {
 }
 
 export type AssociatedCriterion = Omit<AssociatedCondition, 'where'> & { readonly criteria: Criteria };
+
+/** A list of up to so many entries is searched even if there is a way back. */
+const shortList = bound(16, { small: 1 });
+/** The most rows in one step of a way back. */
+const wayBackMax = bound(10_000, { small: 4 });
 
 /** The row of an entity on which criteria are checked. */
 export interface EntityRow {
@@ -146,7 +153,8 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
     case 'not':
       return sql`not ${meetsAll(flavour, criterion.criteria, entity, depth)}`;
     case 'associated': {
-      const isMet = (row: EntityRow): Expression => isAssociated(flavour, criterion, row, depth + 1);
+      const search = searchesList(criterion) && criterion.newest === undefined ? fromEitherSide : isAssociated;
+      const isMet = (row: EntityRow): Expression => search(flavour, criterion, row, depth + 1);
       return depth > 0 && searchesList(criterion) ? oncePerEntity(flavour, entity, { isMet, depth }) : isMet(entity);
     }
   }
@@ -171,11 +179,84 @@ function oncePerEntity(
     return sql`coalesce(recall(${search}, ${id}), remember(${search}, ${id}, ${isMet(entity)}))`;
   }
   if (!among) return isMet(entity);
-  // MySQL remembers no results of subqueries, but it computes a derived table with a limit only once.
   const owner = sql.raw(`r${depth}`);
-  const matches = sql`select ${owner}.id from (${among}) as ${owner}
-    where ${isMet({ id: sql`${owner}.id`, list: null })} limit ${Number.MAX_SAFE_INTEGER}`;
-  return isAny(sql`(${matches}) as m`, [sql`m.id = ${id}`]);
+  const matches = sql`select ${owner}.id from (${among}) as ${owner} where ${isMet({ id: sql`${owner}.id`, list: null })}`;
+  return isAmong(flavour, id, matches);
+}
+
+/** `ids`: a select that refers to no outer row. It runs once for the whole statement. */
+function isAmong(flavour: Flavour, id: Expression, ids: Expression): Expression {
+  if (flavour === 'sqlite') return sql`${id} in (${ids})`;
+  // MySQL remembers no results of subqueries, but it computes a derived table with a limit only once.
+  return isAny(sql`(${ids} limit ${Number.MAX_SAFE_INTEGER}) as m`, [sql`m.id = ${id}`]);
+}
+
+/** A group may have 50,000 memberships, and the client three. So a long list is not searched if a short way leads back from the named entities. */
+function fromEitherSide(flavour: Flavour, criterion: AssociatedCriterion, row: EntityRow, depth: number): Expression {
+  const forwards = isAssociated(flavour, criterion, row, depth);
+  if (!hasWayBack(criterion)) return forwards;
+  const { ids, isShort } = wayBack(flavour, criterion, depth);
+  const isLong = sql`(select 1 from association as n where n.from_id = ${row.id} and n.type = ${criterion.association}
+    limit 1 offset ${shortList}) is not null`;
+  return sql`(case when ${isLong} and ${isShort} then ${isAmong(flavour, row.id, ids)} else ${forwards} end)`;
+}
+
+interface WayBack {
+  /** Selects the entities that meet the criterion. For `any`, it may select more. */
+  readonly ids: Expression;
+  /** The same without any checks, and cut after `wayBackMax` rows. */
+  readonly rows: Expression;
+  /** Whether no step was cut. */
+  readonly isShort: Expression;
+}
+
+/** As for conditions (`way-back.ts`). */
+function hasWayBack(criterion: Criterion): boolean {
+  if (criterion.kind === 'any') return criterion.of.length > 0 && criterion.of.every((each) => each.some(hasWayBack));
+  if (criterion.kind !== 'associated') return criterion.kind === 'ids';
+  return criterion.inverse !== null && criterion.criteria.some(hasWayBack);
+}
+
+function startOfWayBack(criteria: Criteria): Criterion {
+  const start = criteria.find(({ kind }) => kind === 'ids') ?? criteria.find(hasWayBack);
+  assert(start !== undefined, 'the criteria have a way back');
+  return start;
+}
+
+function wayBack(flavour: Flavour, criterion: Criterion, depth: number): WayBack {
+  if (criterion.kind === 'any') {
+    const ways = criterion.of.map((each) => wayBack(flavour, startOfWayBack(each), depth));
+    const all = (part: 'ids' | 'rows') =>
+      sql.join(
+        ways.map((way) => sql`select u.id from (${way[part]}) as u`),
+        sql` union `,
+      );
+    return {
+      ids: all('ids'),
+      rows: all('rows'),
+      isShort: sql.join(
+        ways.map(({ isShort }) => isShort),
+        sql` and `,
+      ),
+    };
+  }
+  if (criterion.kind !== 'associated') {
+    const ids = sql`select i.id from entity as i where ${meets(flavour, criterion, { id: sql`i.id`, list: null })}`;
+    return { ids, rows: ids, isShort: sql`1 = 1` };
+  }
+  const start = startOfWayBack(criterion.criteria);
+  const before = wayBack(flavour, start, depth + 1);
+  const edge = sql.raw(`b${depth}`);
+  const edgesFrom = (ends: Expression): Expression => sql`${edge}.to_id as id from (${ends}) as f
+    ${joinInOrder(flavour)} association as ${edge} on ${edge}.from_id = f.id and ${edge}.type = ${criterion.inverse}`;
+  const rest = criterion.criteria.filter((each) => each !== start || each.kind === 'any');
+  const owner = { id: sql`${edge}.to_id`, list: null, end: sql`${edge}.from_id` };
+  const rows = sql`select ${edgesFrom(before.rows)} limit ${wayBackMax + 1}`;
+  return {
+    ids: sql`select distinct ${edgesFrom(before.ids)} where ${isAssociated(flavour, { ...criterion, criteria: rest }, owner, depth)}`,
+    rows,
+    isShort: sql`${before.isShort} and (select count(*) from (${rows}) as found) <= ${wayBackMax}`,
+  };
 }
 
 /** The key of the index that has the pieces of long texts (`piecesOf`). `order`: the key by which these texts are sorted. */
@@ -197,10 +278,11 @@ function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Express
   return isAny(sql`${table} as o`, [...isPiece(sql`o`), sql`instr(${both}, ${sought}) > 0`]);
 }
 
+/** `end`: the association must lead to this entity. */
 function isAssociated(
   flavour: Flavour,
   { association, inverse, criteria, newest }: AssociatedCriterion,
-  { id, among }: EntityRow,
+  { id, among, end }: EntityRow & { readonly end?: Expression },
   depth: number,
 ): Expression {
   const edge = sql.raw(`a${depth}`);
@@ -214,11 +296,12 @@ function isAssociated(
   // An edge without an inverse outlives the entity to which it leads.
   const isThere = inverse === null ? [isAny(sql`entity as o`, [sql`o.id = ${other.id}`])] : [];
   const isListed = (row: Expression): Expression => sql`${row}.from_id = ${id} and ${row}.type = ${association}`;
-  const checks = [...isThere, meetsAll(flavour, criteria, other, depth)];
+  const checks = [...(end ? [sql`${other.id} = ${end}`] : []), ...isThere, meetsAll(flavour, criteria, other, depth)];
   if (newest === undefined) return isAny(sql`association as ${edge}`, [isListed(edge), ...checks]);
   if (newest === 1)
     return sql`(select case when ${sql.join(checks, sql` and `)} then 1 end from association as ${edge}
       where ${isListed(edge)} ${newestFirst(edge)} limit 1) is not null`;
+  // For mixed nodes of 0.5.0, whose rules follow only a part of a list.
   // In MariaDB, a derived table cannot refer to the outer row. So the list is read up to a match, or to the first edge that is too old.
   const isTooOld = sql`${other.id} = (select n.to_id from association as n where ${isListed(sql`n`)}
     ${newestFirst(sql`n`)} limit 1 offset ${newest})`;
@@ -229,6 +312,11 @@ function isAssociated(
 /** The order of the index. Without `from_id` MySQL would sort the whole list, and with `type` MariaDB would. */
 function newestFirst(edge: Expression): Expression {
   return sql`order by ${edge}.from_id, ${edge}.time desc, ${edge}.to_id desc`;
+}
+
+/** A join whose left side the database must read first. */
+export function joinInOrder(flavour: Flavour): Expression {
+  return flavour === 'sqlite' ? sql`cross join` : sql`straight_join`;
 }
 
 function isAny(rows: Expression, conditions: readonly Expression[]): Expression {
@@ -275,9 +363,9 @@ const comparisons = { '<': sql`<`, '<=': sql`<=`, '>': sql`>`, '>=': sql`>=` } a
 
 function inRange(value: Expression, { operator, values }: IndexCondition): Expression {
   if (operator === '=') return sql`${value} in (${sql.join(values)})`;
-  const [bound = ''] = values;
+  const [limit = ''] = values;
   // Its first character only says that there is a value. What follows its letters is encoded otherwise.
   return operator === 'contains'
-    ? sql`instr(substr(${value}, 2), ${bound}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`
-    : sql`${value} ${comparisons[operator]} ${bound}`;
+    ? sql`instr(substr(${value}, 2), ${limit}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`
+    : sql`${value} ${comparisons[operator]} ${limit}`;
 }

@@ -15,9 +15,9 @@ import {
 import { partBeginning, queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
-import { meets, type Expression } from './criteria.ts';
+import { joinInOrder, meets, type Expression } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
-import { fewEntities, joinInOrder, startCounts, type FewEntities } from './index-branches.ts';
+import { fewEntities, startCounts, type FewEntities } from './index-branches.ts';
 import { planOf } from './index-starts.ts';
 import type { EntitySearch } from './schema-indexes.ts';
 import type { Flavour, Tables } from './tables.ts';

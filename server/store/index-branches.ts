@@ -16,7 +16,18 @@ import type {
 } from '#server/graph/query/indexed-query.ts';
 import { absentValue, edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
 import { branchOf, columns } from './branch-templates.ts';
-import { criteriaOf, edgeOf, isOn, isRange, listMembership, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import {
+  criteriaOf,
+  edgeOf,
+  isOn,
+  isRange,
+  listMembership,
+  meets,
+  rowOf,
+  entityRowOf,
+  tableOf,
+  joinInOrder,
+} from './criteria.ts';
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewest, idsOf, isUnindexed, planOf } from './index-starts.ts';
@@ -217,11 +228,6 @@ function groupedRows({ flavour, indexes }: ReadTarget, query: GroupsQuery, count
       ? sql`select ${sql.join(columns({ n1: 'v.id' }))} from (${ids}) as v limit 1 offset ${checkedMax}`
       : null,
   };
-}
-
-/** A join whose left side the database must read first. */
-export function joinInOrder(flavour: Flavour): Expression {
-  return flavour === 'sqlite' ? sql`cross join` : sql`straight_join`;
 }
 
 /** The number that `indexValue` has turned into a text. */

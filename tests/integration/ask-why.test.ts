@@ -99,13 +99,11 @@ test('the reason names what decides beside the grants', async () => {
   expect(await tryAs('bob', { deleteNote: { id: note } })).toBe('FORBIDDEN');
 });
 
-test('a path that is cut says so', async () => {
+test('in a long list, the entry that leads to the person is named', async () => {
   const { why, write, writeMany, cyd, note } = await startClub();
   const connect = await writeMany(101, (nth) => ({ createClub: { name: `c${nth}`, members: nth === 0 ? [cyd] : [] } }));
   await write({ updateNote: { id: note, guests: { connect } } });
-  expect(await why('cyd', 'read')).toMatch(
-    /only the newest 100 entries of guests are followed\n +members leads nowhere/,
-  );
+  expect(await why('cyd', 'read')).toMatch(/guests leads to Club "c0"\n +members leads to Person "cyd"/);
 });
 
 test('a deletion under way is named where it takes a right', async () => {

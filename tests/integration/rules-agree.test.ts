@@ -53,7 +53,7 @@ describe.each([
     });
   });
 
-  test('a path follows the newest 100 entries of each list', async () => {
+  test('a path follows all entries of each list', async () => {
     const { graph, people, write, writeMany } = await startWithRules(
       `
     type Team @entity { members: [Person!]! @association(type: "has", inverse: "isin") }
@@ -67,9 +67,9 @@ describe.each([
       const teams = await writeMany(length, (nth) => ({ createTeam: nth === 0 ? { members } : {} }));
       firms.push(...(await write({ createFirm: { teams } })));
     }
-    const [doc] = await write({ createDoc: { price: 7, firms } });
-    const answers = ['ada', 'bob', 'cyd'].map((name) => graph.as(name).query(docQuery(doc)));
-    expect(await Promise.all(answers)).toEqual([seen, seen, hidden]);
+    const [doc] = await write({ createDoc: { price: 7, firms } }, { createTeam: { members: await people('dan') } });
+    const answers = ['ada', 'bob', 'cyd', 'dan'].map((name) => graph.as(name).query(docQuery(doc)));
+    expect(await Promise.all(answers)).toEqual([seen, seen, seen, hidden]);
   });
 
   test.each([

@@ -4,7 +4,7 @@ import { dependencyOnKey, type Dependency, type OnDependency } from '#server/gra
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
-import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, UniquePair } from '#server/graph/query/indexed-query.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
@@ -140,6 +140,13 @@ export class IndexRead implements ScannedGraph {
     const prefix = this.graph.view.list(from, type, length);
     const edges = Math.min(length, prefix?.edges.length ?? 0);
     return this.#read({ kind: 'list', from, type, length }, prefix, 1 + edges / 2);
+  }
+
+  holdersOf({ space }: UniquePair, key: string): readonly EntityId[] | undefined {
+    if (this.reason !== null) return undefined;
+    const id = this.#read({ kind: 'unique', type: space, key }, this.graph.view.unique(space, key), 2);
+    if (id === undefined) return undefined;
+    return id === null ? [] : [id];
   }
 
   askDatabase(): Truth {

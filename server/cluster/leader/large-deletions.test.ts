@@ -1,6 +1,7 @@
 // Goal: every marked entity is deleted in the end, whichever node leads and however many there are. Method: a database that knows marks
 // which this node has never seen, and that gets commits late.
 import { describe, expect, test } from 'vitest';
+import { isClient } from '#server/graph/rules/client-conditions.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { emptyStoredSchema } from '#server/graph/stored-schema.ts';
@@ -188,7 +189,14 @@ describe('a new leader', () => {
     ['whose key was left behind', 0, 4_096 as EntityId],
   ])('tells the rules about deletions %s, until the last one has ended', async (_, count, id) => {
     const bench = new Bench(count);
-    const denials = [{ text: 'friends', isFromTarget: false, steps: [{ type: 'friend', single: false }], where: [] }];
+    const denials = [
+      {
+        text: 'friends',
+        where: [
+          { kind: 'associated', association: 'friend', inverse: 'friend', type: 'User', where: [isClient] } as const,
+        ],
+      },
+    ];
     const lists = new Map([['User', new Map([['home', { grants: null, denials }]])]]);
     const rules = { subject: null, types: new Map(), properties: new Map(), associations: new Map(), lists };
     bench.schema.declarations = { ...socialDeclarations, rules };

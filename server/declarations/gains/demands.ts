@@ -4,7 +4,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { noRule, type Clause, type EntityRight, type Rule } from '#server/graph/rules/access-rules.ts';
 import { callersOf } from '#server/graph/rules/callers.ts';
-import { clientParameter } from '#server/graph/rules/compiled-rules.ts';
+import { clientParameter } from '#server/graph/query/id-parameters.ts';
 import { inParts } from '#server/graph/rules/read-rights.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { holds, reversed, type Edge, type Sketch, type Thing, type Time, type Value } from './sketch.ts';

@@ -17,7 +17,7 @@ interface RulesInForceOptions {
 export class RulesInForce {
   readonly #options: RulesInForceOptions;
   #stored: StoredSchema | null = null;
-  #restrictions: Restrictions = { guards: [], inverses: [] };
+  #restrictions: Restrictions = { guards: [], inverses: [], pairs: [] };
   #declarations: Declarations;
 
   constructor(options: RulesInForceOptions) {

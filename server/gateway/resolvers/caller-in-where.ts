@@ -1,8 +1,10 @@
 /** Lets `where` name the caller with `isMe`. Their entity may have to be loaded, so it is put into the conditions before a resolver reads them. */
 import type { Entity } from '#server/graph/entity.ts';
-import type { AssociationType } from '#server/graph/identifiers.ts';
+import { declaredAssociation, type AssociationDeclaration } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
-import { IsCaller, type Where } from '#server/graph/query/where.ts';
+import { isClient } from '#server/graph/rules/client-conditions.ts';
+import { associated, IsCaller, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { oncePerRun } from '../context/once-per-run.ts';
 import type { OperationContext } from '../context/operation-context.ts';
@@ -15,14 +17,15 @@ interface Arguments {
 
 /** For the resolver of a field with the argument `where`. */
 export function knowingCaller(resolver: Resolver): Resolver {
-  const isListed = resolver.listsPeople === undefined ? null : leadingToCaller(resolver.listsPeople);
+  const { listsPeople } = resolver;
   const personal: Resolver = (parent, args: Arguments, context, info) =>
     andThen(forClient(args, context, context.client), (own) => resolver(parent, own, context, info));
   return withTraits(resolver, (parent: Entity, args: Arguments, context, info) => {
     if (!args.where || !isAboutCaller(args.where, context)) return resolver(parent, args, context, info);
-    const ofOthers = isListed !== null && context.isRecording && forUnlisted(args, context);
+    const ofOthers = listsPeople !== undefined && context.isRecording && forUnlisted(args, context);
     if (!ofOthers) return personal(parent, args, context, info);
     // "Liked by me" is the same for all who are not in the list. Asked as a rule, that becomes a decision which others can repeat.
+    const isListed = leadingToCaller(declaredAssociation(context.declarations, listsPeople));
     return andThen(context.allows(isListed, parent.id), (yes) =>
       yes ? personal(parent, args, context, info) : resolver(parent, ofOthers, context, info),
     );
@@ -30,10 +33,10 @@ export function knowingCaller(resolver: Resolver): Resolver {
 }
 
 /** Holds as long as the association exists, also during a deletion. */
-function leadingToCaller(type: AssociationType): Rule {
-  const grant = { text: type, isFromTarget: false, steps: [{ type, single: false }], where: [] };
+const leadingToCaller = oncePer((list: AssociationDeclaration): Rule => {
+  const grant = { text: list.type, where: [associated(list, list.inverse, [isClient])] };
   return { grants: [grant], denials: [], isAdapted: true };
-}
+});
 
 /** The arguments for a caller who is not in the list. False: they say more about the caller than `id: { isMe }`. */
 const forUnlisted = oncePerRun(

@@ -1,11 +1,12 @@
 import { bound } from '#server/graph/bound.ts';
 import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { boundIds } from '#server/graph/query/id-parameters.ts';
+import { boundIds, clientParameter } from '#server/graph/query/id-parameters.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
-import { clientParameter, shortenedRule, variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { shortenedRule, variantsOf } from '#server/graph/rules/compiled-rules.ts';
 import type { CompiledRule, LastStep, LeadingToClient } from '#server/graph/rules/compiled-rules.ts';
-import { RuleConditions, type Situation } from '#server/graph/rules/rule-conditions.ts';
+import type { Situation } from '#server/graph/rules/clause-conditions.ts';
+import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { ScannedReader, type RuleReader } from './scanned-reader.ts';
 import type { SchemaHistory } from './schema-history.ts';
@@ -82,9 +83,9 @@ export class ClientRules {
   }
 
   /** Finds the entities that lead to the client, if its own list shows them all and they are few. */
-  #readEnds({ denial, type, parameter }: LastStep): MaybePromise<void> {
+  #readEnds({ clause, type, parameter }: LastStep): MaybePromise<void> {
     const { subject } = this.#situation;
-    if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(denial)) return;
+    if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(clause)) return;
     const inverse = this.#wayBack(type);
     if (inverse === null) return;
     return andThen(this.#options.reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {

@@ -90,10 +90,7 @@ export class OwnRights {
     const isStatedBack = !rules.associations.has(association) && inverse !== null;
     const { grants, denials } = rules.associations.get(isStatedBack ? inverse.type : association)?.[act] ?? noRule;
     // All other clauses depend on the other end.
-    const isAboutThis = ({ isFromTarget, steps, where, provisos = [] }: Clause): boolean =>
-      provisos.every(({ isAtTarget }) => isAtTarget === isStatedBack) &&
-      (steps === null || isFromTarget === isStatedBack) &&
-      (where.length === 0 || !isStatedBack);
+    const isAboutThis = ({ where, ofTarget = [] }: Clause): boolean => (isStatedBack ? where : ofTarget).length === 0;
     const rule = { grants: grants?.every(isAboutThis) === true ? grants : null, denials: denials.filter(isAboutThis) };
     if (grants !== null) return this.#allows(rule, from.id);
     const ends = owningEnds(declaration, inverse);

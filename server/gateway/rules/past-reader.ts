@@ -1,4 +1,5 @@
 import { withChanges, type CacheKey, type ListPrefix } from '#server/graph/cache-key.ts';
+import { isCombinationSpace } from '#server/graph/combinations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
@@ -17,6 +18,9 @@ export function falseIfUnknown(error: unknown): false {
   if (error instanceof PastUnknown) return false;
   throw error;
 }
+
+/** Stands for the entity that had a key before it changed. The log does not name it. */
+export const unknownHolder = 0 as EntityId;
 
 const longAgo = 0 as TimeMs;
 const lost = { properties: lostProperties, version: 0 as LogIndex };
@@ -63,7 +67,8 @@ export class PastReader extends Reader {
     return andThen(super.unique(type, key), (id) => {
       const [next] = this.#effectsOn({ kind: 'unique', type, key });
       if (next === undefined) return id;
-      return next.kind === 'key-put' ? null : (0 as EntityId);
+      // The key of a combination may pass from one entity to another in one effect.
+      return next.kind === 'key-put' && !isCombinationSpace(type) ? null : unknownHolder;
     });
   }
 

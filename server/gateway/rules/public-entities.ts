@@ -4,6 +4,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { noCallers } from '#server/graph/rules/callers.ts';
+import { excludesSomebody } from '#server/graph/rules/compiled-rules.ts';
 import { isNever } from '#server/graph/rules/logic.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { orElse, type MaybePromise } from '../context/maybe-promise.ts';
@@ -26,9 +27,8 @@ export class PublicEntities {
       isPaired: (type) => history.isPaired(type),
     });
     this.#scanned = new ScannedReader(reader, declarations);
-    // A proviso may deny to a person what visitors get.
     this.#conditionsOf = oncePer(({ grants }: Rule) =>
-      grants === null ? [] : ofVisitor.ofAny(grants.filter(({ provisos }) => !provisos?.length)),
+      grants === null ? [] : ofVisitor.ofAny(grants.filter((grant) => !excludesSomebody(grant))),
     );
   }
 

@@ -1,6 +1,7 @@
 import type { Declarations } from '#server/graph/declarations.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '#server/graph/rules/callers.ts';
+import { leadsToClient } from '#server/graph/rules/client-conditions.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
@@ -86,7 +87,8 @@ export class ReadAuthorizer {
     const { grants } = this.#rights.ruleOf(types);
     if (!this.#options.declarations.entities.has(types) || grants === null) return true;
     return (
-      grants.some(({ steps }) => steps === null) || (grants.length > 0 && andThen(this.subject(), (id) => id !== null))
+      grants.some(({ where }) => !where.some(leadsToClient)) ||
+      (grants.length > 0 && andThen(this.subject(), (id) => id !== null))
     );
   }
 

@@ -3,7 +3,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
+import type { AssociatedCondition, Conditions, UniquePair } from '#server/graph/query/indexed-query.ts';
 import { Scan, tooManyAssociated, type ScannedGraph, type ScanOptions, type Truth } from '#server/graph/query/scan.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
@@ -11,6 +11,7 @@ import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-p
 import type { GraphReader, Reader } from '../context/reader.ts';
 import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
+import { unknownHolder } from './past-reader.ts';
 import { boundConditions } from '#server/graph/query/id-parameters.ts';
 
 /** Reads the whole graph, including hidden entities. */
@@ -99,6 +100,13 @@ export class ScannedReader implements ScannedGraph {
 
   unique(type: EntityType, key: string): EntityId | null | undefined {
     return this.#lookedUp(this.#reader.unique(type, key));
+  }
+
+  holdersOf({ space }: UniquePair, key: string): readonly EntityId[] | null | undefined {
+    const id = this.unique(space, key);
+    if (id === null) return [];
+    if (id === unknownHolder) return null;
+    return id === undefined ? undefined : [id];
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {

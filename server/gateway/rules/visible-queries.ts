@@ -9,7 +9,7 @@ import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { followsAssociation, isNever, never, not } from '#server/graph/rules/logic.ts';
+import { followsAssociation, isNever, never, not, withoutIds } from '#server/graph/rules/logic.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { Authorizer } from './read-authorizer.ts';
@@ -83,7 +83,7 @@ export class VisibleQueries {
     const { within } = query;
     if (within !== null && (yield* waitFor(this.#reader.count(within.from, within.association))) <= shortList)
       return yield* this.#ask(query, where, [...others, ...conditions.ofRule(rule)]);
-    const isException = ({ steps, isOfDeletion = false }: Clause): boolean => steps !== null || isOfDeletion;
+    const isException = (clause: Clause): boolean => clause.isOfDeletion === true || isNever(withoutIds(clause.where));
     const split = (clauses: readonly Clause[]) => ({
       toAll: conditions.ofAny(clauses.filter((each) => !isException(each))),
       toClient: conditions.ofAny(clauses.filter(isException)),

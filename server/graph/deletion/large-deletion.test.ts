@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EntityId, LogIndex } from '../identifiers.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
-import { followedMax } from '../rules/access-rules.ts';
 import { checkGraph } from '../testing/check-graph.ts';
 import { socialDeclarations } from '../testing/social-declarations.ts';
 import { change, cut, join, remove, SocialGraph } from '../testing/social-graph.ts';
@@ -110,22 +109,4 @@ test('a step of full size takes about 330 edges', () => {
   const first = graph.deletionStep(star);
   expect([first.finished, first.effects.length > 950, first.effects.length <= 1000]).toEqual([false, true, true]);
   expect(graph.deletionStep(star).finished).toBe(true);
-});
-
-test('older entries never move up to where the path of a rule follows them', () => {
-  const step = { type: 'follows', single: false };
-  const rule = { grants: [{ text: '', isFromTarget: false, steps: [step, step], where: [] }], denials: [] };
-  const types = new Map([['User', { read: rule, create: rule, update: rule, delete: rule }]]);
-  const rules = { subject: null, types, properties: new Map(), associations: new Map(), lists: new Map() };
-  const graph = new SocialGraph({ ...socialDeclarations, rules });
-  const fan = graph.user('fan');
-  for (let nth = 0; nth < 333; nth++) graph.run(join(fan, 'follows', graph.user(`star${nth}`)));
-  const followed = () =>
-    graph.replayed
-      .list(fan, 'follows', followedMax)
-      .edges.slice(0, followedMax)
-      .map(({ to }) => to);
-  const before = followed();
-  graph.run(remove(fan));
-  while (!graph.deletionStep(fan, 100).finished) expect(before).toEqual(expect.arrayContaining(followed()));
 });

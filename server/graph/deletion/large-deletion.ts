@@ -24,7 +24,6 @@ import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
 import { afterCommand } from '../evaluation/graph-module.ts';
 import { heldKeys } from '../evaluation/unique-keys.ts';
 import { textReferences } from '../long-texts.ts';
-import { newestFollowed } from '../rules/during-deletion.ts';
 
 /** How many dependents one step looks at. */
 const dependentsPerStepMax = bound(100, { small: 2 });
@@ -96,7 +95,7 @@ function removeNextEdges(draft: GraphDraft, entity: Entity, size: StepSize): boo
     // of edges.
     const effectsPerEdge = 1 + 2 * inverseTypes(declaration).length;
     const fitting = Math.max(0, Math.floor((effectsMax - draft.effectsCount - 2) / effectsPerEdge));
-    const length = Math.min(count, fitting, edgesMax, listLengthMax - newestFollowed(draft.declarations, declaration));
+    const length = Math.min(count, fitting, edgesMax, listLengthMax - Number(declaration.single));
     if (length === 0) return true;
     draft.removeEdges(entity.id, declaration, nextToRemove(draft, entity.id, declaration, length));
     if (length < count) return true;
@@ -105,8 +104,8 @@ function removeNextEdges(draft: GraphDraft, entity: Entity, size: StepSize): boo
 }
 
 /**
- * The other ends of the next edges that a list loses. Usually these are the newest. But if rules follow only the newest
- * entries, those go last: older ones would move up, and grant rights that they never had.
+ * The other ends of the next edges that a list loses. Usually these are the newest. But of a single association that was a
+ * list, the newest goes last: older ones would move up, and grant rights that they never had.
  */
 function nextToRemove(
   draft: GraphDraft,
@@ -114,7 +113,7 @@ function nextToRemove(
   association: AssociationDeclaration,
   length: number,
 ): readonly EntityId[] {
-  const spared = newestFollowed(draft.declarations, association);
+  const spared = Number(association.single);
   const read = Math.min(length + spared, draft.count(from, association.type));
   const ends = draft
     .list(from, association.type, read)

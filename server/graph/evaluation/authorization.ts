@@ -8,6 +8,7 @@ import { declaredAssociation, declaredInverse, owningEnds, type PropertyDeclarat
 import { clausesOf, explained, isOpen, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
 import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
+import { excludesSomebody } from '../rules/compiled-rules.ts';
 import type { Entity, JsonValue } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
@@ -346,17 +347,18 @@ export class CommandAuthorization {
     const { from, to } = edge;
     // The evaluation refuses with NOT_FOUND.
     if ((this.#isHidden(from) || this.#isHidden(to)) && edge.mayBeHidden !== true) return;
-    const isLater = ({ steps, isFromTarget, where, caller, provisos = [] }: Clause): boolean =>
-      provisos.some(({ isAtTarget }) => !this.#hadSubject || typeof (isAtTarget ? to : from) !== 'number') ||
-      (caller !== undefined && !this.#hadSubject) ||
-      (steps !== null && typeof (isFromTarget ? to : from) !== 'number') ||
-      (where.length > 0 && typeof from !== 'number');
-    const isNow = (clause: Clause): boolean => !isLater(clause);
+    const isAboutNew = ({ where, ofTarget = [] }: Clause): boolean =>
+      (where.length > 0 && typeof from !== 'number') || (ofTarget.length > 0 && typeof to !== 'number');
+    // A person who signs up with this command is new too.
+    const isDeniedLater = (denial: Clause): boolean => isAboutNew(denial) || !this.#hadSubject;
+    const isGrantedLater = (grant: Clause): boolean =>
+      isAboutNew(grant) || (!this.#hadSubject && excludesSomebody(grant));
     const allows = (rule: Rule) => this.#allows(rule, existing(from), existing(to)) !== false;
-    const isGranted = grants === null || allows({ grants: grants.filter(isNow), denials: [] });
-    const later = { grants: isGranted ? null : grants.filter(isLater), denials: denials.filter(isLater) };
-    const isDenied =
-      denials.some(isNow) && this.#subject !== null && !allows({ grants: null, denials: denials.filter(isNow) });
+    const isGranted =
+      grants === null || allows({ grants: grants.filter((each) => !isGrantedLater(each)), denials: [] });
+    const later = { grants: isGranted ? null : grants.filter(isGrantedLater), denials: denials.filter(isDeniedLater) };
+    const now = denials.filter((each) => !isDeniedLater(each));
+    const isDenied = now.length > 0 && !allows({ grants: null, denials: now });
     if (isDenied || later.grants?.length === 0) this.#refuseEdge(edge);
     else if (!isOpen(later)) named.later.push({ edge, rule: later });
   }

@@ -1,11 +1,14 @@
+import { bound } from '../bound.ts';
 import type { CacheKey } from '../cache-key.ts';
 import type { Declarations } from '../declarations.ts';
 import type { EntityId } from '../identifiers.ts';
-import type { AssociatedCondition } from '../query/indexed-query.ts';
+import type { AssociatedCondition, UniquePair } from '../query/indexed-query.ts';
 import { Scan, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '../rules/callers.ts';
 import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
 import { RuleConditions } from '../rules/rule-conditions.ts';
+import { changedBy } from './combination-keys.ts';
+import type { GraphDraft } from './graph-draft.ts';
 import type { GraphOverlay } from './graph-overlay.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 
@@ -15,17 +18,23 @@ export interface Budget {
   readonly exceeded: () => Error;
 }
 
+/** In a command with more effects, searching them costs more than a key saves. */
+const searchedEffectsMax = bound(200, { small: 20 });
+
 /** The graph on which the leader checks conditions and rules. It counts what is read, and notes what the view lacks. */
 export class CheckedGraph implements GraphView, ScannedGraph {
   readonly declarations: Declarations;
   readonly scan: Scan;
   readonly #view: GraphOverlay;
   readonly #budget: Budget;
+  readonly #draft: GraphDraft | null;
   readonly #missing: CacheKey[] = [];
   readonly #searched = new SearchResults();
   #reads = 0;
 
-  constructor(view: GraphOverlay, declarations: Declarations, budget: Budget) {
+  /** `draft`: that of the command which is being evaluated. Without it, no key of a combination is used. */
+  constructor(view: GraphOverlay, declarations: Declarations, budget: Budget, draft: GraphDraft | null = null) {
+    this.#draft = draft;
     this.declarations = declarations;
     this.scan = new Scan(declarations, this);
     this.#view = view;
@@ -81,6 +90,16 @@ export class CheckedGraph implements GraphView, ScannedGraph {
     // The changes in flight may have shortened the list that is loaded.
     return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
   };
+
+  /** The keys of combinations change only at the end of a command. So each entity that it has changed may have the pair too. */
+  holdersOf(pair: UniquePair, key: string): readonly EntityId[] | null | undefined {
+    const effects = this.#draft?.effectsOfCommand(searchedEffectsMax);
+    if (!effects) return null;
+    const holder = this.unique(pair.space, key);
+    if (holder === undefined) return undefined;
+    const changed = effects.map((effect) => changedBy(effect, pair));
+    return [...new Set([holder, ...changed])].filter((id) => id !== null);
+  }
 
   once(condition: AssociatedCondition, part: string, search: () => Truth): Truth {
     return this.#searched.once(condition, part, search);

@@ -110,6 +110,12 @@ export class GraphDraft {
     return this.view.hasCreated(id) || this.#below?.isNew(id) === true;
   }
 
+  /** The effects of the whole command so far, also those of earlier calls of its function. Null: there are more than `countMax`. */
+  effectsOfCommand(countMax: number): readonly Effect[] | null {
+    if (this.#effectsBelow + this.effectsCount > countMax) return null;
+    return [...(this.#below?.effectsOfCommand(Infinity) ?? []), ...this.#effects];
+  }
+
   /** The graph without the effects of this draft. It knows that the new entities are absent. */
   viewBefore(): GraphOverlay {
     const before = new GraphOverlay(this.#base);

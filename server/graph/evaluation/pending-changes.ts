@@ -2,12 +2,12 @@ import { withChanges, type ListPrefix } from '../cache-key.ts';
 import { declaredAssociation, inverseTypes } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import type { AssociatedCondition } from '../query/indexed-query.ts';
+import type { AssociatedCondition, UniquePair } from '../query/indexed-query.ts';
 import type { ScannedGraph, Truth } from '../query/scan.ts';
-import { SearchResults } from './checked-graph.ts';
+import { SearchResults, type CheckedGraph } from './checked-graph.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import type { EdgeName } from './graph-overlay.ts';
-import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
+import { KeysMissing, readEach } from './graph-view.ts';
 
 /** A change whose right is checked after the command: a new or changed entity, or an association with its own rule. */
 export type Change = EntityId | symbol;
@@ -57,12 +57,12 @@ export function bothDirections({ declarations }: GraphDraft, edge: PendingEdge):
 
 /** The graph after a command, as if some of its changes had not been made. */
 export class GraphWithout implements ScannedGraph {
-  readonly #after: GraphView;
+  readonly #after: CheckedGraph;
   readonly #pending: PendingChanges;
   readonly #leftOut: ReadonlySet<Change>;
   readonly #searched = new SearchResults();
 
-  constructor(after: GraphView, pending: PendingChanges, leftOut: ReadonlySet<Change>) {
+  constructor(after: CheckedGraph, pending: PendingChanges, leftOut: ReadonlySet<Change>) {
     this.#after = after;
     this.#pending = pending;
     this.#leftOut = leftOut;
@@ -78,14 +78,9 @@ export class GraphWithout implements ScannedGraph {
     return former && this.#isLeftOut(former) ? this.#restored(former) : this.#after.association(from, type, to);
   }
 
-  count(from: EntityId, type: AssociationType): number | undefined {
-    let count = this.#after.count(from, type);
-    for (const [to, before] of this.#undone(from, type)) {
-      const after = this.#after.association(from, type, to);
-      if (count === undefined || after === undefined) return undefined;
-      count += Number(before !== null) - Number(after !== null);
-    }
-    return count;
+  /** These include all entities that the command has changed, so also those that are left out. */
+  holdersOf(pair: UniquePair, key: string): readonly EntityId[] | null | undefined {
+    return this.#after.holdersOf(pair, key);
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {

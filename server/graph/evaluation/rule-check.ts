@@ -1,11 +1,12 @@
 import type { DeletionScope } from '../deletion/doomed.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
+import { clientParameter } from '../query/id-parameters.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { Scan, some, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { isOpen, type Clause, type Rule } from '../rules/access-rules.ts';
 import { callersOf, type MetCallers } from '../rules/callers.ts';
-import { clientParameter, variantsOf } from '../rules/compiled-rules.ts';
+import { variantsOf } from '../rules/compiled-rules.ts';
 import { isNever, never, not } from '../rules/logic.ts';
 import { inParts, rightsOf, type EdgeClause } from '../rules/read-rights.ts';
 import type { RuleConditions } from '../rules/rule-conditions.ts';
@@ -31,12 +32,13 @@ export function graphForRules(scope: DeletionScope): CheckedGraph {
     deletions.length === 0 ? view : new GraphOverlay(new RemainingGraph(scope)),
     declarations,
     budget,
+    scope.draft,
   );
 }
 
 /** The same without the effects of the draft. */
 export function formerGraphForRules({ draft }: DeletionScope): CheckedGraph {
-  return new CheckedGraph(draft.viewBefore(), draft.declarations, budget);
+  return new CheckedGraph(draft.viewBefore(), draft.declarations, budget, draft);
 }
 
 /** Decides rules at the leader, for one client and one state of the graph. */

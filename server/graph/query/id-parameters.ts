@@ -11,6 +11,9 @@ export function idParameter(nth: number): EntityId {
   return (-1 - nth) as EntityId;
 }
 
+/** In a rule, it stands for the entity of the client. */
+export const clientParameter = idParameter(0);
+
 /** The entities that the ids of a condition stand for. */
 export function boundIds(ids: readonly EntityId[], parameters: IdParameters | undefined): readonly EntityId[] {
   const first = ids[0];

@@ -50,11 +50,21 @@ export interface AssociatedCondition {
   /** The type of the entities at the other end. There may be several (`joinTypes`). */
   readonly type: string;
   readonly where: Conditions;
-  /** Only so many of the newest associations count. Absent: all. */
+  /** 1: the association is single, so only its newest edge counts. Absent: all count. For mixed nodes of 0.5.0: they also send larger numbers. */
   readonly newest?: number;
   /** Entities of several types have this association, so the edges back also lead to other types than the one that is asked for. */
   readonly isShared?: boolean;
+  /** Its keys find the entries that may match (`pair-keys.ts`). */
+  readonly pair?: UniquePair;
 }
+
+/** A unique combination of two single associations. Every entity that has both holds its key. */
+export type UniquePair = {
+  readonly type: EntityType;
+  readonly space: string;
+  /** In the order of the key. */
+  readonly associations: readonly AssociationType[];
+};
 
 export interface IndexOrder {
   readonly property: string;

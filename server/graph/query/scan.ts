@@ -7,7 +7,16 @@ import type { AssociationType, EntityId } from '../identifiers.ts';
 import { boundIds, type IdParameters } from './id-parameters.ts';
 import { withJoinedSteps } from './joined-steps.ts';
 import { isAboutEdge } from './indexed-query.ts';
-import type { AssociatedCondition, Condition, Conditions, IndexCondition, TimeCondition } from './indexed-query.ts';
+import type {
+  AssociatedCondition,
+  Condition,
+  Conditions,
+  IndexCondition,
+  TimeCondition,
+  UniquePair,
+} from './indexed-query.ts';
+import { namedEnd, pairKey } from './pair-keys.ts';
+import { foundBackwards, hasWayBack } from './way-back.ts';
 import { declaredIndex, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
@@ -21,6 +30,8 @@ export interface ScannedGraph {
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
+  /** At least the entities that have the values of this key. Null: the keys cannot tell that now. */
+  holdersOf?(pair: UniquePair, key: string): readonly EntityId[] | null | undefined;
   /** Runs the search of a list, or of a part of one, unless its result is known. Many entities lead to the same list, as tasks to their team's members. */
   once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
@@ -42,6 +53,8 @@ const associatedMax = 10_000;
 const beforeDatabaseMax = bound(associatedMax, { small: 2 });
 /** Most lists are short, or have a match near their head. So this many entries are checked before the rest is loaded. */
 const headLength = bound(16, { small: 1 });
+/** If both a list and the way back are longer than was tried, the next try reads so many times as much. */
+const growth = 8;
 /** How many arrays of conditions one `Scan` keeps compiled. */
 const checksMax = 256;
 
@@ -104,6 +117,18 @@ interface Source {
   readonly knownEdge: ScanOptions['knownEdge'];
   /** What is known about the entities to which single associations have led. Null: the graph may change. */
   readonly decided: Map<ListSearch, Map<EntityId, boolean>> | null;
+  /** The same for the ways back, which many lists share. */
+  readonly waysBack: Map<ListSearch, WayBack> | null;
+}
+
+/** What one scan knows about the entries that a condition can match, in any list. */
+interface WayBack {
+  /** They are more than this. */
+  exceeds: number;
+  /** So many entries of lists were checked instead. */
+  checked: number;
+  /** Those that may be in the list of an entity. Null: they are not found yet. */
+  entriesOf: ((owner: EntityId) => readonly EntityId[]) | null;
 }
 
 export interface ScanOptions {
@@ -130,7 +155,14 @@ export class Scan {
     graph: ScannedGraph,
     { isFrozen, parameters, knownEdge }: ScanOptions = {},
   ) {
-    this.#source = { declarations, graph, parameters, knownEdge, decided: isFrozen ? new Map() : null };
+    this.#source = {
+      declarations,
+      graph,
+      parameters,
+      knownEdge,
+      decided: isFrozen ? new Map() : null,
+      waysBack: isFrozen ? new Map() : null,
+    };
   }
 
   meets({ entity, edge }: Scanned, where: Conditions): Truth {
@@ -231,7 +263,10 @@ function checkOfValue(condition: IndexCondition): Check {
   };
 }
 
-/** Finds out whether an association leads to an entity that meets conditions. */
+/**
+ * Finds out whether an association leads to an entity that meets conditions. If these name somebody, as in "Ada has a membership in this group", it looks
+ * up the key of a unique pair. Without one it walks from the shorter side: through the group's memberships, or through Ada's.
+ */
 class ListSearch {
   readonly #condition: AssociatedCondition;
   readonly #checkEnd: Check;
@@ -252,12 +287,70 @@ class ListSearch {
       };
     }
     const named = newest === undefined ? where.find((each) => each.kind === 'ids')?.ids : undefined;
+    const isTwoWay = newest === undefined && where.some(hasWayBack);
     return ({ id }, source) => {
       const ids = named && boundIds(named, source.parameters);
       // The list may be long, so the edges themselves are looked up.
       if (ids !== undefined && ids.length <= headLength) return this.#leadsToOneOf(id, ids, source);
-      return this.#once(id, source, () => this.#search(id, newest ?? headLength, source));
+      return this.#once(id, source, () => {
+        const holders = this.#holdersOfPair(id, source);
+        if (holders !== null) return holders && this.#hasOneOf(id, holders, source);
+        return isTwoWay ? this.#searchShorterSide(id, source) : this.#search(id, newest ?? headLength, source);
+      });
     };
+  }
+
+  /** At least the entries that match. Null: no key finds them. */
+  #holdersOfPair(owner: EntityId, { graph, parameters }: Source): readonly EntityId[] | null | undefined {
+    const { pair } = this.#condition;
+    const [end, other] = boundIds((pair && namedEnd(this.#condition, pair)) ?? [], parameters);
+    if (!pair || !graph.holdersOf || end === undefined || other !== undefined) return null;
+    return graph.holdersOf(pair, pairKey(this.#condition, pair, { owner, end }));
+  }
+
+  #searchShorterSide(from: EntityId, source: Source): Truth {
+    const way = source.waysBack?.get(this) ?? { exceeds: 0, checked: 0, entriesOf: null };
+    source.waysBack?.set(this, way);
+    const lengthMax = source.graph.askDatabase ? beforeDatabaseMax : associatedMax;
+    const longer = (length: number): number => Math.min(growth * length, lengthMax);
+    for (let length = headLength; ; length = longer(length)) {
+      // The way back serves all lists, so it may cost as much as these have together.
+      const worth = way.checked > longer(way.exceeds) ? Math.max(length, longer(way.exceeds)) : length;
+      if (way.entriesOf === null && way.exceeds < worth && !this.#goBack(way, worth, source)) return undefined;
+      const entries = way.entriesOf?.(from);
+      if (entries !== undefined && entries.length <= length) return this.#hasOneOf(from, entries, source);
+      if (length === lengthMax) return this.#search(from, length, source);
+      const edges = source.graph.list(from, this.#condition.association, length + 1)?.edges;
+      if (edges === undefined) return undefined;
+      if (edges.length > length) continue;
+      const isMet = this.#hasMatch(from, edges, source);
+      if (isMet !== undefined) way.checked += edges.length;
+      return isMet;
+    }
+  }
+
+  /** Notes in `way` what it finds. Returns false if values are missing. */
+  #goBack(way: WayBack, lengthMax: number, source: Source): boolean {
+    const { inverse, where } = this.#condition;
+    const entries = foundBackwards(where, source, lengthMax);
+    if (entries === null) way.exceeds = lengthMax;
+    if (!entries) return entries === null;
+    if (inverse === null || source.declarations.associations?.get(inverse)?.single !== true) {
+      way.entriesOf = () => entries;
+      return true;
+    }
+    // Each entry tells to which list it belongs, unless its single association was a list before.
+    const owners = entries.map((entry) => source.graph.list(entry, inverse, 2)?.edges);
+    if (!owners.every((edges) => edges !== undefined)) return false;
+    const byOwner = Map.groupBy(entries, (_, nth) => (owners[nth]?.length === 1 ? owners[nth][0]?.to : null));
+    way.entriesOf = (owner) => [...(byOwner.get(owner) ?? []), ...(byOwner.get(null) ?? [])];
+    return true;
+  }
+
+  #hasOneOf(from: EntityId, entries: readonly EntityId[], source: Source): Truth {
+    return some(entries, (to) =>
+      this.#isMatch(source.graph.association(from, this.#condition.association, to), source),
+    );
   }
 
   #leadsToOneOf(from: EntityId, ids: readonly EntityId[], source: Source): Truth {

@@ -6,6 +6,7 @@ import type { JsonValue } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
+import { isClient } from '../rules/client-conditions.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 import {
   absentValue,
@@ -73,6 +74,8 @@ const conditionsMax = 100;
 const objectsMax = 3 * conditionsMax;
 /** Conditions can be about entities that are so many associations away. */
 const stepsMax = 2;
+/** The same in a rule, with all that it inherits. Each step is a look-up, for which the next one has to wait. */
+export const ruleStepsMax = 12;
 const ordersMax = 4;
 /** No entity has this value in an index. */
 const noValue = '';
@@ -188,10 +191,15 @@ class WhereReader {
       case 'not':
         return each().flatMap(not);
       case 'id':
-        return isAbsent(filter) ? [] : withIsMe(filter as Where, (each) => idsIn(each, meaning.idOf));
+        return isAbsent(filter) ? [] : this.#ofId(filter as Where, meaning.idOf);
       case 'association':
         return this.#ofAssociation(meaning, filter as Where | null, steps + 1);
     }
+  }
+
+  #ofId(filter: Where, idOf: (id: string) => EntityId): Conditions {
+    if (!this.#isRule || typeof filter['isMe'] !== 'boolean') return withIsMe(filter, (each) => idsIn(each, idOf));
+    return [...(filter['isMe'] ? [isClient] : not([isClient])), ...idsIn(filter, idOf)];
   }
 
   #stated(name: string, conditions: Conditions): Conditions {
@@ -228,10 +236,11 @@ class WhereReader {
     filter: Where | null,
     steps: number,
   ): Conditions {
-    if (steps > stepsMax)
+    const farthest = this.#isRule ? ruleStepsMax : stepsMax;
+    if (steps > farthest)
       throw new GraphError(
         'BAD_INPUT',
-        `where can ask about entities that are ${stepsMax} associations away, not more`,
+        `where can ask about entities that are ${farthest} associations away, not more`,
       );
     const some = (where: Conditions): Condition => associated(declaration, inverse, where);
     const conditions = (where: Where): Conditions => this.conditions(target(), where, steps);
@@ -284,7 +293,7 @@ function withIsMe(filter: Where, read: (filter: Where) => Conditions): Condition
   const { isMe, ...others } = filter;
   if (isMe === null) throw new GraphError('BAD_INPUT', 'isMe must be true or false');
   if (!(isMe instanceof IsCaller))
-    throw new GraphError('BAD_INPUT', 'isMe is for queries: a rule names the client by a path');
+    throw new GraphError('BAD_INPUT', 'in a rule, isMe stands only at id: use an association to the person');
   const isCaller = read({ in: isMe.ids });
   return [...(isMe.isWanted ? isCaller : not(isCaller)), ...read(others)];
 }

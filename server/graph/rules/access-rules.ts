@@ -1,7 +1,8 @@
-import { bound } from '../bound.ts';
-import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
-import type { Conditions } from '../query/indexed-query.ts';
+import type { AssociationType, EntityType } from '../identifiers.ts';
+import type { Condition, Conditions } from '../query/indexed-query.ts';
 import { oncePer } from '../once-per.ts';
+import { ifCaller, isAboutCaller, namesClient } from './client-conditions.ts';
+import { nestedConditions } from './logic.ts';
 
 /** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access` and `@deny`. */
 export interface AccessRules {
@@ -65,13 +66,8 @@ export function isOpen({ grants, denials }: Rule): boolean {
   return grants === null && denials.length === 0;
 }
 
-/** With those of its provisos. */
-export function clausesOf(rule: Rule): readonly Clause[] {
-  return [...(rule.grants ?? []), ...rule.denials, ...provisosOf(rule).flatMap(clausesOf)];
-}
-
-export function provisosOf({ grants }: Rule): readonly Proviso[] {
-  return grants?.flatMap(({ provisos = [] }) => provisos) ?? [];
+export function clausesOf({ grants, denials }: Rule): readonly Clause[] {
+  return [...(grants ?? []), ...denials];
 }
 
 /** Each text once: all clauses that one grant inherits have the same. */
@@ -87,7 +83,7 @@ export function explained({ grants, denials, missing }: Rule): string {
   return parts.some(Boolean) ? ` (the schema ${parts.filter(Boolean).join('; it ')})` : '';
 }
 
-/** A grant or a denial. It holds if its path leads to the subject, and the entity at which the rule stands meets its conditions. */
+/** A grant or a denial. It holds if all its conditions do. A path is one of them (`client-conditions.ts`). */
 export interface Clause {
   /** As the SDL states it, such as `group.members`. */
   readonly text: string;
@@ -95,27 +91,20 @@ export interface Clause {
   readonly location?: string;
   /** For an inherited clause: the statement of another rule that it comes from, and so on. */
   readonly origins?: readonly Pick<Clause, 'text' | 'location'>[];
-  /** For an inherited grant: it holds only if these rules allow the client too. */
-  readonly provisos?: readonly Proviso[];
-  /** For associations: the path begins at the other end (`target`). Without a path, the conditions are about that end. */
-  readonly isFromTarget: boolean;
-  /** Without any, the entity itself is the subject. Null: there is no path, so the clause is about everybody. */
-  readonly steps: readonly AccessStep[] | null;
+  /** The conditions on the entity at which the rule stands. */
   readonly where: Conditions;
+  /** For associations: the conditions on the entity at the other end. */
+  readonly ofTarget?: Conditions;
+  /** It is stated for `everybody` or `signedIn`, and not for a path. That matters only at a symmetric association. */
+  readonly isToEverybody?: boolean;
+  /** For an inherited grant: the denials that limit only this one. Its last conditions are their negations. Only explanations need them. */
+  readonly exceptions?: readonly Clause[];
   /** It holds only for clients that meet this. */
   readonly caller?: CallerCondition;
-  /** The path must lead to one of these entities instead of the subject. */
-  readonly ends?: readonly EntityId[];
   /** It denies the right to what a deletion under way will remove. */
   readonly isOfDeletion?: boolean;
   /** A module states it, and not the app. */
   readonly isBuiltIn?: boolean;
-}
-
-/** A rule that limits one grant, such as the denials that an inherited grant brings along. */
-export interface Proviso extends Rule {
-  /** For associations: all its clauses are about the other end. */
-  readonly isAtTarget: boolean;
 }
 
 /** Conditions on the entity of the client. `callers.ts` decides them. */
@@ -128,29 +117,32 @@ export interface CallerCondition {
   readonly isOfDenial: boolean;
 }
 
+/** All conditions of a clause, on both ends and on the caller. */
+export function conditionsIn({ where, ofTarget = [], caller }: Clause): Conditions {
+  return [...where, ...ofTarget, ...ifCaller(caller)];
+}
+
+/** The conditions on the caller that a rule states or inherits. */
+export function callersIn(rule: Rule): readonly CallerCondition[] {
+  const all = nestedConditions(clausesOf(rule).flatMap(conditionsIn));
+  return all.filter(isAboutCaller).map(({ caller }) => caller);
+}
+
+/** The clause, with the conditions on each end changed. */
+export function mapConditions(clause: Clause, change: (where: Conditions) => Conditions): Clause {
+  return { ...clause, where: change(clause.where), ...(clause.ofTarget && { ofTarget: change(clause.ofTarget) }) };
+}
+
 /** Whether the clause holds for every client and entity. */
-export function isForAll({ steps, where, caller, provisos = [] }: Clause): boolean {
-  return steps === null && where.length === 0 && caller === undefined && provisos.length === 0;
-}
-
-export interface AccessStep {
-  readonly type: AssociationType;
-  readonly single: boolean;
-  /** The path only goes through entities that meet these conditions. */
-  readonly where?: Conditions;
-}
-
-/** Where a path goes on after a list, it follows this many of the newest entries of each such list. */
-export const followedMax = bound(100, { small: 2 });
-
-export function goesOnAfterList({ steps }: Pick<Clause, 'steps'>): boolean {
-  return steps?.slice(0, -1).some(({ single }) => !single) === true;
+export function isForAll({ where, ofTarget = [], caller }: Clause): boolean {
+  return where.length + ofTarget.length === 0 && caller === undefined;
 }
 
 /** Who may delete an entity that is hidden from them: those whom a grant to delete it names alone, such as `author`. */
 export const ruleOfTakingBack = oncePer(({ grants, denials }: Rule): Rule => {
-  const own = grants?.filter(({ steps }) => steps !== null && steps.length <= 1 && steps.every(({ single }) => single));
-  return { grants: own ?? [], denials };
+  const namesAlone = (each: Condition): boolean =>
+    each.kind === 'associated' ? each.newest === 1 && each.where.some(namesClient) : namesClient(each);
+  return { grants: grants?.filter(({ where }) => where.some(namesAlone)) ?? [], denials };
 });
 
 export function mapRules(rules: AccessRules, change: (rule: Rule) => Rule): AccessRules {

@@ -4,18 +4,23 @@ import { credentialsProperty, type Entity } from '../entity.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { lostProperties, precompiled } from '../query/scan.ts';
-import { allRules, clausesOf, type CallerCondition } from './access-rules.ts';
+import { allRules, callersIn, type CallerCondition } from './access-rules.ts';
 import { amongStaying, staying } from './during-deletion.ts';
-import { mapAssociated, never, not } from './logic.ts';
+import { never, not, rewritten } from './logic.ts';
 
 /** The keys of the conditions that hold for one client. A client without an entity meets none. */
 export type MetCallers = ReadonlySet<string>;
 
 export const noCallers: MetCallers = new Set();
 
+/** The condition that every client with an entity meets. */
+export function anyPerson({ isOfDenial }: Pick<CallerCondition, 'isOfDenial'>): CallerCondition {
+  return { key: isOfDenial ? 'denied person' : 'person', where: [], hasConfirmedEmail: null, isOfDenial };
+}
+
 /** All conditions on the caller in a schema, each once. */
 export const callersOf = oncePer(({ rules }: Declarations): readonly CallerCondition[] => {
-  const stated = (rules === undefined ? [] : allRules(rules)).flatMap(clausesOf).flatMap(({ caller }) => caller ?? []);
+  const stated = (rules === undefined ? [] : allRules(rules)).flatMap(callersIn);
   return [...new Map(stated.map((caller) => [caller.key, caller])).values()];
 });
 
@@ -41,7 +46,7 @@ export function metCallers(declarations: Declarations, areProven: readonly boole
 
 const proofOf = oncePer(({ where, isOfDenial }: CallerCondition): Conditions => {
   // An association may be older than its inverse.
-  const forward = mapAssociated(where, (condition) => [{ ...condition, inverse: null }]);
+  const forward = rewritten(where, (each) => [each.kind === 'associated' ? { ...each, inverse: null } : each]);
   return precompiled(isOfDenial ? not(forward) : forward);
 });
 

@@ -1,54 +1,54 @@
-/** Turns a clause of a rule into conditions. All but the client at the end of its path is prepared once for each schema. */
-import { declaredAssociation, type Declarations } from '../declarations.ts';
+/** Puts the client into the conditions of a clause, and says for each association how it can be searched now. */
+import { declaredAssociation, type AssociationDeclaration, type Declarations } from '../declarations.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
+import { namedEnd } from '../query/pair-keys.ts';
 import { precompiled } from '../query/scan.ts';
 import { associated } from '../query/where.ts';
-import { followedMax, type AccessStep, type Clause } from './access-rules.ts';
-import { mapAssociated, never } from './logic.ts';
+import type { MetCallers } from './callers.ts';
+import { isAboutCaller, namesClient } from './client-conditions.ts';
+import { namesIds, nestedConditions, never, rewritten } from './logic.ts';
 
-type IsPaired = (type: AssociationType) => boolean;
-
-export function conditionsOfClause(
-  declarations: Declarations,
-  { steps, where, ends }: Clause,
-  { subject, isPaired }: { readonly subject: EntityId | null; readonly isPaired: IsPaired },
-): Conditions {
-  const { statedOf, stepOf } = preparedFor(declarations);
-  const stated = where.length === 0 ? where : statedOf(where)(isPaired);
-  if (steps === null) return stated;
-  if (subject === null) return never;
-  const path = steps.reduceRight(
-    (rest: Condition, step, at): Condition => {
-      const condition = { ...stepOf(step), where: [rest, ...(step.where ?? [])] };
-      const goesOnAfterList = !step.single && at < steps.length - 1;
-      return withInverseIf(isPaired, goesOnAfterList ? { ...condition, newest: followedMax } : condition);
-    },
-    { kind: 'ids', ids: ends ?? [subject] },
-  );
-  return [path, ...stated];
+/** What the meaning of rules depends on, beside the schema. */
+export interface Situation {
+  /** The entity of the client; null: it has none. */
+  readonly subject: EntityId | null;
+  readonly callers: MetCallers;
+  /** Whether the graph has the key `deletionUnderWay`. */
+  readonly isDeleting: boolean;
+  /** Whether every association of a type has its inverse. Only then can entities be found from the other end. */
+  readonly isPaired: (type: AssociationType) => boolean;
 }
 
-function withInverseIf(isPaired: IsPaired, condition: AssociatedCondition): AssociatedCondition {
-  return isPaired(condition.association) ? condition : { ...condition, inverse: null };
-}
-
-const preparedFor = oncePer((declarations: Declarations) => {
-  const along = (type: AssociationType, where: Conditions): AssociatedCondition => {
-    const declaration = declaredAssociation(declarations, type);
-    return associated(declaration, declaration.inverse, where);
-  };
-  const statedOf = oncePer((where: Conditions) => {
-    const followed: AssociationType[] = [];
-    const paired = precompiled(
-      mapAssociated(where, (condition) => {
-        followed.push(condition.association);
-        return [along(condition.association, condition.where)];
-      }),
-    );
-    return (isPaired: IsPaired): Conditions =>
-      followed.every(isPaired) ? paired : mapAssociated(paired, (condition) => [withInverseIf(isPaired, condition)]);
+export function conditionsFor(declarations: Declarations, stated: Conditions, situation: Situation): Conditions {
+  if (stated.length === 0) return stated;
+  const { subject, callers, isPaired } = situation;
+  const shared = stated.some(namesIds) ? null : sharedIn(declarations)(stated);
+  if (shared?.followed.every(isPaired)) return shared.where;
+  return rewritten(stated, (condition): Conditions => {
+    if (condition.kind === 'associated') return [searched(declarations, condition, isPaired(condition.association))];
+    if (isAboutCaller(condition)) return callers.has(condition.caller.key) ? [] : never;
+    if (!namesClient(condition)) return [condition];
+    return subject === null ? never : [{ kind: 'ids', ids: [subject] }];
   });
-  return { statedOf, stepOf: oncePer(({ type }: AccessStep) => along(type, [])) };
-});
+}
+
+/** Conditions that are the same for all clients are compiled once. */
+const sharedIn = oncePer((declarations: Declarations) =>
+  oncePer((stated: Conditions) => ({
+    followed: nestedConditions(stated).flatMap((each) => (each.kind === 'associated' ? each.association : [])),
+    where: precompiled(
+      rewritten(stated, (each) => [each.kind === 'associated' ? searched(declarations, each, true) : each]),
+    ),
+  })),
+);
+
+function searched(declarations: Declarations, stated: AssociatedCondition, isPaired: boolean): Condition {
+  const condition = { ...stepOf(declaredAssociation(declarations, stated.association)), where: stated.where };
+  if (!isPaired) return { ...condition, inverse: null };
+  const pair = declarations.pairs?.find((each) => namedEnd(condition, each) !== undefined);
+  return pair === undefined ? condition : { ...condition, pair };
+}
+
+const stepOf = oncePer((declaration: AssociationDeclaration) => associated(declaration, declaration.inverse, []));

@@ -5,18 +5,27 @@
 import type { Declarations } from '../declarations.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
-import { idParameter } from '../query/id-parameters.ts';
-import type { Conditions } from '../query/indexed-query.ts';
+import { clientParameter, idParameter } from '../query/id-parameters.ts';
+import type { Condition, Conditions } from '../query/indexed-query.ts';
 import { withJoinedSteps } from '../query/joined-steps.ts';
 import { precompiled } from '../query/scan.ts';
-import { clausesOf, isOpen, provisosOf, type Clause, type Rule } from './access-rules.ts';
-import { leafConditions, namedIds } from './logic.ts';
-import { RuleConditions, type Situation } from './rule-conditions.ts';
+import { callersIn, clausesOf, conditionsIn, mapConditions, type Clause, type Rule } from './access-rules.ts';
+import type { Situation } from './clause-conditions.ts';
+import { namesClient } from './client-conditions.ts';
+import {
+  isNever,
+  leafConditions,
+  namedIds,
+  namesIds,
+  negatedConditions,
+  nestedConditions,
+  never,
+  rewritten,
+} from './logic.ts';
+import { RuleConditions } from './rule-conditions.ts';
 
 /** Each condition on the caller and each denial may double the variants of a rule. */
 const variantsMax = 256;
-
-export const clientParameter = idParameter(0);
 
 /** All entities from which an association of the type leads to the client. Null: they are not known. */
 export type LeadingToClient = (type: AssociationType) => readonly EntityId[] | null;
@@ -30,9 +39,9 @@ export interface CompiledRule {
   readonly named: readonly EntityId[] | null;
 }
 
-/** A denial that can be decided from the end of the client. */
+/** An association to the client that takes a right away. It can be decided from the end of the client. */
 export interface LastStep {
-  readonly denial: Clause;
+  readonly clause: Clause;
   readonly type: AssociationType;
   /** Stands for the entities that lead to the client. */
   readonly parameter: EntityId;
@@ -46,23 +55,26 @@ export class RuleVariants {
   readonly #stated: Rule;
   readonly #callers: ReadonlySet<string>;
   /** The types about whose inverses the conditions ask. */
-  readonly #followed = new Set<AssociationType>();
+  readonly #followed: ReadonlySet<AssociationType>;
   readonly #variants = new Map<string, CompiledRule>();
 
   constructor(declarations: Declarations, stated: Rule, isDeleting: boolean) {
     this.#declarations = declarations;
     this.#stated = stated;
-    this.#callers = new Set(clausesOf(stated).flatMap(({ caller }) => caller?.key ?? []));
-    this.lastSteps = denialsOf(stated).flatMap((denial) => {
-      const type = lastStepOf(denial);
-      return type === null ? [] : { denial, type, parameter: parameterOf(declarations, type) };
-    });
-    const isPaired = (type: AssociationType): boolean => {
-      this.#followed.add(type);
-      return true;
-    };
-    const withAllClauses = { subject: clientParameter, callers: this.#callers, isDeleting, isPaired };
-    this.lookups = lookupsFor(withJoinedSteps(new RuleConditions(declarations, withAllClauses).ofRule(stated)));
+    this.#callers = new Set(callersIn(stated).map(({ key }) => key));
+    const lastStepsOf = (clause: Clause, isDenial: boolean): readonly LastStep[] =>
+      negatedConditions(conditionsIn(clause), isDenial)
+        .flatMap((condition) => lastStepOf(condition) ?? [])
+        .map((type) => ({ clause, type, parameter: parameterOf(declarations, type) }));
+    this.lastSteps = [
+      ...stated.denials.flatMap((denial) => lastStepsOf(denial, true)),
+      ...(stated.grants ?? []).flatMap((grant) => lastStepsOf(grant, false)),
+    ];
+    const withAllClauses = { subject: clientParameter, callers: this.#callers, isDeleting, isPaired: () => true };
+    const conditions = new RuleConditions(declarations, withAllClauses);
+    const all = nestedConditions(clausesOf(conditions.inForce(stated)).flatMap(conditionsIn));
+    this.#followed = new Set(all.flatMap((each) => (each.kind === 'associated' ? each.association : [])));
+    this.lookups = lookupsFor(withJoinedSteps(conditions.ofRule(stated)));
   }
 
   variantFor(situation: Situation, leading: LeadingToClient): CompiledRule {
@@ -107,29 +119,34 @@ export function variantsOf(declarations: Declarations, rule: Rule, isDeleting: b
  */
 export function shortenedRule(stated: Rule, conditions: RuleConditions, leading: LeadingToClient): Rule {
   const rule = conditions.inForce(stated);
-  const denials = rule.denials.flatMap((denial) => {
-    const { steps } = denial;
-    if (!conditions.concernsClient(denial) || (steps !== null && conditions.subject === null)) return [];
-    const type = lastStepOf(denial);
-    const ends = type === null ? null : leading(type);
-    if (steps === null || ends === null) return denial;
-    return ends.length === 0 ? [] : { ...denial, steps: steps.slice(0, -1), ends };
-  });
-  const grants = rule.grants?.map((grant) => {
-    const provisos = grant.provisos?.map((each) => ({ ...each, ...shortenedRule(each, conditions, leading) }));
-    return provisos?.length ? { ...grant, provisos: provisos.filter((each) => !isOpen(each)) } : grant;
-  });
-  return { ...rule, grants: grants ?? null, denials };
+  const endEarlier = (condition: Condition, excludes: boolean): Conditions => {
+    if (conditions.subject === null && namesClient(condition)) return never;
+    const type = excludes ? lastStepOf(condition) : null;
+    const ids = type === null ? null : leading(type);
+    if (ids === null) return [condition];
+    return ids.length === 0 ? never : [{ kind: 'ids', ids }];
+  };
+  const shortened = (clause: Clause, isDenial: boolean): Clause =>
+    mapConditions(clause, (where) => rewritten(where, endEarlier, isDenial));
+  return {
+    ...rule,
+    grants: rule.grants?.map((grant) => (excludesSomebody(grant) ? shortened(grant, false) : grant)) ?? null,
+    denials: rule.denials
+      .filter((denial) => conditions.concernsClient(denial))
+      .map((denial) => (denial.where.some(namesIds) ? shortened(denial, true) : denial))
+      .filter(({ where }) => !isNever(where)),
+  };
 }
 
-function denialsOf(rule: Rule): readonly Clause[] {
-  return [...rule.denials, ...provisosOf(rule).flatMap(denialsOf)];
-}
+/** Whether a grant may fail because of who the client is, although it holds for a visitor. An inherited denial does that. */
+export const excludesSomebody = oncePer((grant: Clause): boolean =>
+  negatedConditions(conditionsIn(grant)).some(({ kind }) => kind === 'ids'),
+);
 
-/** Null: the path must be followed from its start. */
-function lastStepOf(denial: Clause): AssociationType | null {
-  const last = denial.steps?.at(-1);
-  return last === undefined || last.where?.length ? null : last.type;
+/** The type of an association that must lead to the client. Null: the condition asks for something else, or more. */
+function lastStepOf(condition: Condition): AssociationType | null {
+  const isLast = condition.kind === 'associated' && condition.where.length === 1 && condition.where.some(namesClient);
+  return isLast ? condition.association : null;
 }
 
 function parameterOf({ associations }: Declarations, type: AssociationType): EntityId {
@@ -140,6 +157,6 @@ function parameterOf({ associations }: Declarations, type: AssociationType): Ent
 function lookupsFor(where: Conditions): number {
   return leafConditions(where).reduce((sum, condition) => {
     if (condition.kind !== 'associated') return sum + (condition.kind === 'ids' ? 0 : 1);
-    return sum + 1 + (condition.newest === 1 ? 1 : 10) * lookupsFor(condition.where);
+    return sum + 1 + (condition.newest === 1 || condition.pair ? 1 : 10) * lookupsFor(condition.where);
   }, 0);
 }

@@ -6,13 +6,7 @@
  *
  * That takes more look-ups, so it is only done while a deletion is under way. The graph then has a key, which is cached and tracked like any other value.
  */
-import {
-  associationsFrom,
-  declaredAssociation,
-  typesIn,
-  type AssociationDeclaration,
-  type Declarations,
-} from '../declarations.ts';
+import { associationsFrom, declaredAssociation, typesIn, type Declarations } from '../declarations.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { Condition, Conditions } from '../query/indexed-query.ts';
@@ -20,41 +14,31 @@ import { associated } from '../query/where.ts';
 import {
   allRules,
   clausesOf,
-  followedMax,
+  conditionsIn,
+  mapConditions,
   noRule,
-  provisosOf,
   readRulesOf,
-  type AccessRules,
   type Clause,
   type Rule,
 } from './access-rules.ts';
-import { dependsOnAbsence, excludingPaths } from './excluding-types.ts';
-import { anyOf, mapAssociated, not, leafConditions } from './logic.ts';
+import { leadsToClient } from './client-conditions.ts';
+import { dependsOnAbsence, excludingPaths, withCallers } from './excluding-types.ts';
+import { anyOf, followsAssociation, leafConditions, not, rewritten } from './logic.ts';
 
 /** The first commit of a large deletion puts this key. The leader removes it when no deletion is left. */
 export const deletionUnderWay = { kind: 'unique', type: '__Deletion', key: 'under way' } as const;
 
-/** How many associations with `CASCADE` are followed in search of a marked entity. The path of a rule goes no further before its last step. */
+/** How many associations with `CASCADE` are followed in search of a marked entity. */
 const cascadesMax = 4;
+
+/** The members of a clause that are about the two ends of an association. */
+const ends = ['where', 'ofTarget'] as const;
+type End = (typeof ends)[number];
 
 /** Whether the rules of a schema need the key `deletionUnderWay`. */
 export const watchesDeletions = oncePer(
   ({ rules }: Declarations): boolean => rules !== undefined && allRules(rules).some(dependsOnAbsence),
 );
-
-/** How many of the newest entries of a list count for rules, while older ones do not. 0: all entries count alike. */
-export function newestFollowed({ rules }: Declarations, { type, single }: AssociationDeclaration): number {
-  if (single) return 1;
-  return rules !== undefined && innerSteps(rules).has(type) ? followedMax : 0;
-}
-
-/** The association types after which a path goes on. */
-const innerSteps = oncePer((rules: AccessRules): ReadonlySet<AssociationType> => {
-  const inner = allRules(rules)
-    .flatMap(clausesOf)
-    .flatMap(({ steps }) => steps?.slice(0, -1) ?? []);
-  return new Set(inner.map(({ type }) => type));
-});
 
 /** The rule as it holds while a deletion is under way. */
 export function duringDeletion(declarations: Declarations, rule: Rule): Rule {
@@ -72,11 +56,7 @@ const opensAny = oncePer((declarations: Declarations): boolean => {
   return [...ofEntities, ...ofAssociations].some((rule) => opensByDeletion(declarations, rule));
 });
 
-const followsAssociations = oncePer((rule: Rule): boolean =>
-  clausesOf(rule).some(
-    ({ steps, where }) => Boolean(steps?.length) || leafConditions(where).some(({ kind }) => kind === 'associated'),
-  ),
-);
+const followsAssociations = oncePer((rule: Rule): boolean => followsAssociation(clausesOf(rule).flatMap(conditionsIn)));
 
 /** The same for reading the association that states the rule. It goes with either end, also with one that the rule does not ask about. */
 export function edgesDuringDeletion(declarations: Declarations, type: AssociationType, rule: Rule): Rule {
@@ -84,7 +64,7 @@ export function edgesDuringDeletion(declarations: Declarations, type: Associatio
   // An end that becomes visible by the deletion would show its associations to what is deleted.
   if (![rule, ...rulesOfEnds(declarations, type)].some(dependsOnAbsence)) return duringDeletion(declarations, rule);
   const { denials, ...rest } = duringDeletion(declarations, rule);
-  const atEnds = [fromType, toType].map((types, end) => denialOfDeleted(declarations, typesIn(types), end === 1));
+  const atEnds = ends.map((end) => denialOfDeleted(declarations, typesIn(end === 'where' ? fromType : toType), end));
   return { ...rest, denials: [...denials.filter(({ isOfDeletion }) => isOfDeletion !== true), ...atEnds] };
 }
 
@@ -101,36 +81,27 @@ function rulesOfEnds(declarations: Declarations, type: AssociationType): readonl
 
 /** Whether an entity can outlive what hides it. It cannot if it depends on all of that, as a post may on its group. */
 function opensByDeletion(declarations: Declarations, { grants, denials }: Rule): boolean {
-  if (provisosOf({ grants, denials }).some((proviso) => opensByDeletion(declarations, proviso))) return true;
-  const pathsOf = ({ where, caller }: Clause, excludes: boolean) =>
-    excludingPaths([...where, ...(caller?.where ?? [])], { excludes });
+  const typesOf = (clause: Clause, excludes: boolean) =>
+    excludingPaths(withCallers(clause), { excludes }).flatMap(({ types, isToClient }) => {
+      if (!isToClient) return types;
+      // Built-in blocks are not worth slower lists: they hide what visitors can read by default.
+      return clause.isBuiltIn ? [] : types.slice(0, -1);
+    });
   const types = [
-    ...(grants ?? []).flatMap((grant) => pathsOf(grant, false).flat()),
-    ...denials.flatMap((denial) => pathsOf(denial, true).flat()),
-    // The last step leads to the client itself. Built-in blocks are not worth slower lists: they hide what visitors can read by default.
-    ...denials.flatMap(({ steps, isBuiltIn }) =>
-      steps === null || isBuiltIn ? [] : steps.slice(0, -1).map(({ type }) => type),
-    ),
+    ...(grants ?? []).flatMap((grant) => typesOf(grant, false)),
+    ...denials.flatMap((denial) => typesOf(denial, true)),
   ];
   return types.some((type) => declaredAssociation(declarations, type).onDelete === undefined);
 }
 
 const adaptedRules = oncePer((declarations: Declarations) => oncePer((rule: Rule) => adapted(declarations, rule)));
 
-/** Provisos are rules too, and are adapted when they are evaluated. */
 function adapted(declarations: Declarations, rule: Rule): Rule {
-  const grants = rule.grants?.map((grant) => ({
-    ...grant,
-    steps:
-      grant.steps?.map((step) => ({
-        ...step,
-        where: staying(declarations, declaredAssociation(declarations, step.type).toType),
-      })) ?? null,
-    where: amongStaying(declarations, grant.where),
-  }));
-  // The path of a denial may hold for as long as its associations are there.
-  const denials = rule.denials.map((denial) => ({ ...denial, where: amongStaying(declarations, denial.where) }));
-  const added = [false, true].flatMap((isFromTarget) => denialAtEnd(declarations, rule, { isFromTarget }));
+  const grants = rule.grants?.map((grant) => mapConditions(grant, (where) => amongStaying(declarations, where)));
+  const denials = rule.denials.map((denial) =>
+    mapConditions(denial, (where) => amongStaying(declarations, where, true)),
+  );
+  const added = ends.flatMap((end) => denialAtEnd(declarations, rule, end));
   return { grants: grants ?? null, denials: [...denials, ...added], isAdapted: true };
 }
 
@@ -139,22 +110,22 @@ export function staying(declarations: Declarations, types: string): Conditions {
   return not(willBeDeleted(declarations, typesIn(types)));
 }
 
-/** The conditions, as if associations led only to such entities. */
-export function amongStaying(declarations: Declarations, where: Conditions): Conditions {
-  return mapAssociated(where, (each) => [{ ...each, where: [...each.where, ...staying(declarations, each.type)] }]);
+/** The conditions, as if associations led only to such entities. But a path that excludes the client holds for as long as its associations are there. */
+export function amongStaying(declarations: Declarations, where: Conditions, isDenial = false): Conditions {
+  const narrowed = (each: Condition, excludes: boolean): Conditions =>
+    each.kind !== 'associated' || (excludes && leadsToClient(each))
+      ? [each]
+      : [{ ...each, where: [...each.where, ...staying(declarations, each.type)] }];
+  return rewritten(where, narrowed, isDenial);
 }
 
 /** Denies the right if the entity from which the rule follows associations will be deleted. The rule of an association has two such ends. */
-function denialAtEnd(declarations: Declarations, rule: Rule, end: Pick<Clause, 'isFromTarget'>): readonly Clause[] {
-  const followed = [...(rule.grants ?? []), ...rule.denials].flatMap(({ isFromTarget, steps, where }) => [
-    ...(isFromTarget === end.isFromTarget ? (steps ?? []).slice(0, 1).map(({ type }) => type) : []),
-    ...(end.isFromTarget
-      ? []
-      : leafConditions(where).flatMap((each) => (each.kind === 'associated' ? each.association : []))),
-  ]);
-  const types = followed.flatMap((type) => typesIn(declaredAssociation(declarations, type).fromType));
-  if (types.length === 0 && !end.isFromTarget) types.push(...typesReadBy(declarations, rule));
-  return types.length === 0 ? [] : [denialOfDeleted(declarations, types, end.isFromTarget)];
+function denialAtEnd(declarations: Declarations, rule: Rule, end: End): readonly Clause[] {
+  const types = leafConditions(clausesOf(rule).flatMap((clause) => clause[end] ?? [])).flatMap((each) =>
+    each.kind === 'associated' ? typesIn(declaredAssociation(declarations, each.association).fromType) : [],
+  );
+  if (types.length === 0 && end === 'where') types.push(...typesReadBy(declarations, rule));
+  return types.length === 0 ? [] : [denialOfDeleted(declarations, types, end)];
 }
 
 /** The types whose entities, properties or lists have this rule for reading. A rule about the caller names no association that would tell. */
@@ -162,14 +133,8 @@ function typesReadBy({ entities, rules }: Declarations, rule: Rule): readonly En
   return [...entities.keys()].filter((type) => readRulesOf(rules, type).includes(rule));
 }
 
-function denialOfDeleted(declarations: Declarations, types: readonly string[], isFromTarget: boolean): Clause {
-  return {
-    isFromTarget,
-    text: 'everybody',
-    steps: null,
-    where: willBeDeleted(declarations, types),
-    isOfDeletion: true,
-  };
+function denialOfDeleted(declarations: Declarations, types: readonly string[], end: End): Clause {
+  return { text: 'everybody', where: [], [end]: willBeDeleted(declarations, types), isOfDeletion: true };
 }
 
 /** Met by the entities that are marked, and by those that depend on one. */

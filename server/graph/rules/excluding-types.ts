@@ -2,7 +2,9 @@
 import type { AssociationType } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
-import { allRules, clausesOf, type AccessRules, type Clause, type Rule } from './access-rules.ts';
+import { allRules, callersIn, conditionsIn, type AccessRules, type Clause, type Rule } from './access-rules.ts';
+import { isAboutCaller, leadsToClient, namesClient } from './client-conditions.ts';
+import { negatedConditions, rewritten } from './logic.ts';
 
 /** The association types of which a missing edge could give somebody a right. */
 export const excludingTypes = oncePer(
@@ -11,21 +13,34 @@ export const excludingTypes = oncePer(
 
 /** Whether somebody may gain the right when an association is removed, or their own entity, without which no ban applies. */
 export const dependsOnAbsence = oncePer(
-  (rule: Rule): boolean => typesOfRule(rule).length > 0 || clausesOf(rule).some(({ caller }) => caller?.isOfDenial),
+  (rule: Rule): boolean => typesOfRule(rule).length > 0 || callersIn(rule).some(({ isOfDenial }) => isOfDenial),
 );
 
 function typesOfRule({ grants, denials }: Rule): readonly AssociationType[] {
   return [...denials.flatMap(typesOfDenial), ...(grants ?? []).flatMap(typesOfGrant)];
 }
 
-export function typesOfDenial({ steps, where, caller }: Clause): readonly AssociationType[] {
-  const conditions = [...where, ...(caller?.where ?? [])];
-  return [...(steps ?? []).map(({ type }) => type), ...typesOfConditions(conditions, { excludes: true })];
+export function typesOfDenial(denial: Clause): readonly AssociationType[] {
+  return typesIn(negatedConditions(withCallers(denial), true));
 }
 
-export function typesOfGrant({ where, caller, provisos = [] }: Clause): readonly AssociationType[] {
-  const conditions = [...where, ...(caller?.where ?? [])];
-  return [...typesOfConditions(conditions, { excludes: false }), ...provisos.flatMap(typesOfRule)];
+export function typesOfGrant(grant: Clause): readonly AssociationType[] {
+  return typesIn(negatedConditions(withCallers(grant)));
+}
+
+function typesIn(where: Conditions): readonly AssociationType[] {
+  return where.flatMap((each) => (each.kind === 'associated' ? each.association : []));
+}
+
+/** The conditions of a clause, with those that it has on the entity of the caller. They only show what it reads, and cannot be decided. */
+export function withCallers(clause: Clause): Conditions {
+  return rewritten(conditionsIn(clause), (each) => (isAboutCaller(each) ? [each, ...each.caller.where] : [each]));
+}
+
+export interface ExcludingPath {
+  readonly types: readonly AssociationType[];
+  /** It leads to the people who lose the right. */
+  readonly isToClient: boolean;
 }
 
 /**
@@ -35,16 +50,18 @@ export function typesOfGrant({ where, caller, provisos = [] }: Clause): readonly
 export function excludingPaths(
   where: Conditions,
   { excludes }: { readonly excludes: boolean },
-): readonly (readonly AssociationType[])[] {
+): readonly ExcludingPath[] {
   return where.flatMap((condition) => {
     if (condition.kind === 'any') return excludingPaths(condition.of.flat(), { excludes });
     if (condition.kind === 'not') return excludingPaths(condition.where, { excludes: !excludes });
     if (condition.kind !== 'associated') return [];
-    const longer = excludingPaths(condition.where, { excludes }).map((path) => [condition.association, ...path]);
-    return excludes ? [[condition.association], ...longer] : longer;
+    const { association, where: inner } = condition;
+    const longer = excludingPaths(inner, { excludes }).map((path) => ({
+      ...path,
+      types: [association, ...path.types],
+    }));
+    const isPartOfLonger = leadsToClient(condition) && longer.some(({ isToClient }) => isToClient);
+    if (!excludes || isPartOfLonger) return longer;
+    return [{ types: [association], isToClient: inner.some(namesClient) }, ...longer];
   });
-}
-
-function typesOfConditions(where: Conditions, options: { readonly excludes: boolean }): readonly AssociationType[] {
-  return excludingPaths(where, options).flatMap((path) => path.slice(-1));
 }

@@ -1,20 +1,16 @@
-import type { Clause, Rule } from './access-rules.ts';
+import type { Conditions } from '../query/indexed-query.ts';
+import { conditionsIn, type Rule } from './access-rules.ts';
+import { not } from './logic.ts';
 
-const toEverybody: Clause = { text: 'everybody', isFromTarget: false, steps: null, where: [] };
-
-/** Whether `other` allows everybody whom `known` allows at the same entity. It only compares clauses, so it may miss that. */
+/** Whether `other` allows everybody whom `known` allows at the same entity. It only compares conditions, so it may miss that. */
 export function implies(known: Rule, other: Rule): boolean {
-  if (!other.denials.every((denial) => known.denials.some((each) => areSame(each, denial)))) return false;
-  const isCovered = (held: Clause, grant: Clause): boolean => {
-    const alsoKnown = [{ grants: [held], denials: known.denials }, ...(held.provisos ?? [])];
-    const meetsProvisos = (grant.provisos ?? []).every((proviso) => alsoKnown.some((each) => implies(each, proviso)));
-    return meetsProvisos && (areSame(held, grant) || areSame(toEverybody, grant));
-  };
-  return (known.grants ?? [toEverybody]).every((held) => other.grants?.some((grant) => isCovered(held, grant)) ?? true);
+  const enough = waysTo(other);
+  return waysTo(known).every((held) => enough.some((needed) => needed.isSubsetOf(held)));
 }
 
-/** Apart from their provisos. */
-function areSame(one: Clause, other: Clause): boolean {
-  const textOf = ({ steps, where, caller }: Clause): string => JSON.stringify([steps, where, caller?.key]);
-  return textOf(one) === textOf(other);
+/** For each grant, all conditions that give the right by it, as JSON. */
+function waysTo({ grants, denials }: Rule): readonly ReadonlySet<string>[] {
+  const isNotDenied = denials.map(conditionsIn).flatMap(not);
+  const granted: readonly Conditions[] = grants?.map(conditionsIn) ?? [[]];
+  return granted.map((where) => new Set([...where, ...isNotDenied].map((each) => JSON.stringify(each))));
 }

@@ -1,6 +1,6 @@
 /** Combines and rewrites conditions. */
 import type { EntityId } from '../identifiers.ts';
-import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
+import type { Condition, Conditions } from '../query/indexed-query.ts';
 
 /** No entity meets it. */
 export const never: Conditions = [{ kind: 'any', of: [] }];
@@ -46,19 +46,50 @@ function withLeaves(leaves: Condition[], where: Conditions): Condition[] {
   return leaves;
 }
 
-/** Replaces each condition about other entities, the innermost first. */
-export function mapAssociated(where: Conditions, replace: (condition: AssociatedCondition) => Conditions): Conditions {
-  const mapped = (inner: Conditions): Conditions => mapAssociated(inner, replace);
-  return where.flatMap((condition): Conditions => {
-    if (condition.kind === 'any') return anyOf(condition.of.map(mapped));
-    if (condition.kind === 'not') return not(mapped(condition.where));
-    return condition.kind === 'associated' ? replace({ ...condition, where: mapped(condition.where) }) : [condition];
+/** The same at any depth: those about an associated entity follow the condition that leads there. */
+export function nestedConditions(where: Conditions): Conditions {
+  return leafConditions(where).flatMap((each) =>
+    each.kind === 'associated' ? [each, ...nestedConditions(each.where)] : each,
+  );
+}
+
+/** Those of `nestedConditions` that count against the whole, since an odd number of `not` stand around them. */
+export function negatedConditions(where: Conditions, isNegated = false): Conditions {
+  return where.flatMap((each) => {
+    if (each.kind === 'any') return negatedConditions(each.of.flat(), isNegated);
+    if (each.kind === 'not') return negatedConditions(each.where, !isNegated);
+    const inner = each.kind === 'associated' ? negatedConditions(each.where, isNegated) : [];
+    return isNegated ? [each, ...inner] : inner;
   });
+}
+
+/** Replaces each of `nestedConditions`, the innermost first, and leaves out what then cannot hold. */
+export function rewritten(
+  where: Conditions,
+  replace: (condition: Condition, isNegated: boolean) => Conditions,
+  isNegated = false,
+): Conditions {
+  const all = where.flatMap((condition): Conditions => {
+    if (condition.kind === 'any') return anyOf(condition.of.map((each) => rewritten(each, replace, isNegated)));
+    if (condition.kind === 'not') return not(rewritten(condition.where, replace, !isNegated));
+    if (condition.kind !== 'associated') return replace(condition, isNegated);
+    const inner = rewritten(condition.where, replace, isNegated);
+    return isNever(inner) ? never : replace({ ...condition, where: inner }, isNegated);
+  });
+  return isNever(all) ? never : all;
 }
 
 /** Whether a condition is about other entities. */
 export function followsAssociation(where: Conditions): boolean {
   return leafConditions(where).some(({ kind }) => kind === 'associated');
+}
+
+/** How many associations away the farthest entity is that the conditions are about. */
+export function stepsIn(where: Conditions): number {
+  return Math.max(
+    0,
+    ...leafConditions(where).map((each) => (each.kind === 'associated' ? 1 + stepsIn(each.where) : 0)),
+  );
 }
 
 /** Whether the condition names entities, such as the client, at any depth. */
@@ -69,12 +100,5 @@ export function namesIds(condition: Condition): boolean {
 
 /** The conditions, as if no entity had one of the ids that they name. */
 export function withoutIds(where: Conditions): Conditions {
-  const rest = where.flatMap((condition): Conditions => {
-    if (condition.kind === 'any') return anyOf(condition.of.map(withoutIds));
-    if (condition.kind === 'not') return not(withoutIds(condition.where));
-    if (condition.kind !== 'associated') return condition.kind === 'ids' ? never : [condition];
-    const inner = withoutIds(condition.where);
-    return isNever(inner) ? never : [{ ...condition, where: inner }];
-  });
-  return isNever(rest) ? never : rest;
+  return rewritten(where, (condition) => (condition.kind === 'ids' ? never : [condition]));
 }

@@ -6,12 +6,15 @@ import type { Entity } from '../entity.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import { spellingsOf } from '../key-text.ts';
 import { oncePer } from '../once-per.ts';
+import { isAboutEdge, type Condition, type Conditions } from '../query/indexed-query.ts';
 import { touchedBy } from '../query/touched-by.ts';
 import { formsOf } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
-import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Proviso, type Rule } from './access-rules.ts';
+import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Rule } from './access-rules.ts';
+import { isAboutCaller, leadsToClient } from './client-conditions.ts';
 import { edgesDuringDeletion, isExposedByDeletion } from './during-deletion.ts';
 import { implies } from './implied-rules.ts';
+import { anyOf, not } from './logic.ts';
 
 /** The rules about the lists of one association type. */
 export interface ListRules {
@@ -164,45 +167,51 @@ function rulesOfOwner(
   { grants, denials }: Rule,
   back: AssociationDeclaration,
 ): Pick<ListRules, 'ofOwner' | 'pastOwner'> {
-  const enough = grants?.flatMap((grant) => grantAtOwner(grant, back) ?? []) ?? null;
-  const isThroughOwner = ({ steps }: Clause): boolean => back.single && steps?.[0]?.type === back.type;
-  const atOwner = denials
-    .filter(isThroughOwner)
-    .map((denial) => ({ ...denial, steps: denial.steps?.slice(1) ?? null, where: [] }));
+  const enough = grants?.flatMap((grant) => clauseAtOwner(grant, back) ?? []) ?? null;
+  const atOwner = denials.map((denial) => (back.single ? denialAtOwner(denial, back) : null));
   return {
-    ofOwner: enough?.length === 0 ? null : { grants: enough, denials: atOwner },
-    pastOwner: { grants: null, denials: denials.filter((denial) => !isThroughOwner(denial)) },
+    ofOwner: enough?.length === 0 ? null : { grants: enough, denials: atOwner.filter((each) => each !== null) },
+    pastOwner: { grants: null, denials: denials.filter((_, position) => atOwner[position] === null) },
   };
 }
 
-/** If this clause holds at the owner of a list, the grant holds for all listed entities. Null: it asks about more than the owner. */
-function grantAtOwner(grant: Clause, back: AssociationDeclaration): Clause | null {
-  const { steps, where } = grant;
-  // Where a path goes on after a list, it follows only a part of the list, perhaps without this owner.
-  if (steps !== null && (steps[0]?.type !== back.type || (!back.single && steps.length > 1))) return null;
-  // The conditions on a list may also be about its associations.
-  const aboutOwner = where.map((each) =>
-    back.single && each.kind === 'associated' && each.association === back.type ? each.where : null,
-  );
-  if (!aboutOwner.every((each) => each !== null)) return null;
-  const provisos = (grant.provisos ?? []).map((proviso) => provisoAtOwner(proviso, back));
-  if (!provisos.every((each) => each !== null)) return null;
-  return { ...grant, steps: steps?.slice(1) ?? null, where: aboutOwner.flat(), provisos };
+/** If this clause fails at the owner of a list, the denial fails for all listed entities. Null: the owner says too little about it. */
+function denialAtOwner(denial: Clause, back: AssociationDeclaration): Clause | null {
+  const parts = denial.where.map((each) => conditionAtOwner(each, back));
+  const where = parts.flatMap((each) => each ?? []);
+  return where.some(leadsToClient) || (where.length > 0 && !parts.includes(null)) ? { ...denial, where } : null;
 }
 
-function provisoAtOwner(proviso: Proviso, back: AssociationDeclaration): Proviso | null {
-  const atOwner = (clauses: readonly Clause[]) => clauses.flatMap((clause) => grantAtOwner(clause, back) ?? []);
-  const moved = { ...proviso, grants: proviso.grants && atOwner(proviso.grants), denials: atOwner(proviso.denials) };
-  return back.single && clausesOf(moved).length === clausesOf(proviso).length ? moved : null;
+/** If this clause holds at the owner of a list, the given one holds for all listed entities. Null: it asks about more than the owner. */
+function clauseAtOwner(clause: Clause, back: AssociationDeclaration): Clause | null {
+  const where = conditionsAtOwner(clause.where, back);
+  return where && { ...clause, where };
+}
+
+function conditionsAtOwner(where: Conditions, back: AssociationDeclaration): Conditions | null {
+  const parts = where.map((each) => conditionAtOwner(each, back));
+  return parts.every((each) => each !== null) ? parts.flat() : null;
+}
+
+function conditionAtOwner(condition: Condition, back: AssociationDeclaration): Conditions | null {
+  if (condition.kind === 'associated')
+    return condition.association === back.type && !condition.where.some(isAboutEdge) ? condition.where : null;
+  if (condition.kind === 'any') {
+    const alternatives = condition.of.map((each) => conditionsAtOwner(each, back));
+    return alternatives.every((each) => each !== null) ? anyOf(alternatives) : null;
+  }
+  if (condition.kind !== 'not') return isAboutCaller(condition) ? [condition] : null;
+  // If an entity has several owners, another one may meet what this one does not.
+  const negated = back.single ? conditionsAtOwner(condition.where, back) : null;
+  return negated && not(negated);
 }
 
 /** The part of the rule that holds for all listed entities or for none. `back` is single. */
 function ruleOfAny({ grants, denials }: Rule, back: AssociationDeclaration): Rule {
-  const atOwner = grants?.map((grant) => (isForAll(grant) ? null : grantAtOwner(grant, back)));
-  const throughOwner = denials.filter(({ steps, where }) => steps?.[0]?.type === back.type && where.length === 0);
+  const atOwner = grants?.map((grant) => (isForAll(grant) ? null : clauseAtOwner(grant, back)));
   return {
     grants: atOwner?.every((each) => each !== null) === true ? atOwner : null,
-    denials: throughOwner.map((denial) => ({ ...denial, steps: denial.steps?.slice(1) ?? null })),
+    denials: denials.flatMap((denial) => clauseAtOwner(denial, back) ?? []),
   };
 }
 
@@ -229,24 +238,17 @@ function edgeRulesOf(
 /** A symmetric association is the same from both ends, so a clause may hold at either. But it is only public if both ends make it so. */
 function symmetricRule({ grants, denials }: Rule): EdgeRule {
   const atEitherEnd = (clause: Clause): readonly EdgeClause[] => [inParts(clause), inReversedParts(clause)];
-  const toEverybody = grants?.filter(({ steps }) => steps === null) ?? [];
+  const toEverybody = grants?.filter(({ isToEverybody }) => isToEverybody) ?? [];
   const atEnds = (grant: Clause): readonly EdgeClause[] =>
-    grant.steps === null ? toEverybody.map((other) => ({ from: grant, to: other })) : atEitherEnd(grant);
+    grant.isToEverybody ? toEverybody.map((other) => ({ from: grant, to: other })) : atEitherEnd(grant);
   return { grants: grants?.flatMap(atEnds) ?? null, denials: denials.flatMap(atEitherEnd) };
 }
 
 /** A clause of an association, seen from the end that states it. */
-export const inParts = oncePer((clause: Clause): EdgeClause => {
-  const { isFromTarget, steps, where, provisos = [] } = clause;
-  const isWhereAtTarget = isFromTarget && steps === null;
-  const part = (isTarget: boolean): Clause => ({
-    ...clause,
-    steps: isFromTarget === isTarget ? steps : null,
-    where: isWhereAtTarget === isTarget ? where : [],
-    provisos: provisos.filter(({ isAtTarget }) => isAtTarget === isTarget),
-  });
-  return { from: part(false), to: part(true) };
-});
+export const inParts = oncePer(({ ofTarget = [], ...from }: Clause): EdgeClause => ({
+  from,
+  to: { ...from, where: ofTarget },
+}));
 
 function inReversedParts(clause: Clause): EdgeClause {
   const { from, to } = inParts(clause);

@@ -5,21 +5,10 @@ import type { AssociatedCondition, Conditions, IndexCondition } from '../query/i
 import { isMetWithoutValue } from '../query/scan.ts';
 import type { Clause, Rule } from './access-rules.ts';
 import type { MetCallers } from './callers.ts';
-import { conditionsOfClause } from './clause-conditions.ts';
+import { conditionsFor, type Situation } from './clause-conditions.ts';
 import { duringDeletion } from './during-deletion.ts';
 import { anyOf, isNever, never, not } from './logic.ts';
 import { rightsOf, type EdgeClause, type EdgeRule, type ReadRights } from './read-rights.ts';
-
-/** What the meaning of rules depends on, beside the schema. */
-export interface Situation {
-  /** The entity of the client; null: it has none. */
-  readonly subject: EntityId | null;
-  readonly callers: MetCallers;
-  /** Whether the graph has the key `deletionUnderWay`. */
-  readonly isDeleting: boolean;
-  /** Whether every association of a type has its inverse. Only then can entities be found from the other end. */
-  readonly isPaired: (type: AssociationType) => boolean;
-}
 
 /** What a clause of an association asks of its two ends. It holds if both meet their conditions. */
 type AtEnds = Readonly<Record<'from' | 'to', Conditions>>;
@@ -86,12 +75,17 @@ export class RuleConditions {
     return caller === undefined || this.callers.has(caller.key);
   }
 
+  /** Some conditions of a clause, for this client. */
+  ofStated(where: Conditions): Conditions {
+    return conditionsFor(this.#declarations, where, this.situation);
+  }
+
+  /** A clause about both ends of an association must be split first (`inParts`). */
   ofClause(clause: Clause): Conditions {
     if (!this.concernsClient(clause)) return never;
     let where = this.#ofClauses.get(clause);
     if (where !== undefined) return where;
-    where = conditionsOfClause(this.#declarations, clause, this.situation);
-    if (clause.provisos?.length) where = [...where, ...clause.provisos.flatMap((proviso) => this.ofRule(proviso))];
+    where = this.ofStated(clause.ofTarget ? [...clause.where, ...clause.ofTarget] : clause.where);
     this.#ofClauses.set(clause, where);
     return where;
   }

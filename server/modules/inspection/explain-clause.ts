@@ -2,12 +2,14 @@
 import { allOf, waitFor, type Waiting } from '#server/gateway/context/maybe-promise.ts';
 import { ScannedReader, type RuleReader } from '#server/gateway/rules/scanned-reader.ts';
 import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
-import type { Entity } from '#server/graph/entity.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
 import { nameOf } from '#server/graph/evaluation/refusal.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import { entityTimes, formsOf } from '#server/graph/query/property-indexes.ts';
-import { followedMax, type AccessStep, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { foundBackwards } from '#server/graph/query/way-back.ts';
+import type { Clause, Rule } from '#server/graph/rules/access-rules.ts';
+import { isAboutCaller, namesClient } from '#server/graph/rules/client-conditions.ts';
 import { hasConfirmedEmail } from '#server/graph/rules/callers.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { associationName, entityTypeName, propertyName, shownValue, valueIn } from '#server/graph/schema-names.ts';
@@ -22,6 +24,8 @@ export interface ExplainedClause {
 
 /** The most entities that are named for one step of a path. */
 const namedMax = 3;
+/** The most entities that are read, from either end, to find those that are worth naming. */
+const searchedMax = 2_000;
 
 export class ClauseExplainer {
   readonly #reader: RuleReader;
@@ -41,7 +45,7 @@ export class ClauseExplainer {
     const { grants, denials } = this.#conditions.inForce(rule);
     const explained: ExplainedClause[] = [];
     for (const clause of [...(grants ?? rule.openedBy ?? []), ...denials]) {
-      const holds = yield* this.#meets(entity, this.#conditions.ofClause(clause));
+      const holds = yield* waitFor(this.#scanned.meets(entity, this.#conditions.ofClause(clause)));
       if (clause.isOfDeletion && !holds) continue;
       explained.push({
         isDenial: denials.includes(clause),
@@ -64,23 +68,17 @@ export class ClauseExplainer {
   }
 
   *#detailsOf(clause: Clause, entity: Entity): Waiting<string[]> {
-    const { origins = [], provisos = [], steps, where } = clause;
+    const { origins = [], exceptions = [] } = clause;
+    const own = clause.where.slice(0, clause.where.length - exceptions.length);
+    const [paths, others] = [own.filter(isPath), own.filter((each) => !isPath(each))];
     const details = origins.map((origin) => `inherited from ${located(origin)}`);
-    if (steps !== null) details.push(...(yield* this.#ofPath(steps, entity)));
-    if (where.length > 0)
-      details.push(verdict('the condition', yield* this.#meets(entity, where), yield* this.#facts(entity, where)));
+    for (const path of paths) details.push(...(yield* this.#ofPath(path, entity)));
+    if (others.length > 0)
+      details.push(verdict('the condition', yield* this.#meets(entity, others), yield* this.#facts(entity, others)));
     details.push(...(yield* this.#ofCaller(clause)));
-    for (const proviso of provisos) details.push(...(yield* this.#ofProviso(proviso, entity)));
-    return details;
-  }
-
-  /** The clauses by which a proviso fails. */
-  *#ofProviso(proviso: Rule, entity: Entity): Waiting<string[]> {
-    if (yield* this.#meets(entity, this.#conditions.ofRule(proviso))) return [];
-    const clauses = yield* this.ofRule(proviso, entity);
-    const denials = clauses.filter(({ isDenial, holds }) => isDenial && holds);
-    const deciding = denials.length > 0 ? denials : clauses.filter(({ isDenial }) => !isDenial);
-    return ['an inherited rule refuses:', ...indented(deciding.flatMap(linesOf))];
+    const denials = yield* this.ofRule({ grants: null, denials: exceptions, isAdapted: true }, entity);
+    const refusing = denials.filter(({ holds }) => holds).flatMap(linesOf);
+    return refusing.length === 0 ? details : [...details, 'an inherited rule refuses:', ...indented(refusing)];
   }
 
   *#ofCaller(clause: Clause): Waiting<string[]> {
@@ -101,57 +99,61 @@ export class ClauseExplainer {
     return subject === null ? null : yield* waitFor(this.#reader.entity(subject));
   }
 
-  *#ofPath(steps: readonly AccessStep[], start: Entity): Waiting<string[]> {
+  *#ofPath(path: Condition, start: Entity): Waiting<string[]> {
     const person = yield* this.person();
     if (person === null) return ['no path leads to a client without an entity'];
-    const holds = yield* this.#leadsToPerson(steps, start);
-    if (steps.length === 0) return [`the entity is ${holds ? '' : 'not '}${this.nameOf(person)}`];
-    return yield* holds ? this.#oneWay(steps, start, person) : this.#allWays(steps, [start], person);
+    if (path.kind === 'associated') return yield* this.#ofStep(path, [start], person);
+    return [`the entity is ${start.id === person.id ? '' : 'not '}${this.nameOf(person)}`];
   }
 
-  /** For a path that holds. */
-  *#oneWay([step, ...rest]: readonly AccessStep[], from: Entity, person: Entity): Waiting<string[]> {
-    if (step === undefined) return [];
-    const ends = rest.length === 0 ? [person] : (yield* this.#follow(step, [from], followedMax)).ends;
-    for (const end of ends)
-      if ((yield* this.#meets(end, step.where ?? [])) && (yield* this.#leadsToPerson(rest, end)))
-        return [`${this.#fieldOf(step)} leads to ${this.nameOf(end)}`, ...(yield* this.#oneWay(rest, end, person))];
-    return [];
-  }
-
-  /** For a path that fails. */
-  *#allWays([step, ...rest]: readonly AccessStep[], from: readonly Entity[], person: Entity): Waiting<string[]> {
-    if (step === undefined || from.length === 0) return [];
-    const [field, isLast] = [this.#fieldOf(step), rest.length === 0];
-    const { ends, isCut } = yield* this.#follow(step, from, isLast ? namedMax : followedMax);
+  /** Names the entities to which a step leads, and goes on from there. */
+  *#ofStep(step: AssociatedCondition, from: readonly Entity[], person: Entity): Waiting<string[]> {
+    const field = this.#fieldOf(step);
+    const next = step.where.find(isPath);
+    const closest = yield* this.#closestEnds(step, from);
+    const ends = closest.length > 0 ? closest : yield* this.#follow(step, from, namedMax + 1);
     if (ends.length === 0) return [`${field} leads nowhere`];
-    const names = ends.slice(0, namedMax).map((end) => this.nameOf(end));
-    const more = isCut || ends.length > namedMax ? ' and others' : '';
-    const missed = isLast && ends.every(({ id }) => id !== person.id) ? `, not to ${this.nameOf(person)}` : '';
-    const lines = [`${field} leads to ${names.join(', ')}${more}${missed}`];
-    if (isCut && !isLast) lines.push(`only the newest ${followedMax} entries of ${field} are followed`);
-    const { where = [] } = step;
-    const passes = yield* waitFor(allOf(ends.map((end) => this.#scanned.meets(end, where))));
-    for (const end of ends.filter((_, at) => !passes[at]).slice(0, namedMax))
-      lines.push(verdict(`the step to ${this.nameOf(end)}`, false, yield* this.#facts(end, where)));
-    const passing = ends.filter((_, at) => passes[at]);
-    return [...lines, ...(yield* this.#allWays(rest, passing, person))];
+    const named = ends.slice(0, namedMax);
+    const more = ends.length > namedMax ? ' and others' : '';
+    const isMissed = next?.kind === 'ids' && ends.every(({ id }) => id !== person.id);
+    const names = named.map((end) => this.nameOf(end)).join(', ');
+    const lines = [`${field} leads to ${names}${more}${isMissed ? `, not to ${this.nameOf(person)}` : ''}`];
+    const others = step.where.filter((each) => each !== next && !isAboutEdge(each));
+    const passing = yield* this.#meeting(named, others);
+    for (const end of named.filter((each) => !passing.includes(each)))
+      lines.push(verdict(`the step to ${this.nameOf(end)}`, false, yield* this.#facts(end, others)));
+    if (next?.kind !== 'associated' || passing.length === 0) return lines;
+    return [...lines, ...(yield* this.#ofStep(next, passing, person))];
   }
 
-  /** The newest entries of the lists of these entities. `isCut`: a list has more. */
-  *#follow({ type, single }: AccessStep, from: readonly Entity[], listedMax: number) {
-    const length = single ? 1 : listedMax;
-    const lists = yield* waitFor(allOf(from.map(({ id }) => this.#reader.list(id, type, length + 1))));
-    const ids = new Set<EntityId>(lists.flatMap(({ edges }) => edges.slice(0, length).map(({ to }) => to)));
+  /** One end of the step by which it holds. Otherwise those that lead to the person but fail a condition, such as their membership with another role. */
+  *#closestEnds(step: AssociatedCondition, from: readonly Entity[]): Waiting<readonly Entity[]> {
+    const path = barePath(step.where);
+    const source = { graph: this.#scanned, parameters: undefined };
+    const goBack = () => foundBackwards(this.#conditions.ofStated(path), source, searchedMax);
+    const found = step.newest === 1 ? null : yield* waitFor(this.#scanned.decide(goBack, null));
+    const edges = from.flatMap(
+      ({ id }) => found?.map((to) => this.#reader.association(id, step.association, to)) ?? [],
+    );
+    const ends = yield* found === null
+      ? this.#follow(step, from, searchedMax)
+      : this.#endsOf(yield* waitFor(allOf(edges)));
+    const leading = yield* this.#meeting(ends, path);
+    const holding = yield* this.#meeting(leading, step.where);
+    return holding.length > 0 ? holding.slice(0, 1) : leading;
+  }
+
+  /** The newest entries of the lists of these entities. */
+  *#follow(step: AssociatedCondition, from: readonly Entity[], listedMax: number): Waiting<readonly Entity[]> {
+    const length = step.newest ?? listedMax;
+    const lists = yield* waitFor(allOf(from.map(({ id }) => this.#reader.list(id, step.association, length))));
+    return yield* this.#endsOf(lists.flatMap(({ edges }) => edges.slice(0, length)));
+  }
+
+  *#endsOf(edges: readonly (Association | null)[]): Waiting<readonly Entity[]> {
+    const ids = new Set(edges.flatMap((edge) => edge?.to ?? []));
     const ends = yield* waitFor(allOf([...ids].map((id) => this.#reader.entity(id))));
-    return {
-      ends: ends.filter((end) => end !== null),
-      isCut: !single && lists.some(({ edges }) => edges.length > length),
-    };
-  }
-
-  #leadsToPerson(steps: readonly AccessStep[], from: Entity): Waiting<boolean> {
-    return this.#meets(from, this.#conditions.ofClause({ text: '', isFromTarget: false, steps, where: [] }));
+    return ends.filter((end) => end !== null);
   }
 
   /** The facts that decide conditions: those of the first one that fails, or else of all. `path`: the fields that have led to the entity. */
@@ -181,8 +183,10 @@ export class ClauseExplainer {
         return [`${it} is ${this.nameOf(entity)}`];
       case 'deleting':
         return entity.deletingKey === null ? [] : [`${it} is being deleted`];
-      // Rules cannot state these.
       case 'ids':
+        if (!isAboutCaller(condition)) return [`${it} is ${this.nameOf(entity)}`];
+        return yield* this.#ofCaller({ text: '', where: [], caller: condition.caller });
+      // Rules cannot state it.
       case 'time':
         return [];
     }
@@ -199,15 +203,14 @@ export class ClauseExplainer {
   }
 
   *#factsOfAssociation(entity: Entity, condition: AssociatedCondition, before: readonly string[]): Waiting<string[]> {
-    const step = declaredAssociation(this.#declarations, condition.association);
-    const path = [...before, this.#fieldOf(step)];
+    const path = [...before, this.#fieldOf(condition)];
     const field = path.join('.');
-    if (!step.single) {
+    if (condition.newest !== 1) {
       // `every` looks for an entry that does not match.
       const entry = condition.where[0]?.kind === 'not' ? 'entry that the condition excludes' : 'entry that matches';
       return [`${field} has ${(yield* this.#meets(entity, [condition])) ? 'an' : 'no'} ${entry}`];
     }
-    const [end] = (yield* this.#follow(step, [entity], 1)).ends;
+    const [end] = yield* this.#follow(condition, [entity], 1);
     if (end === undefined) return [`${field} leads nowhere`];
     const facts = yield* this.#facts(end, condition.where, path);
     return facts.length > 0 ? facts : [`${field} is ${this.nameOf(end)}`];
@@ -224,13 +227,30 @@ export class ClauseExplainer {
     return `${propertyName(property)} is ${JSON.stringify(shownValue(property, value))}`;
   }
 
-  #fieldOf({ type }: AccessStep): string {
-    return associationName(declaredAssociation(this.#declarations, type));
+  #fieldOf({ association }: AssociatedCondition): string {
+    return associationName(declaredAssociation(this.#declarations, association));
   }
 
   *#meets(entity: Entity, where: Conditions): Waiting<boolean> {
-    return yield* waitFor(this.#scanned.meets(entity, where));
+    return (yield* this.#meeting([entity], where)).length > 0;
   }
+
+  *#meeting(entities: readonly Entity[], stated: Conditions): Waiting<readonly Entity[]> {
+    const where = this.#conditions.ofStated(stated);
+    const areMet = yield* waitFor(allOf(entities.map((entity) => this.#scanned.meets(entity, where))));
+    return entities.filter((_, position) => areMet[position]);
+  }
+}
+
+/** Whether the condition follows one chain of associations to the client. */
+function isPath(condition: Condition): boolean {
+  return condition.kind === 'associated' ? condition.where.some(isPath) : namesClient(condition);
+}
+
+/** The first path among the conditions, without the conditions of its steps. */
+function barePath(where: Conditions): Conditions {
+  const paths = where.filter(isPath).slice(0, 1);
+  return paths.map((path) => (path.kind === 'associated' ? { ...path, where: barePath(path.where) } : path));
 }
 
 export function linesOf(clause: ExplainedClause): string[] {

@@ -2,7 +2,7 @@
 import { associationsFrom, constrains, isOneOf, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { noRule, provisosOf, readRulesOf, type Rule } from '#server/graph/rules/access-rules.ts';
+import { noRule, readRulesOf, type Rule } from '#server/graph/rules/access-rules.ts';
 import { callersOf } from '#server/graph/rules/callers.ts';
 import { excludingPaths } from '#server/graph/rules/excluding-types.ts';
 
@@ -71,16 +71,16 @@ function ofAssociation({ associations, rules }: Declarations, type: AssociationT
 }
 
 function ofRule({ grants, denials }: Rule = noRule): PathsOfEnds {
-  const from = (grants ?? []).flatMap(({ where }) => ofConditions(where, { excludes: false }));
-  const to: NeededPath[] = [];
-  for (const { steps, where, isFromTarget } of denials) {
-    from.push(...ofConditions(where, { excludes: true }));
-    if (steps?.length) (isFromTarget ? to : from).push({ kind: 'denial', types: steps.map(({ type }) => type) });
-  }
-  for (const proviso of provisosOf({ grants, denials })) (proviso.isAtTarget ? to : from).push(...ofRule(proviso).from);
-  return { from, to };
+  const at = (end: 'where' | 'ofTarget'): readonly NeededPath[] => [
+    ...(grants ?? []).flatMap((grant) => ofConditions(grant[end] ?? [], { excludes: false })),
+    ...denials.flatMap((denial) => ofConditions(denial[end] ?? [], { excludes: true })),
+  ];
+  return { from: at('where'), to: at('ofTarget') };
 }
 
 function ofConditions(where: Conditions, options: { readonly excludes: boolean }): NeededPath[] {
-  return excludingPaths(where, options).map((types) => ({ kind: 'condition', types }));
+  return excludingPaths(where, options).map(({ types, isToClient }) => ({
+    kind: isToClient ? 'denial' : 'condition',
+    types,
+  }));
 }

@@ -5,8 +5,9 @@ import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import { CombinationComparison } from './combination-comparison.ts';
 import { RuleComparison } from './rule-comparison.ts';
-import type { SchemaFinding } from './schema-finding.ts';
+import { listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
+import { WidenedRules } from './widened-rules.ts';
 import {
   allAssociations,
   allEntities,
@@ -14,8 +15,7 @@ import {
   type StoredEntity,
 } from '#server/files/transfer/graph-pages.ts';
 
-/** How many entities a finding lists, and how many its message does. */
-const idsMax = 1_000;
+/** How many entities the message of a finding lists. */
 const shownMax = 10;
 const namedMax = 5;
 
@@ -24,6 +24,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
   const findings: SchemaFinding[] = [];
   const edges = new AssociationProperties(declarations, graph);
   const rules = new RuleComparison(declarations, graph.guards);
+  const widened = new WidenedRules(declarations, graph);
   const stored = new Set([...graph.types.map(({ type }) => type), ...graph.associationTypes]);
   const isNew = (declared: { readonly type: string; readonly renamed?: string }): boolean =>
     declared.renamed === undefined && !stored.has(declared.type);
@@ -61,11 +62,12 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
       for (const each of missing) await addMissing(each, graph, page);
       for (const each of combinations) await each.add(page);
       await edges.add(type, page);
+      await widened.add(type, page);
     }
     findings.push(...renames.findings(), ...comparison.findings(), ...combinations.flatMap((each) => each.findings()));
     for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
   }
-  findings.push(...rules.findings(graph.associationTypes));
+  findings.push(...rules.findings(graph.associationTypes), ...widened.findings());
   findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
   const lost = [...new Set(graph.associationTypes)].filter(
     (type) => typeNamed(declarations.associations, type) === undefined,
@@ -99,7 +101,7 @@ async function addMissing(missing: Missing, graph: StoredGraph, entities: readon
     if (associations.length > 0) having.add(of.from);
   const found = entities.filter(({ id }) => !having.has(id));
   missing.count += found.length;
-  missing.ids.push(...found.slice(0, idsMax - missing.ids.length).map(({ id }) => id));
+  missing.ids.push(...found.slice(0, listedEntitiesMax - missing.ids.length).map(({ id }) => id));
 }
 
 function missingFinding(declarations: Declarations, type: string, { association, ids, count }: Missing): SchemaFinding {

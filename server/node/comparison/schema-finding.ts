@@ -14,6 +14,8 @@ export interface SchemaFinding {
     | 'VALUES_UNCHECKED'
     /** Something stays declared and loses its rule for reading. */
     | 'RULE_REMOVED'
+    /** A rule goes through a list of which releases before 0.6.0 followed only a part. */
+    | 'RULE_WIDENED'
     | 'ASSOCIATION_MISSING'
     | 'RENAMED'
     /** A property seems to have been renamed without `@was`. */
@@ -27,6 +29,9 @@ export interface SchemaFinding {
   /** The ids of the entities concerned; not all of them if there are thousands. */
   readonly entities?: readonly string[];
 }
+
+/** How many entities a finding lists. */
+export const listedEntitiesMax = 1_000;
 
 export function describeFinding({ code, subject, message, advice }: SchemaFinding): string {
   return `${code} ${subject}: ${message}\n  → ${advice}`;

@@ -1,0 +1,50 @@
+/** Follows conditions backwards, from the entities that they name. `person: { id: { isMe: true } }` leads from the client to its memberships. */
+import type { AssociationType, EntityId } from '../identifiers.ts';
+import type { ListPrefix } from '../cache-key.ts';
+import { boundIds, type IdParameters } from './id-parameters.ts';
+import type { Condition, Conditions } from './indexed-query.ts';
+
+interface Lists {
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
+}
+
+/** Whether inverses lead from named entities to all that meet the condition. */
+export function hasWayBack(condition: Condition): boolean {
+  if (condition.kind === 'any') return condition.of.every((where) => where.some(hasWayBack));
+  if (condition.kind !== 'associated') return condition.kind === 'ids';
+  return condition.inverse !== null && condition.where.some(hasWayBack);
+}
+
+/** At least the entities that meet the conditions. Null: a step has more than `lengthMax` entities. Undefined: a list is not known yet. */
+export function foundBackwards(
+  where: Conditions,
+  source: { readonly graph: Lists; readonly parameters: IdParameters | undefined },
+  lengthMax: number,
+): readonly EntityId[] | null | undefined {
+  const start = where.find(({ kind }) => kind === 'ids') ?? where.find(hasWayBack);
+  if (start?.kind === 'ids') return united([start.ids], (ids) => boundIds(ids, source.parameters), lengthMax);
+  if (start?.kind === 'any') return united(start.of, (each) => foundBackwards(each, source, lengthMax), lengthMax);
+  if (start?.kind !== 'associated' || start.inverse === null) return null;
+  const { inverse } = start;
+  const leadingTo = (end: EntityId) => source.graph.list(end, inverse, lengthMax + 1)?.edges.map(({ to }) => to);
+  const ends = foundBackwards(start.where, source, lengthMax);
+  return ends && united(ends, leadingTo, lengthMax);
+}
+
+/** It goes on past a part that is not known, so that all missing lists are loaded together. */
+function united<Part>(
+  parts: readonly Part[],
+  idsOf: (part: Part) => readonly EntityId[] | null | undefined,
+  lengthMax: number,
+): readonly EntityId[] | null | undefined {
+  const all: EntityId[] = [];
+  let isKnown = true;
+  for (const part of parts) {
+    const ids = idsOf(part);
+    if (ids === undefined) isKnown = false;
+    else if (ids === null || all.length + ids.length > lengthMax) return null;
+    else all.push(...ids);
+  }
+  if (!isKnown) return undefined;
+  return parts.length > 1 ? [...new Set(all)] : all;
+}
