@@ -721,6 +721,8 @@ export type Declared = {
   readonly entityTypes: ReadonlyArray<DeclaredEntityType>;
   /** For operators: the last 200 lines that functions have logged at the reachable nodes, the latest first. A node forgets them when it stops. */
   readonly functionLog: Maybe<ReadonlyArray<FunctionLogLine>>;
+  /** Whether only operators read the properties that the schema does not declare, as in a strict app. */
+  readonly hidesUndeclared: Scalars['Boolean']['output'];
   /** The entity type of jobs. Null if the app has no functions. */
   readonly jobType: Maybe<Scalars['String']['output']>;
   /** Whether the rules let this client give `createdAt` to `createEntity` and `updateEntity`. */
@@ -1380,6 +1382,8 @@ export type Mutation = {
   readonly postStatus: Maybe<StatusPayload>;
   /** For operators: makes a learner a voter as soon as it has caught up with the log. */
   readonly promoteNode: Maybe<Cluster>;
+  /** For operators: deletes stored values of a property that the schema does not declare. Repeat it until `next` is null, as `instaface purge` does. */
+  readonly purgeProperty: Maybe<PropertyPurge>;
   /** For operators: deletes stored data of a type that the schema no longer declares. Repeat it until `count` is 0, as `instaface purge` does. */
   readonly purgeType: Maybe<UndeclaredPurge>;
   /** Removes an association and its inverse. */
@@ -1599,6 +1603,20 @@ export type MutationPostStatusArgs = {
  */
 export type MutationPromoteNodeArgs = {
   id: Scalars['ID']['input'];
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
+export type MutationPurgePropertyArgs = {
+  after?: InputMaybe<Scalars['String']['input']>;
+  first?: Scalars['Int']['input'];
+  property: Scalars['String']['input'];
+  type: Scalars['String']['input'];
 };
 
 
@@ -1880,6 +1898,14 @@ export type PostStatusInput = {
   readonly properties?: InputMaybe<Scalars['JSONObject']['input']>;
   /** The text. */
   readonly text: Scalars['String']['input'];
+};
+
+/** The result of `purgeProperty`. */
+export type PropertyPurge = {
+  /** How many values were deleted. */
+  readonly count: Scalars['Int']['output'];
+  /** Where the next call goes on. Null: the purge is complete. */
+  readonly next: Maybe<Scalars['String']['output']>;
 };
 
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */

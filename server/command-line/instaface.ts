@@ -195,12 +195,12 @@ withCluster(program.command('migrate'))
   });
 
 withCluster(program.command('purge'))
-  .argument('<type>', 'an entity type or an association type, as `status` names it')
-  .description('delete the stored data of a type that the schema no longer declares')
+  .argument('<name>', 'an entity type or an association type, as `status` names it, or TYPE.PROPERTY')
+  .description('delete the stored data of a type or a property that the schema does not declare')
   .option('--yes', 'do not ask for confirmation', false)
-  .action(async (type: string, options) => {
+  .action(async (name: string, options) => {
     const { purgeCommand } = await import('./purge-command.ts');
-    print(await purgeCommand(type, options));
+    print(await purgeCommand(name, options));
   });
 
 withCluster(program.command('remove'))

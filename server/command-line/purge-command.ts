@@ -1,31 +1,35 @@
-import { connect, GraphError } from '#server/client/client.ts';
+import { connect, GraphError, type Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
 import { confirmByTyping } from './database-commands.ts';
 
-const document = 'mutation Purge($type: String!, $first: Int!) { purgeType(type: $type, first: $first) { count } }';
 const pageLengthMax = 256;
 
-/** Deletes all stored data of a removed type, and returns the text to print. It ends, since nobody can add to such a type. */
+/** Deletes the next page, of at most this length. */
+type NextPage = (first: number) => Promise<{ readonly count: number; readonly isLast: boolean }>;
+
+/** Deletes all stored data of a removed type, or of an undeclared property such as `Person.email`. Returns the text to print. */
 export async function purgeCommand(
-  type: string,
+  name: string,
   { urls, json, yes }: ClusterTarget & { readonly yes: boolean },
 ): Promise<string> {
   if (!yes) {
-    const loss = `All stored data of ${type} will be deleted.`;
+    const loss = `All stored data of ${name} will be deleted.`;
     if (!process.stdin.isTTY) throw new UsageError(`${loss} To confirm that, add --yes.`);
     process.stderr.write(`${loss}\n`);
     if (!(await confirmByTyping('purge'))) return 'Nothing was changed.';
   }
   const client = connect(urls);
+  const [type = '', property] = name.split(/\.(.*)/s);
+  const nextPage = property === undefined ? pagesOfType(client, type) : pagesOfProperty(client, { type, property });
   let deleted = 0;
   let first = pageLengthMax;
   for (;;) {
     try {
-      const { purgeType } = await client.mutate<{ purgeType: { count: number } }>(document, { type, first });
-      if (purgeType.count === 0)
-        return json ? JSON.stringify({ type, deleted }) : `${type}: ${deleted} deleted, none is left`;
-      deleted += purgeType.count;
+      const { count, isLast } = await nextPage(first);
+      deleted += count;
+      if (isLast)
+        return json ? JSON.stringify({ type, property, deleted }) : `${name}: ${deleted} deleted, none is left`;
       first = Math.min(2 * first, pageLengthMax);
     } catch (error) {
       // Large entities may not fit into one commit together.
@@ -33,4 +37,28 @@ export async function purgeCommand(
       first = Math.ceil(first / 4);
     }
   }
+}
+
+/** They end, since nobody can add to a removed type. */
+function pagesOfType(client: Client, type: string): NextPage {
+  const document = 'mutation Purge($type: String!, $first: Int!) { purgeType(type: $type, first: $first) { count } }';
+  return async (first) => {
+    const { count } = (await client.mutate<{ purgeType: { count: number } }>(document, { type, first })).purgeType;
+    return { count, isLast: count === 0 };
+  };
+}
+
+function pagesOfProperty(client: Client, names: { readonly type: string; readonly property: string }): NextPage {
+  const document = `mutation Purge($type: String!, $property: String!, $first: Int!, $after: String) {
+    page: purgeProperty(type: $type, property: $property, first: $first, after: $after) { count next } }`;
+  let after: string | null = null;
+  return async (first) => {
+    const { page } = await client.mutate<{ page: { count: number; next: string | null } }>(document, {
+      ...names,
+      first,
+      after,
+    });
+    after = page.next;
+    return { count: page.count, isLast: after === null };
+  };
 }

@@ -21,6 +21,7 @@ const laterEngineFiles: ReadonlySet<string> = new Set([
   'cluster-details.graphql',
   'declared.graphql',
   'purge.graphql',
+  'purge-property.graphql',
   'undeclared.graphql',
 ]);
 /** Added for apps with functions. */

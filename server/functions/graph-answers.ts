@@ -13,7 +13,14 @@ import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { entityTypeName, propertyName, shownProperties, toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
+import {
+  entityTypeName,
+  propertyName,
+  shownProperties,
+  toSchemaNames,
+  valueIn,
+  withoutUndeclared,
+} from '#server/graph/schema-names.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { FunctionInputs } from './function-inputs.ts';
@@ -87,9 +94,11 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
     case 'edge': {
       const { from, type, graph } = namedList(request, access);
       const edge = graph.association(from, type, decodeGlobalId(request.to).id);
-      return (
-        edge &&
-        toSchemaNames(edge.properties, context.draft.declarations.associations.get(type)?.properties?.properties)
+      if (edge === null) return null;
+      const declared = context.draft.declarations.associations.get(type)?.properties?.properties;
+      return toSchemaNames(
+        access.caller === null ? edge.properties : withoutUndeclared(edge.properties, declared),
+        declared,
       );
     }
     case 'computed':

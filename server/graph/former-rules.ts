@@ -4,7 +4,7 @@
  */
 import type { Declarations, EntityDeclaration } from './declarations.ts';
 import { isOpen, nobody, noRule, propertyRights, type PropertyRight } from './rules/access-rules.ts';
-import { propertyName, shownProperties } from './schema-names.ts';
+import { declaresProperty, propertyName } from './schema-names.ts';
 
 /** A right that a rule restricts, by stored names. The rule itself is not recorded, since its paths may be gone too. */
 export type Guard = {
@@ -50,7 +50,7 @@ function isDeclared({ kind, type, name }: Guard, { entities, associations, rules
   }
   const properties = entities.get(type)?.properties;
   if (properties === undefined) return false;
-  return kind === 'entity' || properties.has(name) || shownProperties(properties).has(name);
+  return kind === 'entity' || declaresProperty(properties, name);
 }
 
 /**

@@ -12,7 +12,7 @@ import type { EntityId } from './identifiers.ts';
 import { jsonBytes } from './json.ts';
 import { longTextBytesMax, longTextsBytesMax, propertiesBytesMax, stringCharactersMax } from './limits.ts';
 import { oncePer } from './once-per.ts';
-import { propertyName, shownProperties } from './schema-names.ts';
+import { declaresProperty, propertyName } from './schema-names.ts';
 
 const textType = '__Text';
 /** A text of up to this length stays in its entity, since a reference would save little. */
@@ -43,7 +43,7 @@ export function undeclaredLongNames(
     return typeof value === 'string' && value.length > length;
   };
   const names = Object.keys(properties).filter(
-    (name) => isLonger(name, inlineLengthMax) && !declared.has(name) && !shownProperties(declared).has(name),
+    (name) => isLonger(name, inlineLengthMax) && !declaresProperty(declared, name),
   );
   if (names.length === 0 || jsonBytes(properties) > propertiesBytesMax) return names;
   return names.filter((name) => isLonger(name, stringCharactersMax));

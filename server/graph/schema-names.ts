@@ -155,7 +155,18 @@ export function withoutHidden(properties: Properties, declared: DeclaredMap | un
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !isHidden(name)));
 }
 
-/** The opposite: properties that a client gives, under the names by which they are stored. */
+/** The stored properties that are declared, under their former or their present name. The same object if all are. */
+export function withoutUndeclared(properties: Properties, declared: DeclaredMap | undefined): Properties {
+  if (Object.keys(properties).every((name) => declaresProperty(declared, name))) return properties;
+  return Object.fromEntries(Object.entries(properties).filter(([name]) => declaresProperty(declared, name)));
+}
+
+/** Whether a property has this name now, or had it formerly. */
+export function declaresProperty(declared: DeclaredMap | undefined, name: string): boolean {
+  return declared !== undefined && (declared.has(name) || shownProperties(declared).has(name));
+}
+
+/** The opposite of `toSchemaNames`: properties that a client gives, under the names by which they are stored. */
 export function toStoredNames(given: Properties, declared: DeclaredMap | undefined): Properties {
   if (declared === undefined || !areRenamed(declared)) return given;
   const byName = shownProperties(declared);

@@ -51,6 +51,16 @@ export async function countedWordWrites(
   ];
 }
 
+/** Deletes the words of changed entities whose type is no longer ranked (`leftover-rows.ts`). */
+export function leftoverWordRemovals(type: string, { entitiesPut, removedTypes }: RowChanges): readonly RowWrite[] {
+  const values = [
+    ...entitiesPut.flatMap(({ entity, change }) => (entity.type === type && change === 'updated' ? entity.id : [])),
+    ...[...removedTypes].flatMap(([id, own]) => (own === type ? id : [])),
+  ];
+  const statement = { head: 'delete from counted_word where ', row: 'id = ?', joiner: ' or ', tail: '', width: 1 };
+  return values.length === 0 ? [] : [{ kind: 'removal', ...statement, values, ...removals.long }];
+}
+
 /** Writes the words of the entities that were there before, and removes those that they had in `entity_word`. */
 export function backfillCountedWords(searched: SearchedType): Migration['backfill'] {
   const { type } = searched;

@@ -4,6 +4,7 @@ import { StoreError } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { createTables, addedTables, type Flavour, type NamedTables, type Tables } from './tables.ts';
 import { statementOf, type Engine, type Guard, type RowWrite, type Statement } from './engine.ts';
+import { findLeftoverRows, noLeftoverRows, type LeftoverRows } from './leftover-rows.ts';
 import { asOwner, writeAnySize } from './write-in-parts.ts';
 
 /**
@@ -42,6 +43,7 @@ export class Migrations {
   readonly #done = new Set<string>();
 
   #refusal: string | null = null;
+  #leftovers = noLeftoverRows;
 
   constructor(engine: Engine, all: readonly Migration[], log: Pick<Log, 'info' | 'warn'>) {
     this.#engine = engine;
@@ -56,6 +58,10 @@ export class Migrations {
   /** Why tables or columns are missing; null: none are. */
   get refusal(): string | null {
     return this.#refusal;
+  }
+
+  get leftovers(): LeftoverRows {
+    return this.#leftovers;
   }
 
   isDone(name: string): boolean {
@@ -108,8 +114,10 @@ export class Migrations {
     await sql`update migration set place = 0, log_index = ${index} where log_index <> ${index} and ${this.#areKnown()}`.execute(
       db,
     );
-    const done = sql<{ name: string }>`select name from migration where place < 0 and ${this.#areKnown()}`;
-    for (const { name } of (await done.execute(db)).rows) this.#done.add(name);
+    const rows = await db.selectFrom('migration').select(['name', 'place']).execute();
+    for (const { name, place } of rows) if (place < 0 && this.#added.has(name)) this.#done.add(name);
+    const hasOthers = rows.some(({ name }) => !this.#added.has(name));
+    this.#leftovers = hasOthers ? await findLeftoverRows(db, flavour) : noLeftoverRows;
   }
 
   /** Statements for the transaction that takes the database from `after` to `index`. */

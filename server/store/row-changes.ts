@@ -45,6 +45,8 @@ export function rowChangesOf(entries: readonly AppliedEntry[]) {
     keysPut: keys.filter((effect) => effect.kind === 'key-put'),
     keysRemoved: keys.filter((effect) => effect.kind === 'key-removed'),
     associationsPut: edges.filter((effect) => effect.kind === 'association-put').map(({ association }) => association),
+    /** Those of `associationsPut` that were changed, not added. */
+    associationsChanged: edges.filter((effect) => effect.kind === 'association-put' && !effect.created).map(edgeOf),
     associationsRemoved: edges.filter((effect) => effect.kind === 'association-removed'),
     countsPut: counts.filter(({ count }) => count > 0),
     /** Lists that became empty. */

@@ -83,6 +83,10 @@ export class EntityIndexes {
     return property?.values !== undefined || property?.kind === 'Boolean';
   }
 
+  get leftovers(): Migrations['leftovers'] {
+    return this.#migrations.leftovers;
+  }
+
   hasAssociation(type: AssociationType): boolean {
     return this.#ofAssociations.has(type) && this.#migrations.hasTable('association_value');
   }

@@ -4,7 +4,7 @@ import { propertiesJson } from '#server/graph/payload/large-properties.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { LogIndex, Term, TimeMs } from '#server/graph/identifiers.ts';
-import { countedWordWrites } from './counted-words.ts';
+import { countedWordWrites, leftoverWordRemovals } from './counted-words.ts';
 import { statementOf, type Statement, type RowWrite, type SqlValue } from './engine.ts';
 import { rowsInSlices } from './rows-in-slices.ts';
 import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
@@ -69,7 +69,13 @@ export class RowWrites {
     const computedValues = indexes.areWritten ? computed.flatMap(({ entity }) => indexes.computedRowsOf(entity)) : [];
     const values = indexes.areWritten ? await rowsInSlices(written, (entity) => indexes.rowsOf(entity)) : [];
     const edges = [...associationsRemoved, ...associationsPut].filter(({ type }) => indexes.hasAssociation(type));
-    const countedWords: RowWrite[] = [];
+    const { ofAssociations, countedTypes } = indexes.leftovers;
+    const leftoverEdges = ofAssociations
+      ? [...associationsRemoved, ...changes.associationsChanged].filter(({ type }) => !indexes.hasAssociation(type))
+      : [];
+    const countedWords = countedTypes.flatMap((type) =>
+      this.#search.isRanked(type) ? [] : leftoverWordRemovals(type, changes),
+    );
     for (const searched of this.#search.counted)
       countedWords.push(...(await countedWordWrites(this.#flavour, searched, changes)));
     return [
@@ -78,7 +84,7 @@ export class RowWrites {
         entity_deleting: removed,
         entity_word: replaced,
         entity_value: indexes.areWritten ? replaced : [],
-        association_value: edges.map(({ from, type, to }) => ({ from_id: from, type, id: to })),
+        association_value: [...edges, ...leftoverEdges].map(({ from, type, to }) => ({ from_id: from, type, id: to })),
         entity_key: changes.keysRemoved.map(({ type, key }) => ({ type, unique_key: key })),
         association: associationsRemoved.map(({ from, type, to }) => ({ from_id: from, type, to_id: to })),
         association_count: changes.countsRemoved.map(({ from, type }) => ({ from_id: from, type })),

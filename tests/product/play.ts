@@ -29,6 +29,7 @@ import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
 import { olderDataSteps, ruleSteps } from './steps/rules.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
 import { strictWriteSteps } from './steps/strict-writes.ts';
+import { undeclaredPropertySteps } from './steps/undeclared-properties.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
 import { shrink } from './shrink.ts';
 
@@ -49,6 +50,7 @@ const closingSteps = {
   ...routeSteps,
   ...guardSteps,
   ...strictWriteSteps,
+  ...undeclaredPropertySteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -168,7 +170,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   const closing = closingNames[position - stepsOfRun - 1];
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
   const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
-  const names = [...steps.keys()].filter((name) => !(name in onlyAtEnd));
+  const names = [...steps.keys()].filter((name) => !(name in onlyAtEnd || name in undeclaredPropertySteps));
   return draws.pickByWeight(names, weights);
 }
 

@@ -86,6 +86,12 @@ export class FileValues {
     return [...this.#columns].some(([key, { form }]) => key.startsWith('node\n') && form.name === name);
   }
 
+  /** The properties to which columns give values, apart from the times of edges. */
+  namesOf(of: 'edge' | 'node'): readonly string[] {
+    const columns = [...this.#columns].filter(([key, { form }]) => key.startsWith(`${of}\n`) && form.isTime !== true);
+    return [...new Set(columns.map(([, { form }]) => form.name))];
+  }
+
   #habitsOfAll(): Habits {
     const columns = [...this.#columns.values()];
     const missingWords = new Set(columns.flatMap((column) => column.missingWords));

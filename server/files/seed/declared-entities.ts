@@ -1,6 +1,6 @@
 /** The entity types that the nodes declare, and what their fields take. */
 import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
-import type { Client } from '#server/client/client.ts';
+import { GraphError, type Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/files/formats/column.ts';
 
 /** What a single value of the property is. Enums and all other scalars are written as text. */
@@ -32,4 +32,23 @@ export async function maySetCreatedAt(client: Client): Promise<boolean> {
     'query MaySetCreatedAt { declared { maySetCreatedAt } }',
   );
   return declared.maySetCreatedAt;
+}
+
+/** Whether only operators read undeclared properties. */
+export async function hidesUndeclared(client: Client): Promise<boolean> {
+  try {
+    const { declared } = await client.query<{ readonly declared: { readonly hidesUndeclared: boolean } }>(
+      'query HidesUndeclared { declared { hidesUndeclared } }',
+    );
+    return declared.hidesUndeclared;
+  } catch (error) {
+    // For mixed nodes of 0.5.0: they lack the field, and hide no such properties.
+    if (error instanceof GraphError && error.code === 'BAD_INPUT') return false;
+    throw error;
+  }
+}
+
+/** Whether undeclared properties are hidden from this client. Under rules, only operators may set `createdAt`. */
+export async function missesUndeclared(client: Client): Promise<boolean> {
+  return (await hidesUndeclared(client)) && !(await maySetCreatedAt(client));
 }

@@ -1,6 +1,11 @@
 /** The types that an import writes: entity types, and the association between them. The nodes report which types they declare. */
 import type { Client } from '#server/client/client.ts';
-import { askForDeclaredTypes, kindOfValue, type DeclaredType } from '#server/files/seed/declared-entities.ts';
+import {
+  askForDeclaredTypes,
+  hidesUndeclared,
+  kindOfValue,
+  type DeclaredType,
+} from '#server/files/seed/declared-entities.ts';
 import type { ValueKind } from '#server/files/formats/column.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -35,7 +40,9 @@ export interface ImportKinds {
   readonly properties: ReadonlyMap<string, ValueKind>;
   /** Whether the column `createdAt` sets that field. Otherwise it becomes an undeclared property. */
   readonly setsCreatedAt?: boolean;
-  /** Those of the association. */
+  /** Whether only operators read undeclared properties. */
+  readonly hidesUndeclared?: boolean;
+  /** The declared properties of the association. */
   readonly edgeProperties: ReadonlyMap<string, ValueKind>;
   /** The fields of `from` that are associations. */
   readonly associationFields: readonly { readonly field: string; readonly type: string; readonly isList: boolean }[];
@@ -67,17 +74,23 @@ export const friends: ImportKinds = {
 };
 
 /** Tables of an app's types often have these columns. They become undeclared properties, since the cluster sets the fields. */
-const ofEveryEntity: ReadonlyMap<string, ValueKind> = new Map([
+export const ofEveryEntity: ReadonlyMap<string, ValueKind> = new Map([
   ['id', 'text'],
   ['updatedAt', 'time'],
 ]);
 
+interface WantedKinds {
+  readonly type?: string;
+  readonly edge?: string;
+}
+
 /** Throws UsageError if the nodes declare no such types. */
-export async function kindsOf(
-  client: Client,
-  { type, edge }: { readonly type?: string; readonly edge?: string },
-): Promise<ImportKinds> {
-  const types = await askForDeclaredTypes(client);
+export async function kindsOf(client: Client, wanted: WantedKinds): Promise<ImportKinds> {
+  const kinds = chosenKinds(await askForDeclaredTypes(client), wanted);
+  return { ...kinds, hidesUndeclared: await hidesUndeclared(client) };
+}
+
+function chosenKinds(types: readonly DeclaredType[], { type, edge }: WantedKinds): ImportKinds {
   if ((type === undefined || type === user.type) && edge === undefined) {
     const owner = types.find(
       (each) => each.type === user.type && each.associations.some((own) => own.type === 'friend'),

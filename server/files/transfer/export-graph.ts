@@ -3,6 +3,7 @@ import { builtInName } from '#server/declarations/later-files.ts';
 import { jsonLines, type ExportForm, GraphStage } from './export-stage.ts';
 import { allAssociations, type ListPosition } from './graph-pages.ts';
 import { hasToken, rightsAdvice } from '#server/client/command-token.ts';
+import { missesUndeclared } from '#server/files/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { pictureAddressesIn } from '#server/modules/pictures/exported-pictures.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
@@ -81,11 +82,13 @@ async function checkRights(reader: ExportReader, outline: readonly EntityOutline
     outline.some(({ type }) => type === storedTypeOf(each) || type === each.type),
   );
   const hidden = guarded.filter((name) => needed.some(({ type }) => type === name)).join(', ');
-  if (hidden === '') return [];
+  if (hidden === '') return (await missesUndeclared(reader.client)) ? [withoutUndeclared] : [];
   if (hasToken())
     return [`The file lacks what rules hide from this token, of ${hidden}. The role operate reads everything.`];
   throw new UsageError(`Nothing was exported, since rules hide data of ${hidden} from visitors: ${rightsAdvice}.`);
 }
+
+const withoutUndeclared = 'The file has no undeclared properties: in a strict app, only the role operate reads them.';
 
 /** Whether the disk failed; usually it is full. EPIPE does not count: the reader of the pipe closed it, which is not an error. */
 function isOfDisk(error: unknown): error is Error {

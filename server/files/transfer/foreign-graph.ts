@@ -7,7 +7,7 @@ import { GraphSurvey } from './graph-survey.ts';
 import { UnreadLines, type CheckedGraph, type DryRun, type EntityRecord, type ImportRecord } from './import-records.ts';
 import { linesOfSource, inFile } from './import-source.ts';
 import type { EdgeImportOptions, ImportOptions, ImportSource } from './import-source.ts';
-import { friends, titlesOfKey, type ImportKinds } from './declared-types.ts';
+import { friends, titlesOfKey, ofEveryEntity, type ImportKinds } from './declared-types.ts';
 import { splitForeignKeys } from './foreign-keys.ts';
 
 /** Reads a graph that another program wrote. Counts its entities, and finds the edges that must not be sent, such as repeated ones. */
@@ -35,7 +35,13 @@ export async function checkForeignGraph(
     repeatedLines: survey.repeated,
     linesToOneself: survey.loops,
     linesLeftOut: unread.count + counts.length + survey.sumRows.leftOut.size,
-    doubts: [...graph.values.doubts, ...counts, ...survey.sumRows.doubts, ...doubtsAbout(survey, graph.values, kinds)],
+    doubts: [
+      ...graph.values.doubts,
+      ...counts,
+      ...survey.sumRows.doubts,
+      ...doubtsAbout(survey, graph.values, kinds),
+      ...hiddenColumns(graph.values, kinds),
+    ],
     first: graph.values.read(survey.shown.filter(({ line }) => line !== countsLine)).map(describeRecord),
     unread: unread.shown,
   };
@@ -78,6 +84,21 @@ function doubtsAbout(
   return [
     ...lists,
     `${repeated} lines name the same ${from.type} as an earlier one, and replace its values: ${advice}`,
+  ];
+}
+
+/** Says which columns become properties that people cannot read. */
+function hiddenColumns(values: FileValues, kinds: ImportKinds): readonly string[] {
+  if (kinds.hidesUndeclared !== true) return [];
+  const { from, association, properties, edgeProperties, foreignKeys } = kinds;
+  const isUndeclared = (name: string) => ofEveryEntity.has(name) || !(properties.has(name) || foreignKeys.has(name));
+  const names = [
+    ...values.namesOf('node').flatMap((name) => (isUndeclared(name) ? `${from.type}.${name}` : [])),
+    ...values.namesOf('edge').flatMap((name) => (edgeProperties.has(name) ? [] : `${association}.${name}`)),
+  ];
+  if (names.length === 0) return [];
+  return [
+    `only operators read what the schema does not declare: ${names.join(', ')}. \`instaface purge\` deletes such a property`,
   ];
 }
 

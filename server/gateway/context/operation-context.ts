@@ -4,12 +4,12 @@ import type { Computation, Declarations, PropertyDeclaration } from '#server/gra
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { isCreation, type Command, type Operation, type Session } from '#server/graph/evaluation/command.ts';
-import type { Association } from '#server/graph/entity.ts';
+import type { Association, Properties } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
-import { toStoredNames } from '#server/graph/schema-names.ts';
+import { toStoredNames, withoutUndeclared } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Actor } from '../rules/actors.ts';
 import { RecordingGraph } from '../rules/recording-graph.ts';
@@ -176,6 +176,16 @@ export class OperationContext {
   /** False: rules hide some entities from the client. */
   get seesAll(): boolean {
     return this.reader === this.#options.reader;
+  }
+
+  /** Whether undeclared properties are hidden from the client. They may be even if `seesAll` is true. */
+  get hidesUndeclared(): boolean {
+    return this.#actor !== undefined && this.declarations.rules?.isStrict === true;
+  }
+
+  /** The stored properties of a visible entity or association that the client may get as JSON. */
+  readable(properties: Properties, declared: ReadonlyMap<string, PropertyDeclaration> | undefined): Properties {
+    return this.hidesUndeclared ? withoutUndeclared(properties, declared) : properties;
   }
 
   /** Whether rules bind the client. What a node says about its work depends on hidden data, so it is not for such clients. */

@@ -73,7 +73,8 @@ export class AnswerParts implements CachedParts {
   complete(selection: number, entity: Entity, run: ProgramRun, complete: Complete): unknown {
     const { context } = this.#options;
     if (!context.hasPresentRules || !benefitOf(complete).admits()) return complete(entity, run);
-    const key = { selection, id: entity.id, variant: context.seesAll ? null : unreadableOf(entity) };
+    const variant = context.seesAll && !context.hidesUndeclared ? null : unreadableOf(entity);
+    const key = { selection, id: entity.id, variant };
     const cached = this.find(key);
     const agrees = cached !== null && this.agreesWith(cached.decisions, entity);
     if (cached !== null && agrees === true) return this.#mark(this.use(cached), run);

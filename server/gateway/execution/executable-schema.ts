@@ -1,4 +1,4 @@
-import { buildASTSchema, isAbstractType, isObjectType, isScalarType } from 'graphql';
+import { buildASTSchema, getNamedType, isAbstractType, isObjectType, isScalarType } from 'graphql';
 import type { DocumentNode, GraphQLAbstractType, GraphQLObjectType, GraphQLSchema } from 'graphql';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
@@ -12,7 +12,7 @@ import { resolversOf } from '../resolvers/all-resolvers.ts';
 import { knowingCaller } from '../resolvers/caller-in-where.ts';
 import type { FieldResolvers, StreamEvent, ResolverMap } from '../resolvers/resolver.ts';
 import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolvers/entity-fields.ts';
-import { connectionResolvers, edgeResolvers } from '../resolvers/connections.ts';
+import { connectionResolvers, edgeResolvers, jsonEdgeResolvers } from '../resolvers/connections.ts';
 import { unansweredFields } from '../resolvers/unanswered-fields.ts';
 import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import { scalars, referenceScalar } from './scalars.ts';
@@ -86,9 +86,7 @@ function addResolvers(type: GraphQLObjectType, declarations: Declarations, own: 
         : 'edges' in fields && 'pageInfo' in fields
           ? connectionResolvers
           : 'cursor' in fields && 'node' in fields
-            ? 'pathCount' in fields
-              ? throughEdgeResolvers
-              : edgeResolvers
+            ? resolversOfEdge(type)
             : {};
   for (const field of Object.values(fields)) {
     // A field may have the name of a member of every object, such as `constructor`.
@@ -101,6 +99,12 @@ function addResolvers(type: GraphQLObjectType, declarations: Declarations, own: 
       field.resolve = isFiltered ? knowingCaller(resolver) : resolver;
     }
   }
+}
+
+function resolversOfEdge(type: GraphQLObjectType): FieldResolvers {
+  const { pathCount, properties } = type.getFields();
+  const hasJson = isScalarType(getNamedType(properties?.type));
+  return { ...(pathCount ? throughEdgeResolvers : edgeResolvers), ...(hasJson && jsonEdgeResolvers) };
 }
 
 /** Throws if there is a resolver for a field that does not exist: its name is misspelt. */

@@ -35,7 +35,7 @@ const checkedMax = 10_000;
 const countMax = 1_000;
 const hiddenInRowMax = 16;
 
-export interface ThroughEdge extends Edge, Sorted<Position> {
+export interface ThroughEdge extends Omit<Edge, 'type'>, Sorted<Position> {
   readonly path: string;
   readonly ways: () => MaybePromise<Ways>;
 }

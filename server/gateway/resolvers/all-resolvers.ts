@@ -8,6 +8,7 @@ import { declaredResolvers } from './declared.ts';
 import { functionCalls } from './function-calls.ts';
 import { migrationResolvers } from './migrations.ts';
 import { mutationResolvers } from './mutations.ts';
+import { purgePropertyResolvers } from './purge-property.ts';
 import { purgeResolvers } from './purge.ts';
 import { queryResolvers } from './queries.ts';
 import { joined, type ResolverMap } from './resolver.ts';
@@ -22,6 +23,7 @@ const ofEngine = [
   declaredResolvers,
   undeclaredResolvers,
   purgeResolvers,
+  purgePropertyResolvers,
   migrationResolvers,
 ];
 

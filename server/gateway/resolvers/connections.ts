@@ -15,6 +15,8 @@ import type { FieldResolvers } from './resolver.ts';
 
 /** An edge of a list, as clients see it. An Association is one. */
 export interface Edge extends ListPosition {
+  /** The type of its association, if it has one. */
+  readonly type?: string | undefined;
   readonly properties: Properties;
   /** For a list that is not sorted by time. */
   readonly cursor?: () => string;
@@ -91,6 +93,16 @@ export const edgeResolvers: FieldResolvers = {
   cursor: cursorOfEdge,
   node: ({ to }: Edge, _args, { reader }) => reader.entity(to),
 };
+
+/** For edges whose properties are JSON. An object type needs no resolver, since it has only the declared ones. */
+export const jsonEdgeResolvers: FieldResolvers = {
+  properties: (edge: Edge, _args, context) => readableOfEdge(edge, context),
+};
+
+/** The properties of an edge that the client may read, under their stored names. */
+export function readableOfEdge({ type = '', properties }: Edge, context: OperationContext): Properties {
+  return context.readable(properties, context.declarations.associations.get(type)?.properties?.properties);
+}
 
 export interface ConnectionArguments extends PagingArguments {
   readonly since?: number | null;

@@ -36,6 +36,7 @@ export const declaredResolvers: ResolverMap = {
   },
   Declared: {
     maySetCreatedAt: (_, _args, { isRestricted }) => !isRestricted,
+    hidesUndeclared: (_, _args, { declarations }) => declarations.rules?.isStrict === true,
     rights: (_, { id: text }: DeclaredRightsArgs, context, { schema }) => {
       const { id, type } = decodeGlobalId(text, 'id');
       return andThen(context.reader.entity(id), (entity) =>

@@ -55,7 +55,10 @@ export function entityResolvers(
       return encodeGlobalId(entity.type, entity.id);
     },
     properties: (entity: Entity, _args, context) =>
-      readTexts(toSchemaNames(entity.properties, declaration.properties), context),
+      readTexts(
+        toSchemaNames(context.readable(entity.properties, declaration.properties), declaration.properties),
+        context,
+      ),
     createdAt: (entity: Entity) => entity.createdAt,
     updatedAt: (entity: Entity) => entity.updatedAt,
     version: (entity: Entity) => entity.version,

@@ -230,6 +230,10 @@ class SortedEdge implements Edge {
     this.#edge = edge;
   }
 
+  get type(): Edge['type'] {
+    return this.#edge.type;
+  }
+
   /** Large properties are parsed only when they are read. */
   get properties(): Edge['properties'] {
     return this.#edge.properties;

@@ -16,8 +16,7 @@ type NextPage = (context: OperationContext, type: string, first: number) => Prom
 
 const purgeType: Resolver = (_, { type, first = 1 }: MutationPurgeTypeArgs, context, info) =>
   context.once(info, async () => {
-    if (first < 1 || first > operationsMax)
-      throw new GraphError('BAD_INPUT', `first must be from 1 to ${operationsMax}, not ${first}`);
+    checkPageLength(first);
     const nextPage = pagesOf(context, type);
     refuseOtherSchemas(context);
     const { value: operations } = await context.readLatest((latest) => nextPage(latest, type, first));
@@ -52,13 +51,18 @@ function pagesOf({ declarations, service }: OperationContext, type: string): Nex
   );
 }
 
+export function checkPageLength(first: number): void {
+  if (first < 1 || first > operationsMax)
+    throw new GraphError('BAD_INPUT', `first must be from 1 to ${operationsMax}, not ${first}`);
+}
+
 /** A node that lacks a file by mistake must not delete what the others serve. */
-function refuseOtherSchemas({ service }: OperationContext): void {
+export function refuseOtherSchemas({ service }: OperationContext): void {
   const digests = new Set(service.clusterState().members.map(({ report }) => report.appDigests?.schema));
   if (digests.size > 1)
     throw new GraphError(
       'SCHEMA_DIFFERS',
-      'all members must run with the same schema and version before a type is purged',
+      'all members must run with the same schema and version before data is purged',
     );
 }
 

@@ -18,14 +18,24 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
 import { boundedList, declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
-import { allOfType, associationConnection, twoWayConnection, type Connection, type Edge } from './connections.ts';
+import {
+  allOfType,
+  associationConnection,
+  readableOfEdge,
+  twoWayConnection,
+  type Connection,
+  type Edge,
+} from './connections.ts';
 import { mutationOutcome } from './mutations.ts';
 import { withTraits, type FieldResolvers, type ResolverMap } from './resolver.ts';
 
 /** For the edges of `associations`. Other lists know the type of their associations, whose fields have the resolvers of that type. */
 const associationEdgeResolvers: FieldResolvers = {
-  properties: ({ type, properties }: Association, _args, { declarations }) =>
-    toSchemaNames(properties, declarations.associations.get(type)?.properties?.properties),
+  properties: (edge: Association, _args, context) =>
+    toSchemaNames(
+      readableOfEdge(edge, context),
+      context.declarations.associations.get(edge.type)?.properties?.properties,
+    ),
 };
 
 export const queryResolvers: ResolverMap = {

@@ -14,7 +14,7 @@ import { entityTypeName, withoutHidden } from '#server/graph/schema-names.ts';
 import { andThen } from '../context/maybe-promise.ts';
 import { idOfType } from './arguments.ts';
 import { idAtEnd } from './changes.ts';
-import { allOfType, associationConnection } from './connections.ts';
+import { allOfType, associationConnection, readableOfEdge } from './connections.ts';
 import { readTexts } from './entity-fields.ts';
 import type { ResolverMap } from './resolver.ts';
 
@@ -52,11 +52,14 @@ export const undeclaredResolvers: ResolverMap = {
   },
   UndeclaredEntity: {
     id: ({ type, id }: Entity) => encodeGlobalId(type, id),
-    properties: ({ type, properties }: Entity, _args, context) =>
-      readTexts(withoutHidden(properties, context.declarations.entities.get(type)?.properties), context),
+    properties: ({ type, properties }: Entity, _args, context) => {
+      const declared = context.declarations.entities.get(type)?.properties;
+      return readTexts(withoutHidden(context.readable(properties, declared), declared), context);
+    },
   },
   UndeclaredAssociationEdge: {
     cursor: (edge: Association) => encodeCursor(edge),
+    properties: (edge: Association, _args, context) => readableOfEdge(edge, context),
     to: ({ type, to }: Association, _args, context) => {
       const stored = context.service.storedTypes().associations.find((association) => association.type === type);
       assert(stored !== undefined, `there are associations of type ${type}, so the type is stored`);

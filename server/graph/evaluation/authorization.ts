@@ -22,7 +22,7 @@ import type { GraphDraft } from './graph-draft.ts';
 import { unfoundedOf, type Claim } from './founding.ts';
 import type { PendingEdge } from './pending-changes.ts';
 import { nameOf, Refusal } from './refusal.ts';
-import { refuseUndeclared } from './strict-writes.ts';
+import { refuseUncovering, refuseUndeclared } from './strict-writes.ts';
 
 /** An association, from the end whose field has the rules. */
 interface ChangedEdge {
@@ -173,6 +173,7 @@ export class CommandAuthorization {
       case 'call':
         return this.#authorizeAction(`Mutation.${operation.name}`);
       case 'module':
+      case 'purge-property':
         return this.#refuse('do this');
       case 'update-entity':
         // An update without properties names the entity only to change its associations.
@@ -190,6 +191,8 @@ export class CommandAuthorization {
         return this.#takeBackEdge(operation);
       case 'change-association-type':
         this.#changeEdge(changedEdge(operation, 'remove'));
+        if (this.#rules.isStrict && this.#typeOf(operation.from) && this.#typeOf(operation.to))
+          refuseUncovering(this.#draft, operation);
         return this.#changeEdge({ ...operation, type: operation.newType, act: 'add' });
       case 'set-association':
         return this.#authorizeSetting(operation);

@@ -87,6 +87,17 @@ export type Operation =
       readonly newType: AssociationType;
     }
   | {
+      /** For operators: removes the value of an undeclared property, if its entity or association is still there. */
+      readonly kind: 'purge-property';
+      /** The entity type, or the association type. */
+      readonly type: string;
+      readonly name: string;
+      /** The entity, or the start of the association. */
+      readonly id: EntityId;
+      /** The other end of the association. Null for an entity. */
+      readonly to: EntityId | null;
+    }
+  | {
       /** Calls a function of the app, as the only operation of its command. */
       readonly kind: 'call';
       readonly name: string;

@@ -15,6 +15,7 @@ import { CheckProgress } from '../deletion/check-progress.ts';
 import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
+import { purgeProperty } from './evaluate-purge.ts';
 import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
@@ -179,6 +180,8 @@ function evaluateOperation(operation: Operation, context: EvaluationContext): Op
       return removeAssociation(operation, context);
     case 'change-association-type':
       return changeAssociationType(operation, context);
+    case 'purge-property':
+      return { id: null, changed: purgeProperty(operation, context.draft), type: null };
     case 'module':
       moduleOperation(context.draft.declarations, operation.name)?.evaluate(operation.input, context);
       return { id: null, changed: true, type: null };

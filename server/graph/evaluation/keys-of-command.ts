@@ -56,6 +56,10 @@ class KeyCollector {
       case 'change-association-type':
         this.#addEdge(operation, operation.type);
         return this.#addEdge(operation, operation.newType);
+      case 'purge-property': {
+        const { id, type, to } = operation;
+        return to === null ? this.addEntity(id) : this.#addEdge({ from: id, to }, type);
+      }
       // Only the function or the module knows what it reads.
       case 'module':
       case 'call':

@@ -2,8 +2,9 @@
 import { declaredAssociation, type Declarations, type DeclaredProperties } from '../declarations.ts';
 import { credentialsProperty } from '../entity.ts';
 import type { EntityType } from '../identifiers.ts';
-import { associationName, entityTypeName } from '../schema-names.ts';
-import type { EntityReference, Operation, PropertyChanges } from './command.ts';
+import { associationName, declaresProperty, entityTypeName } from '../schema-names.ts';
+import type { EntityReference, Operation, OperationOf, PropertyChanges } from './command.ts';
+import type { GraphDraft } from './graph-draft.ts';
 import { Refusal } from './refusal.ts';
 
 /**
@@ -28,6 +29,23 @@ export function refuseUndeclared(
     const association = declaredAssociation(declarations, operation.newType);
     refuseOthers([...carried], association.properties, associationName(association));
   }
+}
+
+/** Refuses a new type that declares a hidden property of the association: it would show the value. */
+export function refuseUncovering(
+  draft: GraphDraft,
+  { from, type, to, newType }: OperationOf<'change-association-type'>,
+): void {
+  if (typeof from !== 'number' || typeof to !== 'number') return;
+  const [before, after] = [type, newType].map(
+    (each) => declaredAssociation(draft.declarations, each).properties?.properties,
+  );
+  const names = Object.keys(draft.association(from, type, to)?.properties ?? {});
+  if (names.some((name) => !declaresProperty(before, name) && declaresProperty(after, name)))
+    throw new Refusal(
+      'FORBIDDEN',
+      'you may not change the type of this association (the new one would show an undeclared property)',
+    );
 }
 
 /** Only a sign-up has credentials: the gateway refuses them in every input. */

@@ -7,6 +7,7 @@ import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
 import { longNames, withImportedTexts } from '../long-texts.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
+import { checkPurgedName } from './evaluate-purge.ts';
 import { moduleOperation } from './graph-module.ts';
 import {
   checkEntityProperties,
@@ -92,6 +93,8 @@ function checkOperation(check: Check): void {
       return checkEnds(check, operation, declaredAssociation(check, operation.type));
     case 'change-association-type':
       return checkTypeChange(check, operation);
+    case 'purge-property':
+      return checkPropertyPurge(check, operation);
     case 'call':
       return checkCall(check, operation);
     case 'module':
@@ -111,6 +114,13 @@ function checkPurge(check: Check, type: string): void {
   if (operation?.kind !== 'remove-association' || operation.type !== type)
     throw badInput(check, 'is no part of a purge');
   for (const end of ['from', 'to'] as const) referencedType(check, operation[end], end);
+}
+
+function checkPropertyPurge(check: Check, { type, name, id, to }: OperationOf<'purge-property'>): void {
+  if (typeof name !== 'string' || ![id, to ?? id].every(Number.isSafeInteger)) throw badInput(check, 'names no value');
+  if (to === null) declaredEntity(check, type);
+  else declaredAssociation(check, type);
+  checkPurgedName(check.declarations, { kind: to === null ? 'entity' : 'association', type }, name);
 }
 
 /** Whether the entity is there is decided before the first operation. */

@@ -14,7 +14,7 @@ export interface Choice {
 
 /** An operation without ids. Its numbers select from the ids that exist when the operation is made. */
 interface OperationSketch {
-  readonly kind: Exclude<Operation['kind'], 'call' | 'module'>;
+  readonly kind: Exclude<Operation['kind'], 'call' | 'module' | 'purge-property'>;
   readonly pick: readonly [number, number, number];
   readonly flag: boolean;
   readonly time: number | null;

@@ -100,8 +100,9 @@ export class GraphModel {
       case 'change-association-type':
         return { id: null, type: null, changed: this.#changeType(operation, results, commit) };
       case 'module':
+      case 'purge-property':
       case 'call':
-        throw new Error('the model has no functions, pictures or accounts');
+        throw new Error('the model has no functions, purges, pictures or accounts');
     }
   }
 

@@ -54,6 +54,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   transferLeadership: ['(to: "n2") { id }'],
   addNode: ['(id: "n9", peerUrl: "tcp://127.0.0.1:1", publicUrl: "http://127.0.0.1:1") { id }'],
   promoteNode: ['(id: "n2") { id }'],
+  purgeProperty: ['(type: "Status", property: "mood") { count }'],
   purgeType: ['(type: "Status") { count }'],
   removeNode: ['(id: "n2") { id }'],
   createUser: ['(input: { handle: "dan", name: "Dan" }) { commit { index } }'],

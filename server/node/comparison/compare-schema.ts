@@ -7,6 +7,7 @@ import { CombinationComparison } from './combination-comparison.ts';
 import { RuleComparison } from './rule-comparison.ts';
 import { listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
+import { UndeclaredProperties } from './undeclared-properties.ts';
 import { WidenedRules } from './widened-rules.ts';
 import {
   allAssociations,
@@ -19,10 +20,11 @@ import {
 const shownMax = 10;
 const namedMax = 5;
 
-/** Reads every entity whose type the schema declares, and every association whose properties it declares. */
+/** Reads every entity whose type the schema declares, and every association whose properties it declares or hides. */
 export async function compareSchema(declarations: Declarations, graph: StoredGraph): Promise<readonly SchemaFinding[]> {
   const findings: SchemaFinding[] = [];
-  const edges = new AssociationProperties(declarations, graph);
+  const undeclared = declarations.rules?.isStrict === true ? new UndeclaredProperties() : null;
+  const edges = new AssociationProperties(declarations, graph, undeclared);
   const rules = new RuleComparison(declarations, graph.guards);
   const widened = new WidenedRules(declarations, graph);
   const stored = new Set([...graph.types.map(({ type }) => type), ...graph.associationTypes]);
@@ -58,6 +60,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
     for await (const page of allEntities(graph, type)) {
       for (const entity of page) comparison.add(entity);
       renames.add(page);
+      undeclared?.add(declaration.renamed ?? type, declaration.properties, page);
       rules.add(declaration, page);
       for (const each of missing) await addMissing(each, graph, page);
       for (const each of combinations) await each.add(page);
@@ -67,7 +70,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
     findings.push(...renames.findings(), ...comparison.findings(), ...combinations.flatMap((each) => each.findings()));
     for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
   }
-  findings.push(...rules.findings(graph.associationTypes), ...widened.findings());
+  findings.push(...rules.findings(graph.associationTypes), ...widened.findings(), ...(undeclared?.findings() ?? []));
   findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
   const lost = [...new Set(graph.associationTypes)].filter(
     (type) => typeNamed(declarations.associations, type) === undefined,
@@ -120,18 +123,25 @@ class AssociationProperties {
   readonly #declarations: Declarations;
   readonly #graph: StoredGraph;
   readonly #comparisons = new Map<AssociationType, TypeComparison>();
+  /** Null: the schema is not strict. */
+  readonly #undeclared: UndeclaredProperties | null;
 
-  constructor(declarations: Declarations, graph: StoredGraph) {
+  constructor(declarations: Declarations, graph: StoredGraph, undeclared: UndeclaredProperties | null) {
+    this.#undeclared = undeclared;
     this.#declarations = declarations;
     this.#graph = graph;
   }
 
   async add(type: EntityType, entities: readonly StoredEntity[]): Promise<void> {
-    for (const { type: association, inverse, properties: declared } of associationsFrom(this.#declarations, type)) {
+    for (const { type: association, renamed = association, inverse, properties: declared } of associationsFrom(
+      this.#declarations,
+      type,
+    )) {
       // An association and its inverse have the same properties, so one of them is enough.
-      if (declared === undefined || (inverse !== null && inverse < association)) continue;
+      if ((declared === undefined && this.#undeclared === null) || (inverse !== null && inverse < association))
+        continue;
       let comparison = this.#comparisons.get(association);
-      if (comparison === undefined) {
+      if (comparison === undefined && declared !== undefined) {
         comparison = new TypeComparison(
           { type: declared.type, key: null, properties: declared.properties },
           null,
@@ -140,8 +150,10 @@ class AssociationProperties {
         this.#comparisons.set(association, comparison);
       }
       const outline = { type: association, isSymmetric: inverse === association };
-      for await (const { associations } of allAssociations(this.#graph, positionsOf(outline, entities)))
-        for (const { properties } of associations) comparison.add({ properties });
+      for await (const { associations } of allAssociations(this.#graph, positionsOf(outline, entities))) {
+        for (const { properties } of associations) comparison?.add({ properties });
+        this.#undeclared?.add(renamed, declared?.properties, associations);
+      }
     }
   }
 

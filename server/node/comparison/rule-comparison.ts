@@ -27,8 +27,10 @@ export class RuleComparison {
     const [own, former] = [guardsOf(declarations), formerGuards(recorded, declarations)];
     const changes = (kind: Change['kind'], right: Guard['right'], guards: readonly Guard[]): readonly Change[] =>
       guards.filter((guard) => guard.right === right).map((guard) => ({ kind, guard, ids: [], count: 0 }));
+    // A strict schema hides all undeclared properties, which `UndeclaredProperties` reports.
+    const hidden = former.filter(({ kind }) => kind !== 'property' || declarations.rules?.isStrict !== true);
     this.#changes = [
-      ...changes('undeclared', 'read', former),
+      ...changes('undeclared', 'read', hidden),
       ...changes('removed', 'read', without(recorded, [...own, ...former])),
       ...changes('added', 'write', without(own, recorded)),
     ];

@@ -8,7 +8,7 @@ export interface SchemaFinding {
     | 'VALUES_REFUSED'
     /** Entities without a value of their own will read another one, because a `@default` is changed, added or removed. */
     | 'DEFAULT_CHANGED'
-    /** Clients have written a property that is computed now, or a field with a rule for reading is no longer declared. */
+    /** Clients have written a property that is computed now, or a field is not declared that had a rule for reading or is in a strict app. */
     | 'VALUES_HIDDEN'
     /** A property gets a rule for writing, and has values from before. */
     | 'VALUES_UNCHECKED'
