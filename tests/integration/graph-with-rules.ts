@@ -8,9 +8,15 @@ const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { opera
 const operationsPerBatch = 250;
 
 /** A node in the process of the test, with the type `Person` and these others. */
-export async function startWithRules(types: string, options: Pick<StartOptions, 'data' | 'env'> = {}) {
+export async function startWithRules(types: string, options: Pick<StartOptions, 'data' | 'env' | 'log'> = {}) {
   const storage = options.data === undefined ? { memory: true } : { data: options.data };
-  const graph = await startPatiently({ ...storage, env: options.env, social: false, schema: `${person} ${types}` });
+  const graph = await startPatiently({
+    ...storage,
+    env: options.env,
+    log: options.log,
+    social: false,
+    schema: `${person} ${types}`,
+  });
   onTestFinished(() => graph.stop());
   const write = async (...operations: readonly object[]): Promise<readonly string[]> =>
     (await graph.mutate<{ batch: { ids: string[] } }>(batch, { operations })).batch.ids;

@@ -20,9 +20,14 @@ type Circle @entity {
 }
 type Post @entity
   @access(read: ["everybody"], where: { not: { circle: { realm: { name: { eq: "secret" } } } } })
-  @deny(read: ["circle.banned", "circle.shunned", "circle.suspects"]) {
+  @deny(read: ["circle.banned", "circle.shunned", "circle.suspects", "circle.expels.person"]) {
   name: String!
   circle: Circle @association(type: "in", inverse: "has")
+}
+type Expulsion @entity {
+  name: String
+  circle: Circle! @association(type: "from", inverse: "expels", onDelete: CASCADE)
+  person: User! @association(type: "of", inverse: "expelled", onDelete: CASCADE)
 }
 type Note @entity {
   name: String
@@ -204,6 +209,15 @@ test.each(['bans', 'shuns'])(
     expect(await undelete('post', 'circle')).toEqual({ seen: [], leftOut: [], back: ['post'] });
   },
 );
+
+test('a person comes back together with the entity that bans her', { timeout: 120_000 }, async () => {
+  const { remove, undelete } = await graphWith(
+    ['Post post', 'Circle circle', 'User eve', ...people(120), 'Expulsion ban'],
+    ['post in circle', 'ban from circle', 'ban of eve'],
+  );
+  await remove('eve');
+  expect(await undelete('post', 'circle')).toEqual({ seen: [], leftOut: [], back: ['post'] });
+});
 
 test('entities that require each other come back beside one that is left out', { timeout: 120_000 }, async () => {
   const { create, remove, undelete } = await graphWith(

@@ -69,14 +69,20 @@ export class BackupNeeds {
   inOrder(): readonly (readonly EntityId[])[] {
     const all = new Set([...this.#chosen, ...this.#hiddenByChosen()].sort((a, b) => a - b));
     const needsOf = (id: EntityId) =>
-      this.ofEntity(id)
-        .entities.keys()
-        .filter((other) => all.has(other));
+      [...this.ofEntity(id).entities.keys(), ...this.#bansOf(id)].values().filter((other) => all.has(other));
     // A ban on a person who has stayed may hide any entity from them, so bans come first.
     const banned = [...all].filter((id) => !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType);
     const first = [...inDependencyOrder(banned, needsOf)].flat();
     for (const id of first) all.delete(id);
     return [first, ...inDependencyOrder(all, needsOf)].filter((group) => group.length > 0);
+  }
+
+  /** The entities in a list that each deny this one person, as in `bans.person`. What they hide may have stayed, so the person must not be back first. */
+  #bansOf(id: EntityId): readonly EntityId[] {
+    const isSingle = (type: AssociationType): boolean => this.#associations.get(type)?.single === true;
+    const followsList = (last: AssociationType): boolean =>
+      this.#paths.some(({ kind, types }) => kind === 'denial' && types.at(-1) === last && !types.every(isSingle));
+    return (this.#denials.get(id) ?? []).flatMap(({ from, type }) => (isSingle(type) && followsList(type) ? from : []));
   }
 
   /** The entities that chosen ones may hide. They include those that have only lost an association. */
