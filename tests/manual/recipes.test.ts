@@ -61,6 +61,15 @@ describePage('docs/recipes.md', (page) => {
     expect(await ada.texts('feed')).toEqual(['after', 'before']);
   });
 
+  // `tests/integration/groups.test.ts` tries each right of this recipe.
+  test('a person founds a group, in which only members post', async () => {
+    const { ada, bob } = await startRecipe(page, 'type Membership');
+    type Found = { batch: { ids: string[] } };
+    const [group] = (await ada.send<Found>(page.take('mutation Found'), { me: ada.id, name: 'Chess' })).batch.ids;
+    await ada.create('GroupPost', { group, text: 'Welcome' });
+    await expect(bob.create('GroupPost', { group, text: 'Hello' })).rejects.toThrow('FORBIDDEN');
+  });
+
   test('a person reacts once with each emoji, and the author of the post may delete that', async () => {
     const { machine, ada, bob } = await startRecipe(page, 'type Reaction');
     const [post, stranger] = [await bob.post('Hello'), await signUp(machine, 'cleo')];
