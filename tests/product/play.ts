@@ -1,7 +1,6 @@
 /** Plays the run of a seed, and shrinks it if it fails. */
 import { deepStrictEqual } from 'node:assert/strict';
 import { inspect } from 'node:util';
-import { bound } from '#server/graph/bound.ts';
 import { auditPeople } from './checks/people.ts';
 import { auditTables } from './checks/tables.ts';
 import { drawApp } from './draw/draw-app.ts';
@@ -80,9 +79,6 @@ const stepsOfRun = 200;
 const firstSteps = 16;
 const shrinkMs = 1_000 * Number(process.env['PRODUCT_SHRINK_SECONDS'] ?? 60);
 
-/** The bounds that the manual states, and their values after an import of `small-bounds.ts`. */
-const bounds = { followedMax: bound(100, { small: 2 }) };
-
 export interface Playing {
   readonly seed: number;
   /** What is not left to chance. */
@@ -110,7 +106,7 @@ export async function play(playing: Playing): Promise<void> {
 async function attempt({ seed, seen, setup: given }: Playing, positions: readonly number[]) {
   const saw = (kind: string): void => void seen.set(kind, (seen.get(kind) ?? 0) + 1);
   const draws = new Draws(seed, 0);
-  const [app, setup] = [drawApp(draws, bounds), { ...drawSetup(draws, seed), ...given }];
+  const [app, setup] = [drawApp(draws), { ...drawSetup(draws, seed), ...given }];
   for (const [kind, isSo] of Object.entries(kindsOf(app, setup))) if (isSo) saw(kind);
   const run = new Run(setup, app, saw);
   const played: number[] = [];

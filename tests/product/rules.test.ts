@@ -45,7 +45,7 @@ test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', 
 
 /** An app with rules, and without what needs a real node: accounts, functions, pictures and computed properties. */
 function drawPlainApp(draws: Draws): App {
-  const app = drawApp(draws, { followedMax: 100 });
+  const app = drawApp(draws);
   if (app.hasAccounts || !app.hasRules) return drawPlainApp(draws);
   const types = app.types.map((type) => ({
     ...type,

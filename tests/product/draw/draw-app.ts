@@ -3,7 +3,6 @@ import {
   fieldsOf,
   longText,
   type App,
-  type Bounds,
   type Condition,
   type EntityType,
   type Field,
@@ -18,7 +17,7 @@ import { withThrough } from './draw-paths.ts';
 import { withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
-export function drawApp(draws: Draws, bounds: Bounds): App {
+export function drawApp(draws: Draws): App {
   const [isSocial, hasAccounts] = [draws.chance(0.4), draws.chance(0.5)];
   const person = isSocial ? 'User' : 'Member';
   const own = ['Tool', 'Loan', 'Note'].slice(0, draws.between(2, 3));
@@ -29,7 +28,6 @@ export function drawApp(draws: Draws, bounds: Bounds): App {
   ];
   const hasRules = hasAccounts || draws.chance(0.9);
   let app: App = {
-    bounds,
     isSocial,
     hasAccounts,
     hasRules,

@@ -111,14 +111,7 @@ export interface AbstractType {
   readonly members: readonly string[];
 }
 
-/** The bounds of the product that change its answers. */
-export interface Bounds {
-  /** How many entries a rule follows where its path goes on after a list. */
-  readonly followedMax: number;
-}
-
 export interface App {
-  readonly bounds: Bounds;
   readonly isSocial: boolean;
   readonly hasAccounts: boolean;
   /** False: there is no `@subject`, and everybody is an operator. */

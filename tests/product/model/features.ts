@@ -25,10 +25,6 @@ export const withoutForReads = {
   'a hidden association of an interface': withFields(({ type, to }, app) =>
     [type, to].some((end) => abstractOf(app, end)?.kind === 'interface') ? { read: undefined } : {},
   ),
-  'a rule that follows only the newest entries': (app) => ({
-    ...app,
-    bounds: { ...app.bounds, followedMax: Infinity },
-  }),
   'a mute': withLists(({ except }) => ({ except: except.filter((path) => !path.startsWith('muted')) })),
   'a hidden list along paths': withoutRules('list'),
   'several paths': withLists(({ paths }) => ({ paths: paths.slice(0, 1) })),

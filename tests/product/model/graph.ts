@@ -73,9 +73,9 @@ export class Graph {
   }
 
   /** A single association means only its newest entry. It may have more if it was a list before. */
-  ends(entity: Entity, field: string, newest = Infinity): Entity[] {
+  ends(entity: Entity, field: string): Entity[] {
     const hasSeveral = (entity.ends[field]?.length ?? 0) > 1;
-    return this.storedEnds(entity, field, hasSeveral && fieldOf(this.app, field).isSingle ? 1 : newest);
+    return this.storedEnds(entity, field, hasSeveral && fieldOf(this.app, field).isSingle ? 1 : Infinity);
   }
 
   storedEnds(entity: Entity, field: string, newest = Infinity): Entity[] {
@@ -127,32 +127,14 @@ export class Graph {
   }
 
   leads(path: string | Inheritance, from: Entity, actor: Actor, counts = always): boolean {
-    if (typeof path !== 'string') return this.#inherits(actor, path, { from, fields: fieldsIn(path.path), counts });
     if (path === 'everybody') return counts(null);
-    const fields = fieldsIn(path);
-    const newestAt = (nth: number): number => (nth < fields.length - 1 ? this.app.bounds.followedMax : Infinity);
-    const reached = fields.reduce(
-      (at, field, nth) => at.flatMap((entity) => this.ends(entity, field, newestAt(nth))),
-      [from],
+    const fields = fieldsIn(typeof path === 'string' ? path : path.path);
+    const reached = fields.reduce((at, field) => [...new Set(at.flatMap((each) => this.ends(each, field)))], [from]);
+    if (typeof path === 'string') return counts(fields) && reached.some(({ tag }) => tag === this.personOf(actor)?.tag);
+    const further: Counts = (rest) => counts(rest && [...fields, ...rest]);
+    return reached.some(
+      (end) => this.may(actor, path.right, end, further) && (!needsReading(path) || this.may(actor, 'read', end)),
     );
-    const person = this.personOf(actor);
-    return counts(fields) && reached.some((entity) => entity === person);
-  }
-
-  /** Follows the fields that are left of the path, and asks for the right at its end. */
-  #inherits(actor: Actor, inherits: Inheritance, left: { from: Entity; fields: string[]; counts: Counts }): boolean {
-    const { from, counts } = left;
-    const [field, ...fields] = left.fields;
-    if (field === undefined)
-      return (
-        this.may(actor, inherits.right, from, counts) && (!needsReading(inherits) || this.may(actor, 'read', from))
-      );
-    return this.ends(from, field).some((end, nth) => {
-      // A path to a person goes on only after the newest entries.
-      const further: Counts = (rest) =>
-        (nth < this.app.bounds.followedMax || !rest?.length) && counts(rest && [field, ...rest]);
-      return this.#inherits(actor, inherits, { from: end, fields, counts: further });
-    });
   }
 
   /** An association that is there keeps its position. */

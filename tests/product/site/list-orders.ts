@@ -1,10 +1,9 @@
 import { deepStrictEqual } from 'node:assert/strict';
-import { followedLists } from '../model/features.ts';
 import type { Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import type { Site } from './site.ts';
 
-/** The model has no clock. Where only the newest entries of a list count, it takes their order from the product. */
+/** The model has no clock. Where a single association has several entries, it takes their order from the product. */
 export class ListOrders {
   readonly #site: Site;
   /** The lists that are in order. The model replaces a list when it changes one. */
@@ -20,12 +19,10 @@ export class ListOrders {
   }
 
   async learn(graph: Graph): Promise<void> {
-    const followed = followedLists(graph.app);
-    for (const { name, association, isSingle, type } of graph.app.fields) {
-      const counting = isSingle ? 1 : followed.has(name) ? graph.app.bounds.followedMax : Infinity;
+    for (const { name, association, type } of graph.app.fields.filter(({ isSingle }) => isSingle)) {
       for (const { tag, ends } of graph.all(type)) {
         const tags = ends[name] ?? [];
-        if (tags.length <= counting || this.#ordered.has(tags)) continue;
+        if (tags.length <= 1 || this.#ordered.has(tags)) continue;
         ends[name] = await this.#inOrder(graph, `from: "${idOf(tag)}", type: "${association}"`, tags);
         this.#ordered.add(ends[name]);
       }
