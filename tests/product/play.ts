@@ -23,6 +23,7 @@ import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { pictureSteps } from './steps/private-pictures.ts';
+import { roleSteps } from './steps/roles.ts';
 import { routeSteps } from './steps/routes.ts';
 import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
 import { olderDataSteps, ruleSteps } from './steps/rules.ts';
@@ -64,6 +65,7 @@ const steps = new Map<string, Step>(
     ...peopleSteps,
     ...operationSteps,
     ...closingSteps,
+    ...roleSteps,
   }),
 );
 /** Steps whose names match are drawn ten times as often. */
@@ -166,7 +168,8 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   const closing = closingNames[position - stepsOfRun - 1];
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
   const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
-  const names = [...steps.keys()].filter((name) => !(name in onlyAtEnd || name in undeclaredPropertySteps));
+  const notDrawn = { ...onlyAtEnd, ...undeclaredPropertySteps, ...(!draws.hasRoles && roleSteps) };
+  const names = [...steps.keys()].filter((name) => !(name in notDrawn));
   return draws.pickByWeight(names, weights);
 }
 
@@ -192,6 +195,7 @@ function drawSetup(draws: Draws, seed: number): Setup {
 
 function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster'][number], boolean> {
   const properties = app.types.flatMap((type) => type.properties);
+  const memberships = app.types.find(({ name }) => app.hasMemberships && name === 'Loan');
   return {
     'the social graph': app.isSocial,
     'no social graph': !app.isSocial,
@@ -202,6 +206,8 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a key': app.types.some(({ key }) => key === 'code'),
     'a unique property': properties.some(({ isUnique }) => isUnique),
     'a unique combination': app.types.some(({ combination }) => combination !== undefined),
+    'unique memberships': memberships?.combination !== undefined,
+    'memberships that may repeat': memberships !== undefined && memberships.combination === undefined,
     'a default': properties.some((property) => property.default !== undefined),
     'a constraint': properties.some(({ max }) => max !== undefined),
     'a required association': app.fields.some(({ isRequired }) => isRequired),

@@ -11,6 +11,7 @@ import { checkExplanation } from './checks/explanations.ts';
 import { drawApp } from './draw/draw-app.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
 import { withoutInvalidGrants } from './draw/draw-inherited.ts';
+import { drawVouching } from './draw/draw-roles.ts';
 import { Draws } from './draw/draws.ts';
 import { readFieldsOf, type App } from './model/app.ts';
 import type { Change } from './model/changes.ts';
@@ -18,12 +19,12 @@ import { withoutStatements } from './model/features.ts';
 import { Graph, type Actor } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
 import { write } from './model/writes.ts';
-import { sorted } from './run.ts';
+import { shortened, sorted } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
-import { mutationRequest, queryRequest, typedOperation, type Request } from './site/documents.ts';
+import { mutationRequest, queryRequest, typedOperation, withPositions, type Request } from './site/documents.ts';
 
 const [firstSeed, seeds] = [
-  Number(process.env['RULES_SEED'] ?? 2_000),
+  Number(process.env['RULES_SEED'] ?? 4_000),
   Number(process.env['RULES_SEEDS'] ?? scaled(100)),
 ];
 
@@ -35,6 +36,7 @@ test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', 
     const actor = nth < 50 ? 'operator' : { handle: draws.pick(handles) };
     const wanted = nth < 25 ? ({ act: 'create', ...(nth < 5 && { type: app.person }) } as const) : {};
     await trial.change(actor, new ChangeDraws(draws, actor, []).one(trial.graph, wanted));
+    if (actor !== 'operator' && nth % 4 === 0) await trial.change(actor, ...drawVouching(draws, trial.graph, actor));
   }
   const rights = await trial.checkRights();
   const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
@@ -85,16 +87,19 @@ class Trial {
     this.#gateway = new TestGateway(served(app), this.#gateway.node);
   }
 
-  async change(actor: Actor, change: Change): Promise<void> {
-    const { after, faults } = write(this.graph, actor, [change]);
-    const { name, input } = typedOperation(this.graph.app, change);
-    const request = mutationRequest({ name: 'batch', input: { operations: [{ [name]: input }] } }, '{ ids }');
+  async change(actor: Actor, ...changes: readonly Change[]): Promise<void> {
+    if (changes.length === 0) return;
+    const { after, faults } = write(this.graph, actor, changes);
+    const typed = withPositions(changes.map((change) => typedOperation(this.graph.app, change)));
+    const operations = typed.map(({ name, input }) => ({ [name]: input }));
+    const request = mutationRequest({ name: 'batch', input: { operations } }, '{ ids }');
     const { data, errors } = await this.#ask(actor, request);
     const isExpected = errors ? faults.includes(textAt(errors, 0, 'extensions', 'code')) : faults.length === 0;
-    ok(isExpected, JSON.stringify({ actor, faults, errors, ...change, values: Object.keys(change.values) }));
+    ok(isExpected, isExpected ? '' : shortened(JSON.stringify({ actor, faults, errors, changes })));
     if (errors) return;
     this.graph = after;
-    if (change.act === 'create') this.#ids.set(idOf(change.tag), textAt(data, 'it', 'ids', 0));
+    for (const [nth, { act, tag }] of changes.entries())
+      if (act === 'create') this.#ids.set(idOf(tag), textAt(data, 'it', 'ids', nth));
   }
 
   /** Compares what everybody reads, and the explanations. Returns all rights that anybody has. */

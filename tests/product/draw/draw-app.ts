@@ -14,7 +14,8 @@ import { withFields, withoutStatements, withRules } from '../model/features.ts';
 import { newNames } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
-import { withNewRules } from './draw-rules.ts';
+import { withMemberships } from './draw-roles.ts';
+import { drawCallRule, withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
 export function drawApp(draws: Draws): App {
@@ -31,6 +32,7 @@ export function drawApp(draws: Draws): App {
     isSocial,
     hasAccounts,
     hasRules,
+    hasRoles: draws.hasRoles,
     isStrict: hasRules && draws.isOfLateSeed && draws.aside.chance(0.6),
     person,
     types,
@@ -40,6 +42,8 @@ export function drawApp(draws: Draws): App {
     renamed: [],
     namesakes: [],
   };
+  if (hasRules && draws.hasRoles) app = { ...app, call: drawCallRule(draws, app) };
+  if (hasRules && draws.hasRoles && draws.chance(0.7)) app = withMemberships(draws, app);
   if (draws.chance(0.6)) app = withSymmetric(app, draws.pick([person, 'Tool']));
   // The last type may be purged, so it is a member of no abstract type.
   if (own.length > 2 && draws.chance(0.7)) app = withInterface(draws, app);
@@ -130,7 +134,7 @@ export function withoutType(app: App, removed: string): App {
       .split(/\W/)
       .every((word) => word !== removed && !names.has(word));
   for (const list of app.throughs) if (!stays(list)) names.add(list.name);
-  const { types, fields, throughs } = withoutStatements((_, statement) => !stays(statement))(app);
+  const { types, fields, throughs, call } = withoutStatements((_, statement) => !stays(statement))(app);
   const kept = types.map((type) => ({
     ...type,
     properties: type.properties.filter(stays),
@@ -138,6 +142,7 @@ export function withoutType(app: App, removed: string): App {
   }));
   return withoutInvalidGrants({
     ...app,
+    call,
     types: kept.filter(stays),
     fields: fields.filter(stays),
     throughs: throughs.filter(stays),
@@ -337,6 +342,7 @@ function withType(app: App, name: string, change: (type: EntityType) => Partial<
 
 /** With an optional association, the result of `undelete` would depend on the order of its rows. */
 function withCombination(draws: Draws, app: App, type: string): App {
+  if (app.hasMemberships && type === 'Loan') return app;
   const required = fieldsOf(app, type).flatMap(({ name, isRequired }) => (isRequired ? name : []));
   const fields = draws.some(0.8, required);
   const properties = fields.length === 0 ? ['title', 'shade'] : [draws.pick(['title', 'shade'])];

@@ -3,11 +3,15 @@ import { abstractOf, fieldOf, fieldsOf, ruleOf } from '../model/app.ts';
 import type { App, Condition, EntityType, Field, Inheritance, Rule, Statement } from '../model/app.ts';
 import { withoutStatements } from '../model/features.ts';
 import { Graph, sum } from '../model/graph.ts';
-import { effectiveOf, fieldsIn, needsReading, typesAtEnd } from '../model/inheritance.ts';
+import { effectiveOf, needsReading, typesAtEnd } from '../model/inheritance.ts';
+import { fieldsIn } from '../model/path-steps.ts';
 import { QueryDraws } from './draw-queries.ts';
+import { withStepConditions } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
-const stepsMax = 5;
+const stepsMax = 12;
+/** Apps without roles stay within so many steps, so that their seeds keep their runs. */
+const plainStepsMax = 5;
 const clausesMax = 200;
 const names = { read: 'mayRead', update: 'mayUpdate', delete: 'mayDelete' };
 
@@ -67,15 +71,14 @@ export function withoutInvalidGrants(app: App): App {
 
 /** `target`: for an association, the type at its other end. */
 function drawGrant(draws: Draws, app: App, type: string, target: string | undefined): Statement | undefined {
-  const condition = (about: string): Condition =>
-    new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(about);
+  const conditions = new QueryDraws(draws, new Graph(app), { isForRule: true });
   for (let tries = 0; tries < 10; tries++) {
     const inherits = drawInheritance(draws, app, target && draws.chance(0.6) ? [target, 'target'] : [type]);
     const grant = {
       paths: [`${names[inherits.right]}(${inherits.path})`],
       inherits,
-      where: draws.maybe(abstractOf(app, type) ? 0 : 0.25, () => condition(type)),
-      caller: draws.maybe(0.15, () => condition(app.person)),
+      where: draws.maybe(abstractOf(app, type) ? 0 : 0.25, () => conditions.ruleCondition(type)),
+      caller: draws.maybe(0.15, () => conditions.condition(app.person)),
     };
     if (sizeOf(app, grant) !== undefined) return grant;
   }
@@ -86,7 +89,7 @@ function drawInheritance(draws: Draws, app: App, [start, ...steps]: [string, ...
   let type = start;
   for (let left = draws.pick([0, 1, 1, 1, 2]) - steps.length; left > 0 && fieldsOf(app, type).length > 0; left--) {
     const field = draws.pick(fieldsOf(app, type));
-    steps.push(field.name);
+    steps.push(withStepConditions(draws, app, field.name));
     type = field.to;
   }
   return { right: draws.pick(['read', 'read', 'update', 'delete'] as const), path: steps.join('.') || 'self', type };
@@ -96,7 +99,7 @@ function drawInheritance(draws: Draws, app: App, [start, ...steps]: [string, ...
 interface Size {
   readonly steps: number;
   readonly clauses: number;
-  /** It can be inherited through a list. */
+  /** Also an app without roles inherits it through a list. */
   readonly isPlain: boolean;
 }
 
@@ -125,7 +128,8 @@ function inheritedSize(app: App, inherits: Inheritance, heirs: readonly Statemen
   const fields = fieldsIn(inherits.path).map((name) => fieldOf(app, name));
   const steps = fields.length + Math.max(0, ...all.map((size) => size.steps));
   const isPlain = types.length === 1 && effectiveOf(app, reading).length === 0 && all.every((size) => size.isPlain);
-  const isValid = steps <= stepsMax && clauses <= clausesMax && (isPlain || fields.every(({ isSingle }) => isSingle));
+  const isSimple = steps <= plainStepsMax && (isPlain || fields.every(({ isSingle }) => isSingle));
+  const isValid = clauses <= clausesMax && (app.hasRoles ? steps <= stepsMax : isSimple);
   return isValid ? { steps, clauses, isPlain } : undefined;
 }
 

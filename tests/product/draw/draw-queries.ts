@@ -106,6 +106,35 @@ export class QueryDraws {
     return { kind: 'value', property: property.name, operator, value };
   }
 
+  /** The `where` of a rule. */
+  ruleCondition(type: string): Condition {
+    const draws = this.#draws;
+    const aboutClient = draws.hasRoles ? draws.maybe(0.5, () => this.#aboutClient(type, 3)) : undefined;
+    return aboutClient ?? this.condition(type);
+  }
+
+  /** A condition that has `isMe`, at most so many associations away. */
+  #aboutClient(type: string, stepsLeft: number): Condition {
+    const draws = this.#draws;
+    const { app } = this.#graph;
+    if (draws.chance(0.3)) {
+      const kind = draws.pick(['and', 'and', 'or', 'not'] as const);
+      const one = this.#aboutClient(type, stepsLeft);
+      if (kind === 'not') return { kind, of: [one] };
+      return {
+        kind,
+        of: [one, draws.chance(0.3) ? this.#aboutClient(type, stepsLeft) : this.condition(type, 0, true)],
+      };
+    }
+    const fields = readFieldsOf(app, type).filter(({ to }) =>
+      stepsLeft > 1 ? !abstractOf(app, to) : to === app.person,
+    );
+    if (type === app.person && (stepsLeft < 2 || draws.chance(0.7))) return { kind: 'isMe', value: draws.chance(0.75) };
+    const { name: field, isSingle, to } = draws.pick(fields);
+    const kind = isSingle ? 'leadsTo' : draws.pick(['some', 'some', 'none', 'every'] as const);
+    return { kind, field, to: this.#aboutClient(to, stepsLeft - 1) };
+  }
+
   #list(type: string, depth: number, likelihood = 0.6, otherOrders: readonly string[] = []): List {
     const draws = this.#draws;
     const { properties } = typeOf(this.#graph.app, type);

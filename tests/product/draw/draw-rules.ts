@@ -2,6 +2,7 @@ import {
   abstractOf,
   fieldOf,
   fieldsOf,
+  typeOf,
   type App,
   type Condition,
   type EntityType,
@@ -11,7 +12,9 @@ import {
   type Statement,
 } from '../model/app.ts';
 import { Graph } from '../model/graph.ts';
+import { fieldsIn, stepConditions } from '../model/path-steps.ts';
 import { QueryDraws } from './draw-queries.ts';
+import { withRoles } from './draw-roles.ts';
 import type { Draws } from './draws.ts';
 
 /** Draws the rules of a type anew, with those of its properties, associations and lists along paths. */
@@ -21,13 +24,13 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
     drawRule(draws, app, { type: name, paths: pathsFrom(app, name, draws.pick([2, 2, 3])), probability, richness });
   // If people cannot sign up, little else happens.
   const rarely = name === app.person ? 0.3 : 1;
-  const stated = {
+  const stated = withRoles(draws, app, name, {
     read: rule(0.7 * rarely, rarely),
     write: rule(0.7, 0.6 * rarely),
     create: rule(0.1, 0.3 * rarely),
     update: rule(0.1, 0.5),
     delete: rule(0.3, 0.6),
-  };
+  });
   const rules = app.isStrict ? forStrictApp(draws.aside, stated, 0.25 * rarely) : stated;
   const withRules = (property: Property): Property => ({
     ...property,
@@ -109,13 +112,14 @@ interface Place {
   readonly richness: number;
 }
 
-function drawRule(draws: Draws, app: App, { type, paths, probability, richness }: Place): Rule {
+function drawRule(draws: Draws, app: App, { type, paths: plain, probability, richness }: Place): Rule {
+  const paths = draws.hasRoles ? withRicherPaths(draws, app, plain) : plain;
   const singles = fieldsOf(app, type).filter(({ isSingle, to }) => isSingle && !abstractOf(app, to));
   // A condition that an association is missing may hold halfway through a deletion.
   const condition = (): Condition =>
     singles.length > 0 && draws.chance(0.2)
       ? { kind: 'unset', field: draws.pick(singles).name }
-      : new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(type);
+      : new QueryDraws(draws, new Graph(app), { isForRule: true }).ruleCondition(type);
   const some = (among: readonly string[]): string[] => [
     ...new Set([...draws.some(0.8, among.slice(0, 1)), ...draws.some(Math.min(0.5, 2 / among.length), among)]),
   ];
@@ -124,13 +128,11 @@ function drawRule(draws: Draws, app: App, { type, paths, probability, richness }
     // Several types have no conditions in common.
     where: abstractOf(app, type) ? undefined : condition(),
   });
-  // The path of a denial cannot go on after a list.
-  const deniable = draws.shuffled(paths).filter((path) =>
-    path
-      .split('.')
+  const passesNoList = (path: string): boolean =>
+    fieldsIn(path)
       .slice(0, -1)
-      .every((step) => step === 'target' || fieldOf(app, step).isSingle),
-  );
+      .every((name) => fieldOf(app, name).isSingle);
+  const deniable = draws.shuffled(paths).filter((path) => draws.hasRoles || passesNoList(path));
   const onCaller = (among: readonly string[], likelihood: number, isDenial: boolean): Statement | undefined => {
     if (draws.isOfEarlySeed || !draws.chance(richness * likelihood)) return undefined;
     const caller = new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(app.person);
@@ -147,6 +149,37 @@ function drawRule(draws: Draws, app: App, { type, paths, probability, richness }
     onCaller(deniable, 0.15, true),
   ].filter((statement) => statement !== undefined);
   return statements.length === 0 ? undefined : statements;
+}
+
+/** Adds `signedIn` and a long path, and gives conditions to some steps. */
+function withRicherPaths(draws: Draws, app: App, paths: readonly string[]): readonly string[] {
+  const detours = pathsFrom(app, app.person, 2).filter((path) => path.includes('.'));
+  const beginnings = draws.shuffled(paths.filter((path) => path !== 'self')).slice(0, 1);
+  const long = beginnings.map((path) =>
+    [path, draws.pick(detours), draws.pick(detours), draws.pick(detours)].join('.'),
+  );
+  return [...paths, ...draws.some(0.4, ['signedIn', ...long])].map((path) => withStepConditions(draws, app, path));
+}
+
+export function withStepConditions(draws: Draws, app: App, path: string): string {
+  const withCondition = (step: string): string => {
+    const hasShade = fieldsIn(step).some((name) =>
+      typeOf(app, fieldOf(app, name).to).properties.some(({ kind }) => kind === 'Shade'),
+    );
+    return draws.hasRoles && hasShade && draws.chance(0.3)
+      ? `${step}(${draws.pick(Object.keys(stepConditions))})`
+      : step;
+  };
+  return path.split('.').map(withCondition).join('.');
+}
+
+/** The rule of a function. */
+export function drawCallRule(draws: Draws, app: App): Rule {
+  const caller = (): Condition => new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(app.person);
+  return [
+    { paths: draws.pick([[], ['signedIn'], ['signedIn'], ['everybody']]) },
+    ...draws.some(0.4, [true, false]).map((isDenial) => ({ paths: ['signedIn'], caller: caller(), isDenial })),
+  ];
 }
 
 /** The paths that lead from a type to people, the shortest first. */

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { Random } from '#tests/simulation/random.ts';
 
 const combinationsSeedMin = 3_000;
+const rolesSeedMin = 4_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -36,6 +37,11 @@ export class Draws extends Random {
 
   get hasCombinations(): boolean {
     return this.#seed >= combinationsSeedMin;
+  }
+
+  /** Whether rules have memberships, `isMe`, steps with conditions, `signedIn` and long paths. */
+  get hasRoles(): boolean {
+    return this.#seed >= rolesSeedMin;
   }
 
   newTag(): string {

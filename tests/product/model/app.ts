@@ -118,6 +118,12 @@ export interface App {
   readonly hasRules: boolean;
   /** The schema has `@strict`. */
   readonly isStrict: boolean;
+  /** Its rules may have `isMe`, steps with conditions and long paths, and inherit anything through a list. */
+  readonly hasRoles: boolean;
+  /** Loans are the memberships of people in tools. */
+  readonly hasMemberships?: boolean;
+  /** Who may call the function `callUnderRule`. */
+  readonly call?: Rule;
   /** The type of the people. Its key is `handle`. */
   readonly person: string;
   readonly types: readonly EntityType[];

@@ -3,7 +3,7 @@ import { shades, type Condition, type Operator, type Value } from './app.ts';
 
 /** How a condition sees the graph: a rule sees all of it, and a query what its client may read. */
 export interface Sight<Entity> {
-  /** The person who sends a query. */
+  /** The person who acts. */
   readonly me?: Entity | undefined;
   ends(entity: Entity, field: string): readonly Entity[];
   /** Undefined: it is not known. */
@@ -36,6 +36,12 @@ export function meets<Entity extends { readonly tag: string }>(
 /** The condition and those that it combines. They are all about the same entity. */
 export function partsOf(condition: Condition): readonly Condition[] {
   return 'of' in condition ? [condition, ...condition.of.flatMap(partsOf)] : [condition];
+}
+
+/** The condition and all within it, also those about other entities. */
+export function allPartsOf(condition: Condition | undefined): readonly Condition[] {
+  if (condition === undefined) return [];
+  return partsOf(condition).flatMap((part) => ('to' in part ? [part, ...allPartsOf(part.to)] : part));
 }
 
 function compares(own: Value, operator: Operator, value: Value): boolean {

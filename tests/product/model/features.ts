@@ -1,8 +1,19 @@
 /** Apps without one of their features. A feature has only been tested if the model would have answered otherwise without it. */
-import { abstractOf, throughOf, type App, type Field, type Rule, type Statement, type Through } from './app.ts';
-import { partsOf } from './conditions.ts';
+import {
+  abstractOf,
+  fieldOf,
+  throughOf,
+  type App,
+  type Field,
+  type Rule,
+  type Statement,
+  type Through,
+} from './app.ts';
+import { allPartsOf, partsOf } from './conditions.ts';
+import { inheritedBy } from './inheritance.ts';
+import { fieldsIn, hasConditions } from './path-steps.ts';
 
-type Place = 'type' | 'property' | 'association' | 'list';
+type Place = 'type' | 'property' | 'association' | 'list' | 'function';
 type Without = (app: App) => App;
 
 export const withoutForReads = {
@@ -25,6 +36,22 @@ export const withoutForReads = {
   'a hidden association of an interface': withFields(({ type, to }, app) =>
     [type, to].some((end) => abstractOf(app, end)?.kind === 'interface') ? { read: undefined } : {},
   ),
+  'a read by isMe': withoutRules('type', (each) => !each.isDenial && hasIsMe(each)),
+  'a denial by isMe': withoutStatements((_, each) => each.isDenial === true && hasIsMe(each)),
+  'a property that isMe decides': withoutRules('property', hasIsMe),
+  'an association that isMe decides': withoutRules('association', hasIsMe),
+  'a read by a step with a condition': withoutStatements((_, each) => pathsOf(each).some(hasConditions)),
+  'a read by signedIn': withoutPaths(/^signedIn$/),
+  'a read by a path of more than five steps': withoutPaths(/(\..*){5}/),
+  'a denial through a list': (app) =>
+    withoutStatements((_, each) => each.isDenial === true && passesList(app, each))(app),
+  'a condition or denial that is inherited through a list': (app) =>
+    withoutStatements(
+      (_, each) =>
+        each.inherits !== undefined &&
+        passesList(app, each) &&
+        inheritedBy(app, each.inherits).some(({ where, isDenial }) => where !== undefined || isDenial),
+    )(app),
   'a mute': withLists(({ except }) => ({ except: except.filter((path) => !path.startsWith('muted')) })),
   'a hidden list along paths': withoutRules('list'),
   'several paths': withLists(({ paths }) => ({ paths: paths.slice(0, 1) })),
@@ -36,7 +63,8 @@ export const withoutForReads = {
   })),
 } satisfies Record<string, Without>;
 
-export const withoutForChanges = {
+/** Seeds without roles choose among these alone, so that they keep their runs. */
+export const withoutForPlainChanges = {
   'a change by a condition': withoutStatements((right, { where }) => right !== 'read' && where !== undefined),
   'a change by a condition on the caller': withoutStatements(
     (right, { caller }) => right !== 'read' && caller !== undefined,
@@ -48,6 +76,14 @@ export const withoutForChanges = {
   'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
   'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
   'a protected property': withoutStatements((right, _, place) => right === 'write' && place === 'property'),
+} satisfies Record<string, Without>;
+
+export const withoutForChanges = {
+  ...withoutForPlainChanges,
+  'a change by isMe': withoutStatements((right, each) => right !== 'read' && hasIsMe(each)),
+  'a change by a step with a condition': withoutStatements(
+    (right, each) => right !== 'read' && pathsOf(each).some(hasConditions),
+  ),
 } satisfies Record<string, Without>;
 
 /** For each feature that the app has, the app without it. */
@@ -100,6 +136,7 @@ export function withRules(change: (rule: Rule, right: string, place: Place) => R
       properties: type.properties.map((property) => ({ ...property, ...at('property', property, 'read', 'write') })),
     })),
     fields: app.fields.map((field) => ({ ...field, ...at('association', field, 'read', 'add', 'remove') })),
+    ...at('function', app, 'call'),
     throughs: app.throughs.map((list) => ({ ...list, ...at('list', list, 'read') })),
   });
 }
@@ -122,7 +159,21 @@ export function followedLists({ types, fields, throughs }: App): ReadonlySet<str
     ...fields.flatMap(({ read, add, remove }) => [read, add, remove]),
     ...throughs.map(({ read }) => read),
   ];
-  const followed = ({ paths, inherits }: Statement): string[] =>
-    inherits?.path.split('.') ?? paths.flatMap((path) => path.split('.').slice(0, -1));
-  return new Set(rules.flatMap((rule = []) => rule.flatMap(followed)));
+  return new Set(rules.flatMap((rule = []) => rule.flatMap(followedBy)));
+}
+
+function followedBy({ paths, inherits }: Statement): string[] {
+  return inherits ? fieldsIn(inherits.path) : paths.flatMap((path) => fieldsIn(path).slice(0, -1));
+}
+
+function passesList(app: App, statement: Statement): boolean {
+  return followedBy(statement).some((name) => !fieldOf(app, name).isSingle);
+}
+
+function pathsOf({ paths, inherits }: Statement): readonly string[] {
+  return inherits ? [inherits.path] : paths;
+}
+
+function hasIsMe({ where }: Statement): boolean {
+  return allPartsOf(where).some(({ kind }) => kind === 'isMe');
 }

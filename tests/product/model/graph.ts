@@ -5,6 +5,7 @@ import {
   propertyOf,
   ruleOf,
   type App,
+  type Condition,
   type Inheritance,
   type Right,
   type Rule,
@@ -12,7 +13,8 @@ import {
   type Value,
 } from './app.ts';
 import { meets } from './conditions.ts';
-import { fieldsIn, isFromTarget, needsReading } from './inheritance.ts';
+import { isFromTarget, needsReading } from './inheritance.ts';
+import { stepsIn } from './path-steps.ts';
 
 export interface Entity {
   /** Names the entity in the test, where the product has an id. It is a property too, so it survives an export. */
@@ -65,7 +67,13 @@ export class Graph {
     if (caller === undefined) return true;
     const graph = isDenial && !this.#before.personOf(actor) ? this : this.#before;
     const person = graph.personOf(actor);
-    return person !== undefined && meets(graph, person, caller);
+    return person !== undefined && graph.meets(actor, person, caller);
+  }
+
+  /** Whether an entity meets the condition of a rule, if there is one. */
+  meets(actor: Actor, entity: Entity, where: Condition | undefined): boolean {
+    if (where === undefined) return true;
+    return meets({ me: this.personOf(actor), ends: this.ends.bind(this), value: this.value.bind(this) }, entity, where);
   }
 
   all(type?: string): Entity[] {
@@ -109,6 +117,12 @@ export class Graph {
     );
   }
 
+  mayCall(actor: Actor): boolean {
+    const names = (path: string): boolean => path === 'everybody' || this.personOf(actor) !== undefined;
+    const applies = (each: Statement): boolean => this.concerns(actor, each) && each.paths.some(names);
+    return actor === 'operator' || permits(this.app.call, applies, true);
+  }
+
   /** Without an entity, a client has no right to any change, not even as `everybody`. */
   canChange(actor: Actor): boolean {
     return actor === 'operator' || this.personOf(actor) !== undefined;
@@ -128,8 +142,14 @@ export class Graph {
 
   leads(path: string | Inheritance, from: Entity, actor: Actor, counts = always): boolean {
     if (path === 'everybody') return counts(null);
-    const fields = fieldsIn(typeof path === 'string' ? path : path.path);
-    const reached = fields.reduce((at, field) => [...new Set(at.flatMap((each) => this.ends(each, field)))], [from]);
+    if (path === 'signedIn') return counts(null) && this.personOf(actor) !== undefined;
+    const steps = stepsIn(typeof path === 'string' ? path : path.path);
+    const fields = steps.map(({ field }) => field);
+    const reached = steps.reduce(
+      (at, { field, where }) =>
+        [...new Set(at.flatMap((each) => this.ends(each, field)))].filter((end) => this.meets(actor, end, where)),
+      [from],
+    );
     if (typeof path === 'string') return counts(fields) && reached.some(({ tag }) => tag === this.personOf(actor)?.tag);
     const further: Counts = (rest) => counts(rest && [...fields, ...rest]);
     return reached.some(
@@ -169,7 +189,7 @@ export class Graph {
     return (
       this.concerns(actor, statement) &&
       paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, counts)) &&
-      (where === undefined || meets(this, from, where))
+      this.meets(actor, from, where)
     );
   }
 }

@@ -9,10 +9,7 @@ import {
   type Rule,
   type Statement,
 } from './app.ts';
-
-export function fieldsIn(path: string): string[] {
-  return path.split('.').filter((step) => !['self', 'target', 'everybody'].includes(step));
-}
+import { fieldsIn, hasConditions } from './path-steps.ts';
 
 /** Whether a path, or that of an inherited grant, begins at the other end of an association. */
 export function isFromTarget(path: string): boolean {
@@ -65,6 +62,7 @@ function isForAll(app: App, { paths, where, caller, isDenial, inherits }: Statem
   if (isDenial || where || caller) return false;
   if (inherits === undefined) return paths.includes('everybody');
   const { right, path, type } = inherits;
+  if (hasConditions(path)) return false;
   const alwaysLeadsThere = !abstractOf(app, type) && fieldsIn(path).every((name) => fieldOf(app, name).isRequired);
   return right === 'read' && alwaysLeadsThere && effectiveOf(app, ruleOf(app, type, right)).length === 0;
 }

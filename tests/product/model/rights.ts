@@ -1,6 +1,5 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
 import { fieldOf, permits, propertyOf, type Field, type Statement } from './app.ts';
-import { meets } from './conditions.ts';
 import type { Actor, Entity, Graph } from './graph.ts';
 import { isFromTarget } from './inheritance.ts';
 import type { Change, Link } from './changes.ts';
@@ -90,7 +89,7 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
     paths.some((path) =>
       ask(isFromTarget(path) ? target : self, (graph, start) => graph.leads(inherits ?? path, start, actor)),
     ) &&
-    (where === undefined || ask(self, (graph, entity) => meets(graph, entity, where)));
+    (where === undefined || ask(self, (graph, entity) => graph.meets(actor, entity, where)));
   // The client chooses from which end it names a symmetric association, so a denial counts at both.
   const applies = (each: Statement): boolean =>
     after.concerns(actor, each) &&

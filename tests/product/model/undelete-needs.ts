@@ -2,7 +2,8 @@
 import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule, type Statement } from './app.ts';
 import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
-import { effectiveOf, fieldsIn, inheritedBy, isFromTarget, namesSomebody } from './inheritance.ts';
+import { effectiveOf, inheritedBy, isFromTarget, namesSomebody } from './inheritance.ts';
+import { fieldsIn } from './path-steps.ts';
 
 /** An association on the way of a rule. `isDenied`: it leads to a person who is denied, and so is not needed. */
 export interface Step {

@@ -27,6 +27,7 @@ export function schemaOf(app: App): string {
     withNewNames(app, `extend type ${app.person} { portrait: ${builtInType(app, 'PrivatePicture')} }`),
     ...app.namesakes.map((each) => namesakeText(app, each)),
     fixedPart,
+    withNewNames(app, `extend type Mutation { callUnderRule(calls: JSON!): Boolean${access({ call: app.call })} }`),
     ...(app.isStrict ? strictPart(app) : []),
   ].join('\n');
 }

@@ -30,6 +30,7 @@ function orCode(act) {
 }
 
 export const callForNothing = ({ calls }, graph) => void call(calls, graph);
+export const callUnderRule = callForNothing;
 export const callForOne = ({ calls }, graph) => call(calls, graph).at(-1);
 export const callForRequired = callForOne;
 export const callForList = ({ calls }, graph) => call(calls, graph).filter((entity) => entity !== null);

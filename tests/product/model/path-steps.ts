@@ -1,0 +1,33 @@
+/** The steps of a rule's path, such as `loanParentOf(shade: HIGH).loanOwner`. */
+import type { Condition, Value } from './app.ts';
+
+const equals = (property: string, value: Value): Condition => ({ kind: 'value', property, operator: 'eq', value });
+
+/** What a step may have in parentheses, and what that means. Each of the app's own types has these properties. */
+export const stepConditions: Readonly<Record<string, Condition>> = {
+  'shade: HIGH': equals('shade', 'HIGH'),
+  'shade: LOW': equals('shade', 'LOW'),
+  'shade: [MID, HIGH]': { kind: 'or', of: [equals('shade', 'MID'), equals('shade', 'HIGH')] },
+  'size: { gte: 3 }': { kind: 'value', property: 'size', operator: 'gte', value: 3 },
+  'shade: MID, size: { lt: 7 }': {
+    kind: 'and',
+    of: [equals('shade', 'MID'), { kind: 'value', property: 'size', operator: 'lt', value: 7 }],
+  },
+};
+
+export function stepsIn(path: string): { readonly field: string; readonly where: Condition | undefined }[] {
+  return path.split('.').flatMap((step) => {
+    const [field = '', condition = ''] = step.split(/[()]/);
+    return ['self', 'target', 'everybody', 'signedIn'].includes(field)
+      ? []
+      : { field, where: stepConditions[condition] };
+  });
+}
+
+export function fieldsIn(path: string): string[] {
+  return stepsIn(path).map(({ field }) => field);
+}
+
+export function hasConditions(path: string): boolean {
+  return stepsIn(path).some(({ where }) => where !== undefined);
+}
