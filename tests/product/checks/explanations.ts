@@ -34,7 +34,7 @@ function* rightsTo(graph: Graph, actor: Actor, entity: Entity): Iterable<readonl
   const mayUpdate = mayRead && graph.may(actor, 'update', entity);
   yield ['read', mayRead];
   yield ['update', mayUpdate];
-  yield ['delete', [...faultsOfRights({ before: graph, after: graph, actor }, [deletionOf(entity)])].length === 0];
+  yield ['delete', faultsOfRights({ before: graph, after: graph, actor }, [deletionOf(entity)]).length === 0];
   for (const { name, read, write } of typeOf(graph.app, entity.type).properties) {
     if (read === undefined && write === undefined) continue;
     const isShown = mayRead && graph.allows(actor, read, entity);

@@ -41,7 +41,7 @@ export class Graph {
   /** How many associations the largest deletion has affected in the change that has led to this graph. */
   deletedEdges = 0;
   /** While the change that leads to this graph is judged: the graph before it, in which its caller counts. */
-  #before: Graph = this;
+  protected before: Graph = this;
 
   constructor(app: App, entities = new Map<string, Entity>()) {
     this.app = app;
@@ -58,14 +58,14 @@ export class Graph {
 
   judgedAfter(before: Graph): Graph {
     const graph = this.under(this.app);
-    graph.#before = before;
+    graph.before = before;
     return graph;
   }
 
   /** Whether the actor meets what a statement asks of the caller. For a person who is just created, only denials count. */
   concerns(actor: Actor, { caller, isDenial }: Statement): boolean {
     if (caller === undefined) return true;
-    const graph = isDenial && !this.#before.personOf(actor) ? this : this.#before;
+    const graph = isDenial && !this.before.personOf(actor) ? this : this.before;
     const person = graph.personOf(actor);
     return person !== undefined && graph.meets(actor, person, caller);
   }
@@ -87,7 +87,12 @@ export class Graph {
   }
 
   storedEnds(entity: Entity, field: string, newest = Infinity): Entity[] {
-    return (entity.ends[field] ?? []).slice(0, newest).flatMap((tag) => this.entities.get(tag) ?? []);
+    return (entity.ends[field] ?? []).slice(0, newest).flatMap((tag) => this.arriveAt(tag) ?? []);
+  }
+
+  /** The entity at the end of an association. */
+  arriveAt(tag: string): Entity | undefined {
+    return this.entities.get(tag);
   }
 
   value(entity: Entity, name: string): Value {

@@ -1,24 +1,48 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
 import { fieldOf, permits, propertyOf, type Field, type Statement } from './app.ts';
+import { isFounded, type Claims } from './founding.ts';
 import type { Actor, Entity, Graph } from './graph.ts';
 import { isFromTarget } from './inheritance.ts';
 import type { Change, Link } from './changes.ts';
 
-interface Commit {
+interface Graphs {
   readonly before: Graph;
   readonly after: Graph;
   readonly actor: Actor;
 }
 
-export function* faultsOfRights(given: Commit, changes: readonly Change[]): Iterable<string> {
-  const commit = { ...given, after: given.after.judgedAfter(given.before) };
+interface Commit extends Graphs {
+  readonly claims: Claims;
+}
+
+/** Stands beside `FORBIDDEN` among the faults if the rules allow a commit only because of that commit. */
+export const unfounded = 'an unfounded right';
+
+export function faultsOfRights(given: Graphs, changes: readonly Change[]): readonly string[] {
+  const commit = { ...given, after: given.after.judgedAfter(given.before), claims: { rights: [], links: [] } };
+  const faults = [...faultsOfChanges(commit, changes)];
+  return faults.length > 0 || isFounded(commit) ? faults : ['FORBIDDEN', unfounded];
+}
+
+/** Whether a right to an entity holds after the commit. It is noted, since it must be founded too. */
+function claim({ after, claims }: Commit, tag: string, holds: (graph: Graph, entity: Entity) => boolean): boolean {
+  const holdsIn = (graph: Graph): boolean => {
+    const entity = graph.entities.get(tag);
+    return entity === undefined || holds(graph, entity);
+  };
+  if (after.entities.has(tag)) claims.rights.push({ change: tag, holdsIn });
+  return holdsIn(after);
+}
+
+function* faultsOfChanges(commit: Commit, changes: readonly Change[]): Iterable<string> {
   const { actor, after, before } = commit;
   for (const { act, type, tag, values, links } of changes) {
     const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
     if (isHidden(commit, tag) && !(act === 'delete' && old && isOwn(commit, old))) yield 'NOT_FOUND';
     if (links.some((link) => isHidden(commit, link.to) && !takesBack(commit, tag, link))) yield 'NOT_FOUND';
     if (act === 'delete' && old && !before.may(actor, 'delete', old)) yield 'FORBIDDEN';
-    if (act === 'create' && now && !after.may(actor, 'create', now)) yield 'FORBIDDEN';
+    if (act === 'create' && !claim(commit, tag, (graph, entity) => graph.may(actor, 'create', entity)))
+      yield 'FORBIDDEN';
     if (act === 'create' && now && type === before.app.person && now !== after.personOf(actor)) yield 'FORBIDDEN';
     if (old && now && old.values['handle'] !== now.values['handle']) yield 'FORBIDDEN';
     for (const name of Object.keys(values))
@@ -50,19 +74,22 @@ function takesBack(commit: Commit, from: string, link: Link): boolean {
 }
 
 /** The right is needed before and after the change. New entities need the right to create instead. */
-function mayUpdate({ actor, after, before }: Commit, tag: string): boolean {
-  const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
-  if (old === undefined) return true;
-  return before.may(actor, 'update', old) && (now === undefined || after.may(actor, 'update', now));
+function mayUpdate(commit: Commit, tag: string): boolean {
+  const old = commit.before.entities.get(tag);
+  const may = (graph: Graph, entity: Entity): boolean => graph.may(commit.actor, 'update', entity);
+  return old === undefined || (may(commit.before, old) && claim(commit, tag, may));
 }
 
 /** The rule of a property is only asked if the property gets another value than it had, or than its default. */
-function mayWrite({ actor, after, before }: Commit, tag: string, name: string): boolean {
+function mayWrite(commit: Commit, tag: string, name: string): boolean {
+  const { actor, after, before } = commit;
   const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
   if (now === undefined) return true;
   const { write, default: fallback = null } = propertyOf(after.app, now.type, name);
   if (after.value(now, name) === (old ? before.value(old, name) : fallback)) return true;
-  return old ? before.allows(actor, write, old) : after.allows(actor, write, now);
+  return old
+    ? before.allows(actor, write, old)
+    : claim(commit, tag, (graph, entity) => graph.allows(actor, write, entity));
 }
 
 function mayLink(commit: Commit, from: string, { how, field: name, to }: Link): boolean {
@@ -79,29 +106,40 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
   const [from, to] = ends;
   const inverse = fieldOf(before.app, field.inverse);
   if (!hasRules(field) && hasRules(inverse)) return mayChangeEnds(commit, act, inverse, [to, from]);
-  // An entity is asked as it was before the commit, unless it is new.
-  const ask = (tag: string, question: (graph: Graph, entity: Entity) => boolean): boolean => {
-    const graph = before.entities.has(tag) ? before : after;
-    const entity = graph.entities.get(tag);
-    return entity !== undefined && question(graph, entity);
-  };
-  const appliesAt = ({ paths, where, inherits }: Statement, self: string, target: string): boolean =>
-    paths.some((path) =>
-      ask(isFromTarget(path) ? target : self, (graph, start) => graph.leads(inherits ?? path, start, actor)),
-    ) &&
-    (where === undefined || ask(self, (graph, entity) => graph.meets(actor, entity, where)));
+  const isNew = (tag: string): boolean => !before.entities.has(tag);
+  const appliesAt = (later: Graph, { paths, where, inherits }: Statement, self: string, target: string): boolean =>
+    paths.some((path) => {
+      const start = isFromTarget(path) ? target : self;
+      const isOfAnybody = path === 'everybody' || path === 'signedIn';
+      // A statement is asked before the commit, unless it is about a new entity.
+      const graph = (!isOfAnybody && isNew(start)) || (where && isNew(self)) ? later : before;
+      const [first, own] = [graph.arriveAt(start), graph.arriveAt(self)];
+      return (
+        (isOfAnybody || (first !== undefined && graph.leads(inherits ?? path, first, actor))) &&
+        (where === undefined || (own !== undefined && graph.meets(actor, own, where)))
+      );
+    });
   // The client chooses from which end it names a symmetric association, so a denial counts at both.
-  const applies = (each: Statement): boolean =>
+  const applies = (graph: Graph, each: Statement): boolean =>
     after.concerns(actor, each) &&
-    (appliesAt(each, from, to) || (inverse === field && each.isDenial === true && appliesAt(each, to, from)));
-  // By default, an association belongs to its single end, or else to both. Without an inverse, it belongs to its start.
-  const owners = field.isOneWay
-    ? [from]
-    : Boolean(field.isSingle) === Boolean(inverse.isSingle)
-      ? ends
-      : [field.isSingle ? from : to];
-  const byDefault = owners.every((tag) => !isHidden(commit, tag) && mayUpdate(commit, tag));
-  return (before.canChange(actor) || after.canChange(actor)) && permits(field[act], applies, byDefault);
+    (appliesAt(graph, each, from, to) ||
+      (inverse === field && each.isDenial === true && appliesAt(graph, each, to, from)));
+  const holdsIn = (graph: Graph): boolean => permits(field[act], (each) => applies(graph, each), true);
+  const owners = field[act]?.some(({ isDenial }) => !isDenial) ? [] : ownersOf(field, inverse, ends);
+  const change = `${act} ${from} ${field.name} ${to}`;
+  if (ends.some(isNew)) commit.claims.rights.push({ change, holdsIn });
+  commit.claims.links.push({ from, field: field.name, to, needs: [change, ...ends.filter(isNew), ...owners] });
+  return (
+    (before.canChange(actor) || after.canChange(actor)) &&
+    holdsIn(after) &&
+    owners.every((tag) => !isHidden(commit, tag) && mayUpdate(commit, tag))
+  );
+}
+
+/** An association belongs to its single end, or else to both. Without an inverse, it belongs to its start. */
+function ownersOf(field: Field, inverse: Field, [from, to]: readonly [string, string]): readonly string[] {
+  if (field.isOneWay) return [from];
+  return Boolean(field.isSingle) === Boolean(inverse.isSingle) ? [from, to] : [field.isSingle ? from : to];
 }
 
 function hasRules({ add, remove }: Field): boolean {
@@ -114,7 +152,7 @@ function hasGrants({ add = [], remove = [] }: Field): boolean {
 }
 
 /** Whether a status that is new, edited or moved answers somebody who has blocked its author. */
-export function repliesToBlocker({ after, before }: Commit): boolean {
+export function repliesToBlocker({ after, before }: Graphs): boolean {
   return after.all('Status').some((status) => {
     const essence = (graph: Graph): string => {
       const { values, ends } = graph.entities.get(status.tag) ?? {};

@@ -4,7 +4,7 @@ import type { Change, Link } from './changes.ts';
 import { isDuplicate } from './combinations.ts';
 import { remove } from './deletions.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
-import { faultsOfRights, repliesToBlocker } from './rights.ts';
+import { faultsOfRights, repliesToBlocker, unfounded } from './rights.ts';
 
 export interface Outcome {
   /** The graph after the mutation, if there are no faults. */
@@ -34,6 +34,11 @@ export function write(before: Graph, actor: Actor, changes: readonly Change[]): 
     faults: faults.map((fault) => (typeof fault === 'string' ? fault : fault.code)),
     named: faults.filter((fault) => typeof fault !== 'string'),
   };
+}
+
+/** Whether all that is wrong with a mutation is that it gives the right to make it. */
+export function isUnfounded({ faults }: Outcome): boolean {
+  return faults.join() === `FORBIDDEN,${unfounded}`;
 }
 
 /** A change that a function makes. */
