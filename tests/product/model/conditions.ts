@@ -44,6 +44,16 @@ export function allPartsOf(condition: Condition | undefined): readonly Condition
   return partsOf(condition).flatMap((part) => ('to' in part ? [part, ...allPartsOf(part.to)] : part));
 }
 
+/** The fields of the paths that a condition spells out with `isMe`, and that must all lead to the client. */
+export function pathsToMe(condition: Condition | undefined, isNegated = false): readonly (readonly string[])[] {
+  if (condition?.kind === 'isMe') return condition.value === isNegated ? [] : [[]];
+  if (condition?.kind === 'not') return pathsToMe(condition.of[0], !isNegated);
+  if (condition === undefined || isNegated) return [];
+  if (condition.kind === 'and') return condition.of.flatMap((each) => pathsToMe(each));
+  if (condition.kind !== 'some' && condition.kind !== 'leadsTo') return [];
+  return pathsToMe(condition.to).map((rest) => [condition.field, ...rest]);
+}
+
 function compares(own: Value, operator: Operator, value: Value): boolean {
   if (operator === 'eq' || own === null) return operator === 'eq' && own === value;
   if (operator === 'startsWith') return String(own).startsWith(String(value));

@@ -12,7 +12,7 @@ import {
   type Statement,
   type Value,
 } from './app.ts';
-import { meets } from './conditions.ts';
+import { meets, pathsToMe } from './conditions.ts';
 import { isFromTarget, needsReading } from './inheritance.ts';
 import { stepsIn } from './path-steps.ts';
 
@@ -30,8 +30,8 @@ export interface Entity {
 /** An operator, or whoever has this handle. Visitors have none. */
 export type Actor = 'operator' | { readonly handle: string | null };
 
-/** Which grants count, by the fields that lead to the person. Null: the grant is to everybody. */
-type Counts = (fields: readonly string[] | null) => boolean;
+/** Which grants count, by the fields that lead to the person. Null: the grant is to everybody. `isInWhere`: `isMe` names the person. */
+type Counts = (fields: readonly string[] | null, isInWhere?: boolean) => boolean;
 const always: Counts = () => true;
 
 /** The entities of an app, and who has which right to them. */
@@ -156,7 +156,7 @@ export class Graph {
       [from],
     );
     if (typeof path === 'string') return counts(fields) && reached.some(({ tag }) => tag === this.personOf(actor)?.tag);
-    const further: Counts = (rest) => counts(rest && [...fields, ...rest]);
+    const further: Counts = (rest, isInWhere) => counts(rest && [...fields, ...rest], isInWhere);
     return reached.some(
       (end) => this.may(actor, path.right, end, further) && (!needsReading(path) || this.may(actor, 'read', end)),
     );
@@ -185,15 +185,18 @@ export class Graph {
     const atEitherEnd = (each: Statement, counts: Counts): boolean =>
       this.#applies(actor, each, [one, other], counts) || this.#applies(actor, each, [other, one], counts);
     const applies = (each: Statement): boolean =>
-      each.isDenial ? atEitherEnd(each, always) : isPublic || atEitherEnd(each, (fields) => fields !== null);
+      each.isDenial
+        ? atEitherEnd(each, always)
+        : isPublic || atEitherEnd(each, (fields, isInWhere) => fields !== null && !isInWhere);
     return permits(rule, applies, true);
   }
 
   #applies(actor: Actor, statement: Statement, [from, target]: readonly [Entity, Entity], counts = always): boolean {
     const { paths, where, inherits } = statement;
+    const ofPath = pathsToMe(where).some((fields) => counts(fields, true)) ? always : counts;
     return (
       this.concerns(actor, statement) &&
-      paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, counts)) &&
+      paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, ofPath)) &&
       this.meets(actor, from, where)
     );
   }

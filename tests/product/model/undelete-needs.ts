@@ -1,5 +1,6 @@
 /** The associations without which `undelete` leaves something out: those that it requires, and those that could hide it. */
 import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule, type Statement } from './app.ts';
+import { pathsToMe } from './conditions.ts';
 import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
 import { effectiveOf, inheritedBy, isFromTarget, namesSomebody } from './inheritance.ts';
@@ -20,7 +21,7 @@ export function neededBy(graph: Graph, entity: Entity): Step[] {
   return [
     ...fieldsOf(app, entity.type).flatMap(({ name, isRequired }) => (isRequired ? along(graph, entity, [name]) : [])),
     ...guarded.flatMap(({ read }) => stepsOf(graph, read, entity, entity)),
-    ...(entity.type === app.person ? bansIn(app) : []).flatMap((fields) => along(graph, entity, fields)),
+    ...(entity.type === app.person ? bansIn(app) : []).flatMap(({ fields }) => along(graph, entity, fields)),
     ...blocksOf(app, entity.type).flatMap((field) => along(graph, entity, [field], true)),
     ...denyingFields(app).flatMap((field) =>
       graph
@@ -70,8 +71,8 @@ function blocksOf(app: App, type: string): string[] {
 }
 
 /** The paths from a person to associations without which they could have more rights. */
-function bansIn(app: App): string[][] {
-  const bans: string[][] = [];
+function bansIn(app: App): Path[] {
+  const bans: Path[] = [];
   withRules((rule, right) => {
     for (const each of right === 'read' ? effectiveOf(app, rule) : (rule ?? []))
       if (each.caller && namesSomebody(app, each)) bans.push(...hidingPaths(each.caller, each.isDenial ?? false));
@@ -98,15 +99,15 @@ function pathsOf(app: App, rule: readonly Statement[]): Path[] {
     if (!namesSomebody(app, statement)) return [];
     const { paths, where, isDenial = false, inherits } = statement;
     // An inherited denial with a condition needs the way to its entity.
-    const ofWhere = where ? [...hidingPaths(where, isDenial), ...(isDenial ? [[]] : [])] : [];
-    const denied = isDenial ? paths.filter((path) => path !== 'everybody') : [];
+    const ofWhere = where ? [...hidingPaths(where, isDenial), ...(isDenial ? [{ fields: [] }] : [])] : [];
+    const denied = isDenial ? paths.filter((path) => path !== 'everybody' && path !== 'signedIn') : [];
     const after = (path: string, rest: Path): Path => ({
       ...rest,
       fields: [...fieldsIn(path), ...rest.fields],
       isAtTarget: isFromTarget(path),
     });
     return [
-      ...ofWhere.map((fields) => ({ fields })),
+      ...ofWhere,
       ...denied.map((path) => after(path, { fields: [], isDenial })),
       ...(inherits ? pathsOf(app, inheritedBy(app, inherits)).map((rest) => after(inherits.path, rest)) : []),
     ];
@@ -120,11 +121,13 @@ function along(graph: Graph, from: Entity, [field, ...rest]: readonly string[], 
 }
 
 /** The paths to associations without which more may be shown. `hides`: whether the condition hides if it is met. */
-function hidingPaths(condition: Condition, hides: boolean): string[][] {
+function hidingPaths(condition: Condition, hides: boolean): Path[] {
   if ('of' in condition) return condition.of.flatMap((each) => hidingPaths(each, hides !== (condition.kind === 'not')));
   if (!('field' in condition)) return [];
   const { field, kind } = condition;
   const inner = 'to' in condition ? hidingPaths(condition.to, hides !== (kind === 'none')) : [];
   const isHiding = hides === (kind === 'some' || kind === 'leadsTo');
-  return [...(isHiding ? [[field]] : []), ...inner.map((path) => [field, ...path])];
+  const isDenial = 'to' in condition && pathsToMe(condition.to, kind === 'every').some(({ length }) => length === 0);
+  const longer = inner.map((path) => ({ ...path, fields: [field, ...path.fields] }));
+  return isHiding ? [{ fields: [field], isDenial }, ...longer] : longer;
 }

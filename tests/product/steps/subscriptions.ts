@@ -136,7 +136,7 @@ function knowsPast(
       ...others,
     ].flatMap((rule) => withInherited(app, rule)),
   );
-  if (actor === 'operator' || !/"(where|caller|update|delete)"/.test(rules)) return true;
+  if (actor === 'operator' || !/"(where|caller|update|delete|signedIn)"|\(\w+:/.test(rules)) return true;
   return setup.isPreloaded && !setup.isCacheTiny && !/"(some|none|every)"/.test(rules);
 }
 
