@@ -54,11 +54,11 @@ async function compare(use: () => Promise<void>, base: () => Promise<void>) {
 }
 
 async function cpuMsOf(use: () => Promise<void>): Promise<number> {
-  const [before, endMs] = [process.cpuUsage(), performance.now() + roundMs];
+  const before = process.cpuUsage();
   for (let count = 1; ; count++) {
     await use();
-    if (performance.now() < endMs) continue;
     const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1_000 / count;
+    const usedMs = (user + system) / 1_000;
+    if (usedMs >= roundMs) return usedMs / count;
   }
 }

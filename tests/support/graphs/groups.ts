@@ -2,6 +2,7 @@
 import { deepStrictEqual, rejects } from 'node:assert/strict';
 import { join } from 'node:path';
 import { start, type Graph } from '#server/embedded/start.ts';
+import { untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 
 const recipes = join(import.meta.dirname, '../../../docs/recipes.md');
@@ -19,7 +20,10 @@ export const variants = [
 ] as const;
 
 /** No answer is cached. Without indexes in memory, the cache also begins empty. */
-export function startGroups(data: string, { isUnique, hasMemoryIndexes }: (typeof variants)[number]): Promise<Graph> {
+export async function startGroups(
+  data: string,
+  { isUnique, hasMemoryIndexes }: (typeof variants)[number],
+): Promise<Graph> {
   const env = {
     INSTAFACE_RESPONSE_CACHE: '0',
     INSTAFACE_MEMORY_INDEXES: hasMemoryIndexes ? '1' : '0',
@@ -28,7 +32,9 @@ export function startGroups(data: string, { isUnique, hasMemoryIndexes }: (typeo
     INSTAFACE_READ_DEADLINE_MS: '60000',
   };
   const schema = isUnique ? groupsSchema : groupsSchema.replace(/@unique\(.*\)/, '');
-  return start({ schema, social: false, data, env });
+  const graph = await start({ schema, social: false, data, env, port: 0 });
+  await untilPreloaded(graph.url);
+  return graph;
 }
 
 /** What one person does. The handle of a person is their subject. */
@@ -138,6 +144,8 @@ export async function writeGroups(data: string, memberCount: number): Promise<Re
   return { inFew: { ...shared, ...inFew }, inMany: { ...shared, ...inMany } };
 }
 
+const eventMsMax = 30_000;
+
 type Use = () => Promise<void>;
 
 /** The pages and writes of a scene, by name. Each rejects if an answer is wrong, and leaves the graph as it was. */
@@ -155,13 +163,16 @@ function pagesOf(graph: Graph, scene: Scene): Record<string, Use> {
     page(`group(id: "${group}") { it: ${fields} }`, { it }, who);
   const newest = (ids: readonly string[]) => ({ nodes: ids.slice(0, pageLength).map((id) => ({ id })) });
   const [first, nodes] = [`first: ${pageLength}`, '{ nodes { id } }'];
+  const me = `person(id: "${scene.admin.id}")`;
   const isMine = '{ person: { id: { isMe: true } } }';
   const nothing = { totalCount: 0, nodes: [] };
   return {
-    'my groups': page(`me { memberships(${first}) { nodes { group { id } } } }`, {
+    'my groups': page(`${me} { memberships(${first}) { nodes { group { id } } } }`, {
       memberships: { nodes: newest(groups).nodes.map((each) => ({ group: each })) },
     }),
-    'the count of my groups': page('me { memberships { totalCount } }', { memberships: { totalCount: groups.length } }),
+    'the count of my groups': page(`${me} { memberships { totalCount } }`, {
+      memberships: { totalCount: groups.length },
+    }),
     'a group with my role': ofGroup(`memberships(where: ${isMine}) { nodes { role } }`, { nodes: [{ role: 'ADMIN' }] }),
     'its members': ofGroup(`memberships(${first}) ${nodes}`, newest(memberships)),
     'the count of its members': ofGroup('memberships { totalCount }', { totalCount: memberships.length }),
@@ -202,12 +213,15 @@ function writesOf(graph: Graph, scene: Scene): Record<string, Use> {
     },
     async 'a subscription'() {
       const subscription = 'subscription { it: entitiesChanged(types: ["GroupPost"]) { kind entityId } }';
-      const events = await graph.subscribe(subscription, {}, { subject: admin.handle });
+      const events = await graph.subscribe(
+        subscription,
+        {},
+        { subject: admin.handle, signal: AbortSignal.timeout(eventMsMax) },
+      );
       const id = await admin.send(admin.postIn(group));
       const hears = async (kind: string): Promise<void> =>
-        deepStrictEqual(structuredClone((await events.next()).value.data), { it: { kind, entityId: id } });
-      await hears('ADDED');
-      await admin.send({ deleteGroupPost: { id } });
+        deepStrictEqual(structuredClone((await events.next()).value?.data), { it: { kind, entityId: id } });
+      await hears('ADDED').finally(() => admin.send({ deleteGroupPost: { id } }));
       await hears('REMOVED');
       await events.return?.();
     },
