@@ -18,6 +18,7 @@ import { createLogger } from '#server/observability/logger.ts';
 import { withDatabase, type StoredGraph } from '#server/node/comparison/stored-graph.ts';
 import { writtenSchemaHeader } from './written-schema.ts';
 import { databaseOf } from './start/cluster-plan.ts';
+import { missesUndeclared } from '#server/files/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { DeclaredType } from '#server/files/seed/declared-entities.ts';
 import type { Guard } from '#server/graph/former-rules.ts';
@@ -181,6 +182,10 @@ async function guardsAt({ client }: ExportReader): Promise<readonly Guard[]> {
 async function checkRights(reader: ExportReader): Promise<void> {
   const guarded = await reader.guardedTypes();
   if (guarded === null) process.stderr.write(`Attention: ${unknownRights}\n`);
+  if (await missesUndeclared(reader.client))
+    process.stderr.write(
+      'Attention: undeclared properties are not compared, since only the role operate reads them.\n',
+    );
   // Only operators read jobs, but no schema of an app can change their type.
   const hidden = (guarded ?? []).filter((type) => !isJobType(reader.types, type));
   if (hidden.length > 0)
