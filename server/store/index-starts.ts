@@ -44,7 +44,9 @@ interface Scope {
 
 function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
   const scope = { ...outer, type: narrowedType(outer.type, criteria) };
-  return criteria.flatMap((criterion): readonly Choice[] => {
+  // Beside one named entity, the other starts are not worth counting.
+  const named = criteria.find((each) => each.kind === 'ids' && each.ids.length === 1);
+  return (named ? [named] : criteria).flatMap((criterion): readonly Choice[] => {
     switch (criterion.kind) {
       case 'value': {
         if (!isRange(criterion) || (criterion.isOfAssociation && scope.list === null)) return [];

@@ -381,9 +381,9 @@ export class OperationContext {
 
   /** What the client may do. Clients with the same answers otherwise may have other rights. */
   get rights(): OwnRights {
-    const { reader } = this.#options;
+    const { reader, service } = this.#options;
     reader.limitReuse(reuses.ofCaller);
-    return (this.#rights ??= new OwnRights(reader, this.#inForce, this.#actor));
+    return (this.#rights ??= new OwnRights({ reader, declarations: this.#inForce, history: service }, this.#actor));
   }
 
   /** Decides which changes the client receives; null: all of them. */

@@ -17,9 +17,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Actor } from './actors.ts';
-import { ReadAuthorizer } from './read-authorizer.ts';
-import type { UnfilteredReader } from './scanned-reader.ts';
-import { unknownHistory } from './schema-history.ts';
+import { ReadAuthorizer, type AuthorizerOptions } from './read-authorizer.ts';
 
 export class OwnRights {
   readonly #declarations: Declarations;
@@ -30,13 +28,14 @@ export class OwnRights {
     readonly authorizer: ReadAuthorizer;
   } | null;
 
-  constructor(reader: UnfilteredReader, declarations: Declarations, actor: Actor | undefined) {
+  constructor(options: Omit<AuthorizerOptions, 'actor'>, actor: Actor | undefined) {
+    const { declarations } = options;
     const { rules } = declarations;
     this.#declarations = declarations;
     this.#restriction =
       rules === undefined || actor === undefined
         ? null
-        : { rules, actor, authorizer: new ReadAuthorizer({ reader, declarations, actor, history: unknownHistory }) };
+        : { rules, actor, authorizer: new ReadAuthorizer({ ...options, actor }) };
   }
 
   /** Whether no rule can hide an entity of the type from it, or a property or an association of one. */

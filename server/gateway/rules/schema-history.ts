@@ -4,9 +4,6 @@ import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 /** What earlier schemas have left in the graph. It decides whether an association can be read from its other end. */
 export type SchemaHistory = Pick<NodeService, 'isPaired' | 'wasList' | 'storedSchema'>;
 
-/** With this, every path is followed from its start. */
-export const unknownHistory: SchemaHistory = { isPaired: () => false, wasList: () => true, storedSchema: () => null };
-
 /** Whether each such association leads to an existing entity of the right type. */
 export function isIntact(
   history: Omit<SchemaHistory, 'wasList'>,

@@ -13,7 +13,7 @@ import type { Actor } from './actors.ts';
 import { falseIfUnknown, PastReader } from './past-reader.ts';
 import { ReadAuthorizer, type AuthorizerOptions } from './read-authorizer.ts';
 import { VisibleGraph } from './visible-graph.ts';
-import { unknownHistory } from './schema-history.ts';
+import type { SchemaHistory } from './schema-history.ts';
 
 export interface ChangeToCheck {
   /** An entity or an association. */
@@ -21,12 +21,14 @@ export interface ChangeToCheck {
   readonly isRemoval: boolean;
 }
 
+type Service = Pick<NodeService, 'openRead'> & SchemaHistory;
+
 export class VisibleChanges {
-  readonly #service: Pick<NodeService, 'openRead'>;
+  readonly #service: Service;
   readonly #declarations: Declarations;
   readonly #actor: Actor;
 
-  constructor(service: Pick<NodeService, 'openRead'>, declarations: Declarations, actor: Actor) {
+  constructor(service: Service, declarations: Declarations, actor: Actor) {
     this.#service = service;
     this.#declarations = declarations;
     this.#actor = actor;
@@ -62,7 +64,7 @@ export class VisibleChanges {
     { about, isRemoval }: ChangeToCheck,
     commit: LogIndex,
   ): Promise<boolean> {
-    const now = { reader, declarations: this.#declarations, actor: this.#actor, history: unknownHistory };
+    const now = { reader, declarations: this.#declarations, actor: this.#actor, history: this.#service };
     const wasVisibleAt = async (index: number): Promise<boolean> => {
       // The subscriber is the entity that its token stands for now.
       const person = await new ReadAuthorizer(now).subject();

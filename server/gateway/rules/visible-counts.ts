@@ -6,11 +6,13 @@ import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import type { IndexedCountQuery, IndexedList } from '#server/graph/query/indexed-query.ts';
 import { noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { namedIds } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { andThen, perform, type MaybePromise } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import { checkedMax, longList } from './first-visible.ts';
+import { narrowedInList } from './narrowed-list.ts';
 import type { Authorizer, AuthorizerOptions, Share } from './read-authorizer.ts';
 import { isIntact } from './schema-history.ts';
 import { answered, type VisibleQueries } from './visible-queries.ts';
@@ -85,8 +87,12 @@ export class VisibleCounts {
   #byIndex(list: VisibleList, length: number, conditions: RuleConditions): MaybePromise<number | null> {
     const rule = length <= shortList || conditions.isDeleting ? null : this.#ruleOfEntries(list);
     if (rule === null) return null;
-    return andThen(this.#authorizer.inForce(rule), (inForce) => {
-      const where = [...conditions.ofRule(list.ofEdges), ...conditions.ofRule(inForce)];
+    const narrowed = andThen(this.#authorizer.inForce(rule), (inForce) =>
+      narrowedInList(this.#options, list, [...conditions.ofRule(list.ofEdges), ...conditions.ofRule(inForce)]),
+    );
+    return andThen(narrowed, (where): MaybePromise<number | null> => {
+      // A query starts at the named entries, and needs no index.
+      if (namedIds(where) !== null) return this.#byQuery(list);
       const query = { ...this.#queryOf(list), where, ruleConditions: where.length };
       const result = this.#options.reader.queryIfIndexed(query, length);
       return result?.kind === 'number' ? result.value : null;

@@ -15,6 +15,7 @@ import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
+import { followsAssociation } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
@@ -65,7 +66,7 @@ export class VisibleGraph implements GraphReader {
     this.#reader = reader;
     this.#rights = rightsOf(declarations);
     this.#authorizer = authorizer;
-    this.#queries = new VisibleQueries(reader, declarations, this.#authorizer);
+    this.#queries = new VisibleQueries(options, this.#authorizer);
     this.#entities = new VisibleEntities(reader, this.#rights, authorizer);
     this.#counts = new VisibleCounts(options, authorizer, this.#queries, (list, edges, sees) =>
       this.#edgesOf(list, edges, sees),
@@ -289,7 +290,9 @@ export class VisibleGraph implements GraphReader {
     if (!isOpen(list.ofEdges)) return yield* this.#queries.answer(query, list.ofEdges);
     const needsNoRule = list.isWhole && (yield* waitFor(this.#queries.isPlain(query)));
     if (!needsNoRule) return yield* this.#indexed(query, list);
-    const result = yield* waitFor(this.#reader.query(query));
+    const result = yield* followsAssociation(query.where)
+      ? this.#queries.withoutRules(query)
+      : waitFor(this.#reader.query(query));
     const { toType, isToOpen } = this.#rights.listOf(association);
     if (!isToOpen) for (const id of idsIn(result)) this.#entities.allow(id, toType);
     return result;

@@ -12,7 +12,8 @@ import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { followsAssociation, isNever, never, not, withoutIds } from '#server/graph/rules/logic.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import type { Authorizer } from './read-authorizer.ts';
+import { narrowedInList } from './narrowed-list.ts';
+import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
 import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
 
 type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery | RankQuery;
@@ -34,12 +35,15 @@ const groupsMax = 10_000;
 const shortList = bound(256, { small: 2 });
 
 export class VisibleQueries {
+  readonly #options: AuthorizerOptions;
   readonly #reader: UnfilteredReader;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
   readonly #authorizer: Authorizer;
 
-  constructor(reader: UnfilteredReader, declarations: Declarations, authorizer: Authorizer) {
+  constructor(options: AuthorizerOptions, authorizer: Authorizer) {
+    const { reader, declarations } = options;
+    this.#options = options;
     this.#reader = reader;
     this.#declarations = declarations;
     this.#rights = rightsOf(declarations);
@@ -108,7 +112,15 @@ export class VisibleQueries {
     return isGuarded && query.by.length > 0 ? { ...query, length: groupsMax } : query;
   }
 
-  *#ask(query: QueryWithConditions, ofClient: Conditions, ofRules: Conditions): Waiting<StoreResult> {
+  /** For a query that the rules do not restrict. */
+  withoutRules(query: AnyIndexedQuery): Waiting<StoreResult> {
+    return this.#ask(query, query.where, []);
+  }
+
+  *#ask(query: QueryWithConditions, ...parts: [ofClient: Conditions, ofRules: Conditions]): Waiting<StoreResult> {
+    const list = 'within' in query ? query.within : null;
+    const [ofClient = never, ofRules = never] =
+      list === null ? parts : yield* waitFor(allOf(parts.map((part) => narrowedInList(this.#options, list, part))));
     const read = (asked: StoreQuery) => waitFor(this.#reader.query(asked));
     const where = [...ofClient, ...ofRules];
     if (isNever(where)) return nothingFor(query);
