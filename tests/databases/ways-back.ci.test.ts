@@ -40,6 +40,7 @@ const graphs = fc
   .uniqueArray(fc.tuple(anId, fc.constantFrom(parent, links), anId), {
     minLength: 25,
     maxLength: 50,
+    size: 'max',
     selector: (each) => JSON.stringify(each),
   })
   .map((all) =>
@@ -67,7 +68,10 @@ function paths(steps: number): fc.Arbitrary<Condition> {
 }
 
 const questions = fc
-  .tuple(fc.array(fc.oneof(paths(1), paths(2), paths(3)), { minLength: 20, maxLength: 20 }), paths(ruleStepsMax))
+  .tuple(
+    fc.array(fc.oneof(paths(1), paths(2), paths(3)), { minLength: 20, maxLength: 20, size: 'max' }),
+    paths(ruleStepsMax),
+  )
   .map((all) => all.flat().flatMap((path): Conditions[] => [[path], [{ kind: 'not', where: [path] }]]));
 
 function meets(edges: readonly Association[], id: EntityId, where: Conditions, time = 0): boolean {
