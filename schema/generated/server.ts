@@ -738,7 +738,7 @@ export type Declared = {
   readonly social: Scalars['Boolean']['output'];
   /** The property with `@subject`. Null if the rules know no people. */
   readonly subject: Maybe<DeclaredSubject>;
-  /** For operators: why a client may or may not read, update and delete an entity, and read and update its properties that have rules. */
+  /** For operators: why a client has a right, or lacks it. Nothing is changed. */
   readonly why: Maybe<ReadonlyArray<ExplainedRight>>;
 };
 
@@ -757,9 +757,15 @@ export type DeclaredRightsArgs = {
 
 /** The entity types that the schema of a node declares. */
 export type DeclaredWhyArgs = {
-  id: Scalars['ID']['input'];
+  association?: InputMaybe<Scalars['String']['input']>;
+  id?: InputMaybe<Scalars['ID']['input']>;
+  input?: InputMaybe<Scalars['JSON']['input']>;
   person?: InputMaybe<Scalars['ID']['input']>;
+  property?: InputMaybe<Scalars['String']['input']>;
+  right?: InputMaybe<Scalars['String']['input']>;
   subject?: InputMaybe<Scalars['String']['input']>;
+  target?: InputMaybe<Scalars['ID']['input']>;
+  type?: InputMaybe<Scalars['String']['input']>;
 };
 
 /** An argument of a mutation. */
@@ -1093,16 +1099,20 @@ export type EventPosition = {
 export type ExplainedRight = {
   /** Whether the rules give the client this right now. */
   readonly isAllowed: Scalars['Boolean']['output'];
-  /** The name of a property. Null if the right is to the entity. */
+  /** For a question about `create`, `add` or `remove`: the rights that the change needs, each with its grants and denials. */
+  readonly needs: ReadonlyArray<ExplainedRight>;
+  /** The name of a property. Null if the right is to an entity or an association. */
   readonly property: Maybe<Scalars['String']['output']>;
   /** One sentence that says what has decided. Its wording may change. */
   readonly reason: Scalars['String']['output'];
-  /** `read`, `update` or `delete`. */
+  /** `read`, `create`, `update`, `delete`, `add` or `remove`; `write` for a property of a new entity. */
   readonly right: Scalars['String']['output'];
   /** The grants and denials of the right. */
   readonly rules: ReadonlyArray<ExplainedRule>;
   /** All of this as lines of text. Its wording may change. */
   readonly text: Scalars['String']['output'];
+  /** The right with what it is about, such as `create the new Photo`. Its wording may change. */
+  readonly what: Scalars['String']['output'];
 };
 
 /** A grant or a denial, as it applies to one client and one entity. */

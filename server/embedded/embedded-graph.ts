@@ -15,7 +15,15 @@ import { ResultStream, type Results } from '#server/gateway/execution/result-str
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import type { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
 import { askWhy } from './ask-why.ts';
-import type { Explanation, Graph, GraphResult, OperationOptions, PictureOptions, RightQuestion } from './start.ts';
+import type {
+  ChangeQuestion,
+  Explanation,
+  Graph,
+  GraphResult,
+  OperationOptions,
+  PictureOptions,
+  RightQuestion,
+} from './start.ts';
 
 interface EmbeddedGraphOptions {
   readonly node: StartedNode;
@@ -72,7 +80,7 @@ export class EmbeddedGraph implements Graph {
     return this.#operationsOf(subject);
   }
 
-  why(question: RightQuestion): Promise<Explanation> {
+  why(question: RightQuestion | ChangeQuestion): Promise<Explanation> {
     return askWhy(this.query, question);
   }
 

@@ -5,7 +5,7 @@ export type { GraphResult, GraphResultError, Operations, TypedDocument } from '#
 
 // The types here are public. This file imports only those of other public files (`server/build/build-parts.ts`).
 
-/** What `why` takes. */
+/** What `why` takes for an entity that exists. */
 export interface RightQuestion {
   /** The subject of the client's token. Null: a visitor. */
   readonly subject: string | null;
@@ -15,6 +15,27 @@ export interface RightQuestion {
   /** Asks about this property of the entity. It must have a rule of its own. */
   readonly property?: string;
 }
+
+/** What `why` takes for a new entity, or an association. */
+export type ChangeQuestion = Pick<RightQuestion, 'subject'> &
+  (
+    | {
+        readonly right: 'create';
+        /** The name of the entity type. */
+        readonly type: string;
+        /** The input of the mutation that creates it. It may leave out required fields. */
+        readonly input?: Readonly<Record<string, unknown>>;
+      }
+    | {
+        readonly right: 'add' | 'remove';
+        /** The id of the entity that has the field. */
+        readonly id: string;
+        /** The name of that field. */
+        readonly association: string;
+        /** The id of the entity at the other end. */
+        readonly target: string;
+      }
+  );
 
 /** What `why` answers. */
 export interface Explanation {
@@ -80,8 +101,8 @@ export interface Graph extends Operations {
    * client whose token does not name a subject.
    */
   as(subject: string | null): Operations;
-  /** Whether the rules give a client a right to an entity, and why. Rejects with `GraphError`. */
-  why(question: RightQuestion): Promise<Explanation>;
+  /** Whether the rules give a client a right, and why. Nothing is changed. Rejects with `GraphError`. */
+  why(question: RightQuestion | ChangeQuestion): Promise<Explanation>;
   /** Keeps a picture of at most 25 MiB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
   sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options?: PictureOptions): Promise<string>;
   /**

@@ -7,7 +7,7 @@ import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { at, TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
-import { checkExplanation } from './checks/explanations.ts';
+import { checkExplainedChange, checkExplanation, questionAbout } from './checks/explanations.ts';
 import { drawApp } from './draw/draw-app.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
 import { withoutInvalidGrants } from './draw/draw-inherited.ts';
@@ -93,7 +93,12 @@ class Trial {
     const typed = withPositions(changes.map((change) => typedOperation(this.graph.app, change)));
     const operations = typed.map(({ name, input }) => ({ [name]: input }));
     const request = mutationRequest({ name: 'batch', input: { operations } }, '{ ids }');
+    const only = changes.length === 1 ? changes[0] : undefined;
+    const question = only && actor !== 'operator' && questionAbout(this.graph.app, actor.handle, only);
+    const explained = question && (await this.#ask('operator', question));
     const { data, errors } = await this.#ask(actor, request);
+    if (explained)
+      checkExplainedChange(at(explained.data, 'it'), errors ? textAt(errors, 0, 'extensions', 'code') : 'done');
     const isExpected = errors ? faults.includes(textAt(errors, 0, 'extensions', 'code')) : faults.length === 0;
     ok(isExpected, isExpected ? '' : shortened(JSON.stringify({ actor, faults, errors, changes })));
     if (errors) return;

@@ -135,7 +135,7 @@ function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNod
   return (
     <div className="tools person-actions">
       <SocialLink entity={entity} />
-      <AskWhy id={entity.id} types={types} />
+      <AskWhy id={entity.id} type={type} types={types} />
       {rights.update ? (
         <button type="button" className="button" onClick={() => setOpen('form')}>
           Edit

@@ -9,6 +9,7 @@ import { useMay } from '../connection/token.ts';
 import { IconButton } from '../parts/icon-button.tsx';
 import { useTitle } from '../parts/window.ts';
 import { addressOf } from '../playground/operation-address.ts';
+import { AskWhy } from './app/ask-why.tsx';
 import { useApp } from './app/use-app.ts';
 import { Deletion } from './deletion.tsx';
 import { listDocument, type Entity } from './entity-documents.ts';
@@ -59,14 +60,17 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         <h1>
           {type.type} {isScan ? null : <Total type={type} {...matching} />}
         </h1>
-        {type.mayCreate && mayWrite ? (
-          <NewEntity
-            type={type}
-            types={types}
-            isPrimary
-            onDone={(id) => void navigate({ to: '/data/$type/$id', params: { type: type.type, id } })}
-          />
-        ) : null}
+        <div className="tools">
+          <AskWhy type={type} types={types} />
+          {type.mayCreate && mayWrite ? (
+            <NewEntity
+              type={type}
+              types={types}
+              isPrimary
+              onDone={(id) => void navigate({ to: '/data/$type/$id', params: { type: type.type, id } })}
+            />
+          ) : null}
+        </div>
       </header>
       {type.description === null ? null : <p className="faint">{type.description}</p>}
       <div className="tools list-tools">

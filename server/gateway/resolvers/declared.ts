@@ -55,7 +55,7 @@ export const declaredResolvers: ResolverMap = {
 type Described = ReturnType<typeof describe>;
 
 /** Computed once for each schema: it reads all definitions. */
-const describedTypes = oncePer((schema: GraphQLSchema) => {
+export const describedTypes = oncePer((schema: GraphQLSchema) => {
   const known = new KnownDefinitions(Object.values(schema.getTypeMap()).flatMap(({ astNode }) => astNode ?? []));
   return oncePer((declarations: Declarations) =>
     [...declarations.entities.values()].map((declaration) => describe(declaration, declarations, known)),

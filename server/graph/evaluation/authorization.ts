@@ -19,6 +19,8 @@ import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
+import type { Decisions, NeededRight } from './decision.ts';
+import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { unfoundedOf, type Claim } from './founding.ts';
 import type { PendingEdge } from './pending-changes.ts';
 import { nameOf, Refusal } from './refusal.ts';
@@ -40,10 +42,11 @@ interface NamedEdge {
   /** The ends that must allow the change, since it has no grants of its own. */
   readonly owners: readonly EntityReference[];
   /** The clauses about new entities. Their paths can only be followed at the end. */
-  readonly later: { readonly edge: ChangedEdge; readonly rule: Rule }[];
+  readonly later: { readonly edge: ChangedEdge; readonly rule: Rule; readonly needed: NeededRight }[];
 }
 
 interface RefusableClaim extends Claim {
+  readonly needed: NeededRight;
   /** `remark`: follows the name of the change in the message. */
   readonly refuse: (remark: string) => void;
 }
@@ -76,11 +79,17 @@ export class CommandAuthorization {
   #check: RuleCheck;
   readonly #hadSubject: boolean;
   #refusal: Refusal | null = null;
+  readonly #decisions: Decisions | undefined;
 
   /** Call it before the draft changes. Throws KeysMissing. */
-  constructor(scope: DeletionScope, rules: AccessRules, { operations, actor = null }: Command) {
+  constructor(
+    scope: DeletionScope & { readonly decisions?: Decisions },
+    rules: AccessRules,
+    { operations, actor = null }: Command,
+  ) {
     this.#draft = scope.draft;
     this.#scope = scope;
+    this.#decisions = scope.decisions;
     this.#view = graphForRules(scope);
     this.#rules = rules;
     this.#actor = actor;
@@ -94,6 +103,11 @@ export class CommandAuthorization {
     this.#authorizeAction(anyChange);
     for (const operation of this.#operations) this.#authorize(operation);
     this.#end();
+  }
+
+  /** What the rules mean for the client, at the latest check. */
+  get conditions(): RuleConditions {
+    return this.#check.conditions;
   }
 
   /** The entities that do not exist for an operation. Call it after `authorizeBefore`. */
@@ -118,9 +132,13 @@ export class CommandAuthorization {
       if (after && !jsonEqual(valueOf(property, before), valueOf(property, after)))
         this.#refuse(`change the ${propertyName(property)} of ${this.#nameOf(before)}`, rule);
     }
-    this.#end();
+    // An explanation names every right that is missing.
+    if (this.#decisions === undefined) this.#end();
     const command = { scope: this.#scope, check: this.#check, changed: this.#changed, edges };
-    for (const claim of unfoundedOf(this.#claims, command).slice(0, 1)) claim.refuse(unfoundedRemark);
+    for (const claim of unfoundedOf(this.#claims, command)) {
+      this.#decisions?.set(claim.needed, 'unfounded');
+      claim.refuse(unfoundedRemark);
+    }
     this.#end();
   }
 
@@ -128,9 +146,9 @@ export class CommandAuthorization {
     const idOf = (reference: EntityReference): EntityId =>
       typeof reference === 'number' ? reference : (results[reference.created]?.id ?? (0 as EntityId));
     const change = Symbol();
-    for (const { edge: stated, rule } of later) {
+    for (const { edge: stated, rule, needed } of later) {
       const refuse = (remark: string): void => this.#refuseEdge(stated, remark);
-      this.#claim({ change, rule, from: idOf(stated.from), to: idOf(stated.to), refuse });
+      this.#claim({ change, rule, from: idOf(stated.from), to: idOf(stated.to), needed, refuse });
     }
     const [from, to] = [idOf(edge.from), idOf(edge.to)];
     const created = [from, to].filter((id) => this.#draft.view.hasCreated(id));
@@ -138,13 +156,17 @@ export class CommandAuthorization {
   }
 
   #claim(claim: RefusableClaim): void {
-    if (this.#allows(claim.rule, claim.from, claim.to) === false) claim.refuse('');
-    this.#claims.push(claim);
+    const isRefused = this.#allows(claim.rule, claim.from, claim.to) === false;
+    this.#decisions?.set(claim.needed, isRefused ? 'refused' : 'allowed');
+    if (isRefused) claim.refuse('');
+    else this.#claims.push(claim);
   }
 
   /** `what`: names the change in a refusal. */
-  #claimAt(id: EntityId, rule: Rule, what: (remark: string) => string): void {
-    this.#claim({ change: id, rule, from: id, refuse: (remark) => this.#refuse(what(remark), rule) });
+  #claimAt(id: EntityId, right: Omit<NeededRight, 'from'>, what: (remark: string) => string): void {
+    const { rule } = right;
+    const needed = { from: id, later: rule, ...right };
+    this.#claim({ change: id, rule, from: id, needed, refuse: (remark) => this.#refuse(what(remark), rule) });
   }
 
   get #subject(): EntityId | null {
@@ -346,7 +368,8 @@ export class CommandAuthorization {
   }
 
   /** Clauses about entities that exist are decided at once, and those about new entities at the end. */
-  #authorizeStated(named: NamedEdge, edge: ChangedEdge, { grants, denials }: Rule): void {
+  #authorizeStated(named: NamedEdge, edge: ChangedEdge, stated: Rule): void {
+    const { grants, denials } = stated;
     const { from, to } = edge;
     // The evaluation refuses with NOT_FOUND.
     if ((this.#isHidden(from) || this.#isHidden(to)) && edge.mayBeHidden !== true) return;
@@ -362,8 +385,13 @@ export class CommandAuthorization {
     const later = { grants: isGranted ? null : grants.filter(isGrantedLater), denials: denials.filter(isDeniedLater) };
     const now = denials.filter((each) => !isDeniedLater(each));
     const isDenied = now.length > 0 && !allows({ grants: null, denials: now });
-    if (isDenied || later.grants?.length === 0) this.#refuseEdge(edge);
-    else if (!isOpen(later)) named.later.push({ edge, rule: later });
+    const isRefused = isDenied || later.grants?.length === 0;
+    const field = associationName(declaredAssociation(this.#draft.declarations, edge.type));
+    const aboutNew = { grants: grants?.filter(isGrantedLater) ?? null, denials: later.denials };
+    const needed = { right: edge.act, rule: stated, from, to, field, later: aboutNew };
+    if (isRefused || isOpen(later)) this.#decisions?.set(needed, isRefused ? 'refused' : 'allowed');
+    if (isRefused) this.#refuseEdge(edge);
+    else if (!isOpen(later)) named.later.push({ edge, rule: later, needed });
   }
 
   #authorizeCreated(id: EntityId): void {
@@ -373,10 +401,17 @@ export class CommandAuthorization {
     const isPerson = entity.type === subject?.type && typeof entity.properties[subject.property] === 'string';
     const name = entityTypeName(this.#draft.declarations, entity.type);
     if (isPerson && id !== this.#subject) this.#refuse(`create a ${name} for somebody else's ${this.#subjectName}`);
-    else this.#claimAt(id, this.#ruleOf('create', entity), (remark) => `create such a ${name}${remark}`);
-    for (const { property, write } of this.#rulesOfProperties(entity))
-      if (!jsonEqual(valueOf(property, entity), valueOf(property, { properties: {} })))
-        this.#claimAt(id, write, (remark) => `set the ${propertyName(property)} of a new ${name}${remark}`);
+    else
+      this.#claimAt(
+        id,
+        { right: 'create', rule: this.#ruleOf('create', entity) },
+        (remark) => `create such a ${name}${remark}`,
+      );
+    for (const { property, write: rule } of this.#rulesOfProperties(entity)) {
+      if (jsonEqual(valueOf(property, entity), valueOf(property, { properties: {} }))) continue;
+      const field = propertyName(property);
+      this.#claimAt(id, { right: 'write', rule, field }, (remark) => `set the ${field} of a new ${name}${remark}`);
+    }
   }
 
   #authorizeChanged(id: EntityId, before: Entity): void {
@@ -387,7 +422,7 @@ export class CommandAuthorization {
     if (entity.type === subject?.type && isOther(subject.property))
       this.#refuse(`change the ${this.#subjectName} of ${this.#nameOf(entity)}, by which tokens find it`);
     else
-      this.#claimAt(id, this.#ruleOf('update', entity), (remark) => {
+      this.#claimAt(id, { right: 'update', rule: this.#ruleOf('update', entity) }, (remark) => {
         const how = remark === '' ? 'such a way that you could not change it afterwards' : `this way${remark}`;
         return `change ${this.#nameOf(entity)} in ${how}`;
       });
@@ -400,7 +435,9 @@ export class CommandAuthorization {
   /** Undefined: not known yet. */
   #may(act: EntityRight, entity: Entity): boolean | undefined {
     const rule = this.#ruleOf(act, entity);
-    return act === 'read' ? this.#check.allows(rule, entity.id) : this.#allows(rule, entity.id);
+    const may = act === 'read' ? this.#check.allows(rule, entity.id) : this.#allows(rule, entity.id);
+    this.#decisions?.set({ right: act, rule, from: entity.id }, may ? 'allowed' : 'refused');
+    return may;
   }
 
   /** For changes. These need an entity of the client, if the schema has a subject. */

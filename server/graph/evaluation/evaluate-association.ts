@@ -103,7 +103,7 @@ function putNew(
   // Validation refuses ids that are the same, but `put-entity` may turn out to stand for the other end.
   if (from === to && declaration.inverse === declaration.type)
     throw new Refusal('BAD_INPUT', `${associationName(declaration)} cannot join an entity with itself`);
-  checkComplete(edge, content.properties);
+  if (!context.isDryRun) checkComplete(edge, content.properties);
   draft.putEdge(edge, { ...content, isNew: true });
 }
 

@@ -163,7 +163,7 @@ export function triggerDeletionStep(
   called.runEachTrigger(onFailure);
 }
 
-function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult {
+export function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult {
   switch (operation.kind) {
     case 'create-entity':
     case 'put-entity':

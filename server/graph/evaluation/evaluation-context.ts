@@ -17,6 +17,8 @@ export interface EvaluationContext extends DeletionScope {
   readonly alone: boolean;
   /** Entities that do not exist for the client, since it may not read them. */
   readonly hidden: ReadonlySet<EntityId>;
+  /** Only the rights matter (`dry-run.ts`), so a new association may lack required properties. */
+  readonly isDryRun?: true;
 }
 
 /** The entity that a reference names. NOT_FOUND if it is missing, has another type than the client's id says, or is being deleted. */

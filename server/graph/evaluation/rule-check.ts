@@ -62,6 +62,10 @@ export class RuleCheck {
     graph.needAll();
   }
 
+  get conditions(): RuleConditions {
+    return this.#conditions;
+  }
+
   /** Decides compiled rules for this client in any graph. */
   scanOf(graph: ScannedGraph): Scan {
     const parameters = new Map([[clientParameter, this.subject === null ? [] : [this.subject]]]);

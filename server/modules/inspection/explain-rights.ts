@@ -1,13 +1,8 @@
 /** Tells an operator why a client may or may not read, update and delete an entity. The verdicts are those of `ReadAuthorizer`. */
-import type { DeclaredWhyArgs } from '#schema/generated/server.ts';
 import { waitFor, type Waiting } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
-import type { Actor } from '#server/gateway/rules/actors.ts';
-import { ReadAuthorizer } from '#server/gateway/rules/read-authorizer.ts';
+import type { ReadAuthorizer } from '#server/gateway/rules/read-authorizer.ts';
 import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import { GraphError } from '#server/graph/errors.ts';
-import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import {
   clausesOf,
   explained,
@@ -18,19 +13,8 @@ import {
 } from '#server/graph/rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '#server/graph/rules/actions.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
-import { ClauseExplainer, indented, linesOf, type ExplainedClause } from './explain-clause.ts';
-
-interface Verdict {
-  readonly isAllowed: boolean;
-  readonly reason: string;
-  readonly rules: readonly ExplainedClause[];
-}
-
-interface ExplainedRight extends Verdict {
-  readonly right: 'read' | 'update' | 'delete';
-  /** Absent: the right is to the entity. */
-  readonly property?: string;
-}
+import type { ClauseExplainer } from './explain-clause.ts';
+import type { ExplainedRight, Verdict } from './explained-right.ts';
 
 interface Question {
   readonly entity: Entity;
@@ -42,48 +26,15 @@ interface Question {
   readonly clauses: ClauseExplainer;
 }
 
-export function* explainRights(context: OperationContext, args: DeclaredWhyArgs) {
-  // Reading the request also keeps the answer out of all caches.
-  if (context.request.role !== 'operate' || context.isRestricted)
-    throw new GraphError('FORBIDDEN', 'only operators may ask why somebody has a right');
-  const { unfiltered: reader, inForce: declarations } = context;
-  const [entity, actor] = [yield* entityOf(context, args.id, 'id'), yield* actorOf(context, args)];
-  const authorizer = new ReadAuthorizer({ reader, declarations, actor, history: context });
-  const clauses = new ClauseExplainer(reader, declarations, yield* waitFor(authorizer.conditions()));
-  const person = yield* clauses.person();
-  const who = person ? clauses.nameOf(person) : actor.subject === null ? 'A visitor' : JSON.stringify(actor.subject);
-  const rights = yield* rightsTo({ entity, declarations, stated: context.declarations.rules, authorizer, clauses });
-  return rights.map((each) => {
-    const { isAllowed, right, property, reason, rules } = each;
-    const what = `${property === undefined ? '' : `the ${property} of `}${clauses.nameOf(entity)}`;
-    const heading = `${who} may ${isAllowed ? '' : 'not '}${right} ${what}. ${reason}`;
-    return { ...each, text: [heading, ...indented(rules.flatMap(linesOf))].join('\n') };
-  });
-}
-
-function* entityOf({ unfiltered, declarations }: OperationContext, text: string, argument: string): Waiting<Entity> {
-  const { id, type } = decodeGlobalId(text, argument);
-  const entity = yield* waitFor(unfiltered.entity(id));
-  if (entity?.type === type && declarations.entities.has(type)) return entity;
-  throw new GraphError('NOT_FOUND', `${argument} names no entity`);
-}
-
-function* actorOf(context: OperationContext, { person = null, subject = null }: DeclaredWhyArgs): Waiting<Actor> {
-  if (person === null) return { subject, cacheScope: '' };
-  if (subject !== null) throw new GraphError('BAD_INPUT', 'give either person or subject');
-  const { id, type } = yield* entityOf(context, person, 'person');
-  if (type === context.declarations.rules?.subject?.type) return { subject, person: id, cacheScope: '' };
-  throw new GraphError('BAD_INPUT', 'person must be the id of an entity of the type with @subject');
-}
-
-function* rightsTo(question: Question): Waiting<ExplainedRight[]> {
+export function* rightsTo(question: Question): Waiting<ExplainedRight[]> {
   const { entity, declarations } = question;
   const read = yield* judge(question, (rules) => rules.types.get(entity.type)?.read);
   const update = yield* judgeChange(question, 'update', read);
+  const name = question.clauses.nameOf(entity);
   const rights: ExplainedRight[] = [
-    { right: 'read', ...read },
-    { right: 'update', ...update },
-    { right: 'delete', ...(yield* judgeChange(question, 'delete', read)) },
+    { right: 'read', what: `read ${name}`, ...read },
+    { right: 'update', what: `update ${name}`, ...update },
+    { right: 'delete', what: `delete ${name}`, ...(yield* judgeChange(question, 'delete', read)) },
   ];
   for (const property of declarations.entities.get(entity.type)?.properties.values() ?? [])
     if (declarations.rules?.properties.get(entity.type)?.has(property.name))
@@ -107,9 +58,10 @@ function* rightsToProperty(
   if (subject?.type === type && subject.property === declaration.name)
     update = refused(update, 'Only operators change the property with @subject.');
   const property = propertyName(declaration);
+  const name = `the ${property} of ${question.clauses.nameOf(question.entity)}`;
   return [
-    { right: 'read', property, ...read },
-    { right: 'update', property, ...update },
+    { right: 'read', property, what: `read ${name}`, ...read },
+    { right: 'update', property, what: `update ${name}`, ...update },
   ];
 }
 

@@ -9,8 +9,8 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Module } from '../module.ts';
 import { previewDeletion } from './deletion-preview.ts';
-import { explainRights } from './explain-rights.ts';
 import { describeMutations } from './own-mutations.ts';
+import { why } from './why.ts';
 
 export const inspection: Module = {
   laterFiles: ['server/modules/inspection/inspection.graphql'],
@@ -25,7 +25,7 @@ export const inspection: Module = {
         if (jobTypeOf(context.declarations, info) === null) return [];
         return context.once(info, () => context.service.functionLog());
       },
-      why: (_, args: DeclaredWhyArgs, context) => perform(explainRights(context, args)),
+      why: (_, args: DeclaredWhyArgs, context, { schema }) => perform(why(context, args, schema)),
       deletion: (_, { ids }: DeclaredDeletionArgs, context) =>
         previewDeletion(
           context,

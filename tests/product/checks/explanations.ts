@@ -1,12 +1,12 @@
 /** The explanation of a right agrees with the decision, and its parts agree with each other. */
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import type { ExplainedRight } from '#schema/generated/server.ts';
-import { typeOf } from '../model/app.ts';
-import { deletionOf } from '../model/changes.ts';
+import { fieldOf, typeOf, type App } from '../model/app.ts';
+import { deletionOf, type Change } from '../model/changes.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import { faultsOfRights } from '../model/rights.ts';
-import type { Request } from '../site/documents.ts';
+import { typedOperation, type Request } from '../site/documents.ts';
 import { withNewNames } from '../site/names.ts';
 
 const query = `query ($id: ID!, $subject: String) {
@@ -29,6 +29,38 @@ export async function checkExplanation(
   return [...explained].flatMap(([name, { isAllowed }]) => (isAllowed ? name : []));
 }
 
+const ofChange = `query ($subject: String, $right: String, $type: String, $input: JSON, $id: ID, $association: String, $target: ID) {
+  it: declared { why(subject: $subject, right: $right, type: $type, input: $input, id: $id, association: $association, target: $target) {
+    isAllowed text needs { isAllowed reason text rules { isDenial holds location details } }
+  } }
+}`;
+
+/** Asks `why` about a change. Null: it is neither a creation, nor just one association. */
+export function questionAbout(app: App, subject: string | null, change: Change): Request | null {
+  const { act, type, tag, values, links } = change;
+  if (act === 'create')
+    return { query: ofChange, variables: { subject, right: act, type, input: typedOperation(app, change).input } };
+  const [link] = links;
+  if (!link?.to || links.length > 1 || Object.keys(values).length > 0) return null;
+  const right = link.how === 'remove' ? 'remove' : 'add';
+  // A mutation clears a single association without naming its end.
+  if (right === 'remove' && fieldOf(app, link.field).isSingle) return null;
+  return {
+    query: ofChange,
+    variables: { subject, right, id: idOf(tag), association: link.field, target: idOf(link.to) },
+  };
+}
+
+/** `answer`: the field `it` for that question. `code`: that of the mutation which has followed it, or `done`. */
+export function checkExplainedChange(answer: unknown, code: string): void {
+  const [explained] = (answer as { readonly why: readonly ExplainedRight[] | null } | null)?.why ?? [];
+  const { isAllowed, text, needs = [] } = explained ?? {};
+  const message = `the mutation ends with ${code}: ${text}`;
+  if (code === 'done' || code === 'FORBIDDEN') deepStrictEqual(isAllowed, code === 'done', message);
+  if (isAllowed) ok(code !== 'NOT_FOUND' && needs.every((each) => each.isAllowed), message);
+  needs.forEach(checkParts);
+}
+
 function* rightsTo(graph: Graph, actor: Actor, entity: Entity): Iterable<readonly [string, boolean]> {
   const mayRead = graph.may(actor, 'read', entity);
   const mayUpdate = mayRead && graph.may(actor, 'update', entity);
@@ -43,7 +75,7 @@ function* rightsTo(graph: Graph, actor: Actor, entity: Entity): Iterable<readonl
   }
 }
 
-const failedPart = /^(\w+ leads nowhere|.*, not to |the .* fails|the entity is not|no path|an inherited rule refuses)/;
+const failedPart = /^(\w+ leads nowhere|.*, not to |the .* fails|the (entity|target) is not|no path|an inherited rule refuses)/;
 
 function checkParts({ isAllowed, reason, rules, text }: ExplainedRight): void {
   const { denials = [], grants = [] } = Object.groupBy(rules, ({ isDenial }) => (isDenial ? 'denials' : 'grants'));

@@ -368,12 +368,19 @@ export type DependentsQueryVariables = Exact<{
 export type DependentsQuery = { declared: { deletion: { isCut: boolean, deleted: Array<{ type: string, count: number }>, restricting: Array<{ type: string, count: number }> } | null } };
 
 export type WhyQueryVariables = Exact<{
-  id: string;
+  id?: string | null | undefined;
   person?: string | null | undefined;
+  right?: string | null | undefined;
+  type?: string | null | undefined;
+  input?: unknown;
+  association?: string | null | undefined;
+  target?: string | null | undefined;
 }>;
 
 
-export type WhyQuery = { declared: { why: Array<{ right: string, property: string | null, isAllowed: boolean, reason: string, rules: Array<{ isDenial: boolean, text: string, location: string | null, holds: boolean, details: Array<string> }> }> | null } };
+export type WhyQuery = { declared: { why: Array<{ right: string, property: string | null, isAllowed: boolean, reason: string, needs: Array<{ what: string, isAllowed: boolean, reason: string, rules: Array<{ isDenial: boolean, text: string, location: string | null, holds: boolean, details: Array<string> }> }>, rules: Array<{ isDenial: boolean, text: string, location: string | null, holds: boolean, details: Array<string> }> }> | null } };
+
+export type VerdictFragment = { isAllowed: boolean, reason: string, rules: Array<{ isDenial: boolean, text: string, location: string | null, holds: boolean, details: Array<string> }> };
 
 export type BotConductFragment = { rate: number, seed: number, version: string, mix: Array<{ action: BotAction, weight: number }> };
 
@@ -801,6 +808,19 @@ export const NextPageFragmentDoc = gql`
   endCursor
 }
     ` as unknown as DocumentNode<NextPageFragment, unknown>;
+export const VerdictFragmentDoc = gql`
+    fragment Verdict on ExplainedRight {
+  isAllowed
+  reason
+  rules {
+    isDenial
+    text
+    location
+    holds
+    details
+  }
+}
+    ` as unknown as DocumentNode<VerdictFragment, unknown>;
 export const BotConductFragmentDoc = gql`
     fragment BotConduct on BotSettings {
   rate
@@ -976,24 +996,28 @@ export const DependentsDocument = gql`
 }
     ` as unknown as DocumentNode<DependentsQuery, DependentsQueryVariables>;
 export const WhyDocument = gql`
-    query Why($id: ID!, $person: ID) {
+    query Why($id: ID, $person: ID, $right: String, $type: String, $input: JSON, $association: String, $target: ID) {
   declared {
-    why(id: $id, person: $person) {
+    why(
+      id: $id
+      person: $person
+      right: $right
+      type: $type
+      input: $input
+      association: $association
+      target: $target
+    ) {
       right
       property
-      isAllowed
-      reason
-      rules {
-        isDenial
-        text
-        location
-        holds
-        details
+      ...Verdict
+      needs {
+        what
+        ...Verdict
       }
     }
   }
 }
-    ` as unknown as DocumentNode<WhyQuery, WhyQueryVariables>;
+    ${VerdictFragmentDoc}` as unknown as DocumentNode<WhyQuery, WhyQueryVariables>;
 export const BotDocument = gql`
     query Bot {
   bot {

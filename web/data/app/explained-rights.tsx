@@ -1,0 +1,48 @@
+import { Check, X } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { useSteadyQuery } from '../../connection/steady-query.ts';
+import { WhyDocument, type VerdictFragment, type WhyQueryVariables } from '../../generated/later/graphql.ts';
+import { ErrorPanel, Skeleton } from '../../parts/states.tsx';
+
+/** The answer to one question of `why`. */
+export function ExplainedRights(variables: WhyQueryVariables): ReactNode {
+  const [{ data, error }, readAgain] = useSteadyQuery({ query: WhyDocument, variables, requestPolicy: 'network-only' });
+  if (error !== undefined) return <ErrorPanel error={error} onRetry={readAgain} />;
+  if (!data?.declared.why) return <Skeleton rows={6} kind="line" />;
+  return data.declared.why.map(({ right, property, needs, ...verdict }) => (
+    <Verdict key={`${right} ${property}`} heading="h3" what={`${right} ${property ?? ''}`} {...verdict}>
+      {needs.map((each) => (
+        <Verdict key={each.what} heading="h4" {...each} />
+      ))}
+    </Verdict>
+  ));
+}
+
+interface VerdictProps extends VerdictFragment {
+  readonly heading: 'h3' | 'h4';
+  readonly what: string;
+  readonly children?: ReactNode;
+}
+
+function Verdict({ heading: Heading, what, isAllowed, reason, rules, children }: VerdictProps): ReactNode {
+  const Icon = isAllowed ? Check : X;
+  return (
+    <section>
+      <Heading data-allowed={isAllowed}>
+        <Icon size={16} aria-hidden />
+        {isAllowed ? 'May' : 'May not'} {what}
+      </Heading>
+      <p>{reason}</p>
+      {rules.map(({ isDenial, holds, text, location, details }, position) => (
+        <div key={position} className="why-rule" data-allowed={holds ? !isDenial : undefined}>
+          <p>
+            {isDenial ? 'Denial' : 'Grant'} {holds ? 'holds' : 'fails'}: <code>{text}</code>{' '}
+            <span className="faint">{location}</span>
+          </p>
+          <p className="faint">{details.join('\n')}</p>
+        </div>
+      ))}
+      {children}
+    </section>
+  );
+}
