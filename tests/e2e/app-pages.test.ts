@@ -124,46 +124,41 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     expect(troubles).toEqual([]);
   });
 
-  it(
-    'tell an operator why a person may read a property, add an association and create an entity',
-    { timeout },
-    async () => {
-      const { cluster, page, troubles } = await serveApp(chromium, 1, {});
-      await page.goto(`${cluster.urls[0]}/data/User`);
-      await page.getByRole('link', { name: 'Ada', exact: true }).click();
-      await click(page, 'Explain rights');
-      const rights = () => expect.poll(() => page.locator('.why h3').allInnerTexts());
-      await rights().toContain('May not read phone');
-      await pick(page, 'Person', 'Ada');
-      await rights().toContain('May read phone');
-      const failed = page.locator('.why-rule', { hasText: 'loans.tool.owner' });
-      expect(await failed.innerText()).toMatch(/^Grant fails: .*instaface\.graphql:\d+\s+loans leads nowhere$/);
-      await checkEveryLook(page);
+  it('tell an operator why a person may read, add and create', { timeout }, async () => {
+    const { cluster, page, troubles } = await serveApp(chromium, 1, {});
+    await page.goto(`${cluster.urls[0]}/data/User`);
+    await page.getByRole('link', { name: 'Ada', exact: true }).click();
+    await page.getByRole('heading', { name: 'Ada' }).waitFor();
+    await click(page, 'Explain rights');
+    const rights = () => expect.poll(() => page.locator('.why h3').allInnerTexts());
+    await rights().toContain('May not read phone');
+    await pick(page, 'Person', 'Ada');
+    await rights().toContain('May read phone');
+    const failed = page.locator('.why-rule', { hasText: 'loans.tool.owner' });
+    expect(await failed.innerText()).toMatch(/^Grant fails: .*instaface\.graphql:\d+\s+loans leads nowhere$/);
+    await checkEveryLook(page);
 
-      const needs = () => expect.poll(() => page.locator('.why h4').allInnerTexts());
-      await page.getByRole('combobox', { name: 'Rights' }).selectOption('Add and remove tools');
-      await pick(page, 'tools', 'Drill');
-      await rights().toEqual(['May add', 'May not remove']);
-      await needs().toContainEqual(expect.stringMatching(/^May not update Tool \w+ afterwards$/));
-      await page.screenshot({ path: '/tmp/d1.png' });
-      const ofAda = page.url();
-      await page.goto(`${cluster.urls[0]}/data/Tool`);
-      await click(page, 'Explain rights');
-      await pick(page, 'Person', 'Ada');
-      await needs().toEqual(['May not create the new Tool']);
-      await pick(page, 'owner', 'Ada');
-      await rights().toEqual(['May create']);
-      await page.screenshot({ path: '/tmp/d2.png' });
-      await checkEveryLook(page);
+    const needs = () => expect.poll(() => page.locator('.why h4').allInnerTexts());
+    await page.getByRole('combobox', { name: 'Rights' }).selectOption('Add and remove tools');
+    await pick(page, 'tools', 'Drill');
+    await rights().toEqual(['May add', 'May not remove']);
+    await needs().toContainEqual(expect.stringMatching(/^May not update Tool \w+ afterwards$/));
+    const ofAda = page.url();
+    await page.goto(`${cluster.urls[0]}/data/Tool`);
+    await click(page, 'Explain rights');
+    await pick(page, 'Person', 'Ada');
+    await needs().toEqual(['May not create the new Tool']);
+    await pick(page, 'owner', 'Ada');
+    await rights().toEqual(['May create']);
+    await checkEveryLook(page);
 
-      await page.goto(ofAda);
-      await click(page, 'Viewing as operator');
-      await pick(page, 'Person', 'Bob');
-      await page.getByText('You may not read this.').waitFor();
-      expect(await page.getByText('Explain rights').count()).toBe(0);
-      expect(troubles).toEqual([]);
-    },
-  );
+    await page.goto(ofAda);
+    await click(page, 'Viewing as operator');
+    await pick(page, 'Person', 'Bob');
+    await page.getByText('You may not read this.').waitFor();
+    expect(await page.getByText('Explain rights').count()).toBe(0);
+    expect(troubles).toEqual([]);
+  });
 
   it('show an operator who has an account, and what another person sees', { timeout }, async () => {
     const { cluster, graph, page, troubles } = await serveApp(chromium, 1, { INSTAFACE_ACCOUNTS: '1' });

@@ -142,6 +142,28 @@ test('a new value does not give the right to set it', async () => {
   expect(await tryAs('eve', { updateEditor: { id, isChief: true } })).toBe('done');
 });
 
+test.each(['', '@unique(fields: ["project", "person"])'])(
+  'nobody promotes themselves in a long list %s',
+  async (unique) => {
+    const { graph, write, writeMany, tryAs, ada, project, own } = await startProject({
+      editor: `${unique} @access(write: ["person"], where: { isChief: { eq: false } }) @access(write: ["project.editors(isChief: true).person"])`,
+    });
+    await write({ createEditor: { project, person: ada, isChief: true } });
+    const others = await writeMany(150, (nth) => ({ createPerson: { name: `p${nth}` } }));
+    await writeMany(150, (nth) => ({ createEditor: { project, person: others[nth] } }));
+    const input = { ...own, isChief: true };
+    expect(await tryAs('eve', { createEditor: input })).toBe('FORBIDDEN');
+    const { text } = await graph.why({ subject: 'eve', right: 'create', type: 'Editor', input });
+    expect(text).toMatch(/cannot give the right[^]*grant holds[^]*editors leads to the new Editor/);
+    const [id] = await write({ createEditor: own });
+    const promotion = { updateEditor: { id, isChief: true } };
+    expect(await tryAs('eve', promotion)).toBe('FORBIDDEN');
+    expect(
+      await tryAs('ada', { updateProject: { id: project, owner: null } }, promotion, { createEditor: { project } }),
+    ).toBe('done');
+  },
+);
+
 test('a chain of changes that need each other has a bound', async () => {
   const { writeMany, write, tryAs, eve } = await startProject({
     editor: '@access(create: ["mayUpdate(invite.project)"])',

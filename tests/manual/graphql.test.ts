@@ -189,10 +189,36 @@ describePage('docs/rules.md', (page) => {
       `import { start } from 'instaface';
       const graph = await start({ schema: 'instaface.graphql', memory: true });
       const photo = (await graph.mutate(${JSON.stringify(mutation)})).batch.ids[3];
-      ${page.take('graph.why(')}
+      ${page.take("right: 'read'")}
       await graph.stop();`,
     );
     expect(await machine.run('node why.ts')).toBe(page.take('may not read Photo'));
+  });
+
+  test('lets only the members of a team post there, keeps its owner, and says why', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Notice'));
+    expect(await machine.run('instaface check 2>&1')).not.toMatch(/instaface\.graphql:\d+: (?!.*the built-in)/);
+    machine.write(
+      'post.ts',
+      `import { start } from 'instaface';
+      const graph = await start({ schema: 'instaface.graphql', memory: true });
+      const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+      const write = async (who, ...operations) => (await graph.as(who).mutate(batch, { operations })).batch.ids[0];
+      const attempt = (...args) => write(...args).then(() => console.log('done'), ({ code }) => console.log(code));
+      const [ada, bob] = await Promise.all(['ada', 'bob'].map((handle) => write(handle, { createPerson: { handle } })));
+      const team = await write('ada', { createTeam: { name: 'chess', owner: ada, members: [ada] } });
+      const own = await write('bob', { createTeam: { name: 'go', owner: bob, members: [ada, bob] } });
+      const id = await write('bob', { createNotice: { text: 'Hello', author: bob, team: own } });
+      ${page.take("right: 'create'")}
+      await attempt('bob', { createNotice: { text: 'Hello', author: bob, team } });
+      await attempt('bob', { createNotice: { text: 'Hello', author: ada, team: own } });
+      await attempt('bob', { updateNotice: { id, team } });
+      await attempt('bob', { updateNotice: { id, author: ada } });
+      await attempt('ada', { updateTeam: { id: own, owner: ada } });
+      await graph.stop();`,
+    );
+    expect(await machine.run('node post.ts')).toBe(page.take('may not create this') + 'FORBIDDEN\n'.repeat(5));
   });
 
   test('shows the articles of a private account in a feed after an approval, and until a block', async () => {

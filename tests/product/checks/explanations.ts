@@ -31,7 +31,7 @@ export async function checkExplanation(
 
 const ofChange = `query ($subject: String, $right: String, $type: String, $input: JSON, $id: ID, $association: String, $target: ID) {
   it: declared { why(subject: $subject, right: $right, type: $type, input: $input, id: $id, association: $association, target: $target) {
-    isAllowed text needs { isAllowed reason text rules { isDenial holds location details } }
+    right isAllowed text needs { isAllowed reason text rules { isDenial holds location details } }
   } }
 }`;
 
@@ -54,10 +54,11 @@ export function questionAbout(app: App, subject: string | null, change: Change):
 /** `answer`: the field `it` for that question. `code`: that of the mutation which has followed it, or `done`. */
 export function checkExplainedChange(answer: unknown, code: string): void {
   const [explained] = (answer as { readonly why: readonly ExplainedRight[] | null } | null)?.why ?? [];
-  const { isAllowed, text, needs = [] } = explained ?? {};
+  const { right, isAllowed, text, needs = [] } = explained ?? {};
   const message = `the mutation ends with ${code}: ${text}`;
   if (code === 'done' || code === 'FORBIDDEN') deepStrictEqual(isAllowed, code === 'done', message);
-  if (isAllowed) ok(code !== 'NOT_FOUND' && needs.every((each) => each.isAllowed), message);
+  // `removeAssociation` takes an association back from a hidden entity, but an update of that entity does not find it.
+  if (isAllowed) ok((code !== 'NOT_FOUND' || right === 'remove') && needs.every((each) => each.isAllowed), message);
   needs.forEach(checkParts);
 }
 
@@ -75,7 +76,8 @@ function* rightsTo(graph: Graph, actor: Actor, entity: Entity): Iterable<readonl
   }
 }
 
-const failedPart = /^(\w+ leads nowhere|.*, not to |the .* fails|the (entity|target) is not|no path|an inherited rule refuses)/;
+const failedPart =
+  /^(\w+ leads nowhere|.*, not to |the .* fails|the (entity|target) is not|no path|an inherited rule refuses)/;
 
 function checkParts({ isAllowed, reason, rules, text }: ExplainedRight): void {
   const { denials = [], grants = [] } = Object.groupBy(rules, ({ isDenial }) => (isDenial ? 'denials' : 'grants'));
