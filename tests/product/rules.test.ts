@@ -1,8 +1,9 @@
 // Goal: rules decide as the model does, their explanations agree, and a strict schema without one of its grants gives nobody more.
 // Method: random apps on a gateway over a node in memory. Without a cluster, this tries far more schemas than `product.test.ts`.
 import { deepStrictEqual, ok } from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
-import { scaled } from '#consensus/collections/testing/scale.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { at, TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
@@ -13,9 +14,9 @@ import { ChangeDraws, handles } from './draw/draw-changes.ts';
 import { withoutInvalidGrants } from './draw/draw-inherited.ts';
 import { drawVouching } from './draw/draw-roles.ts';
 import { Draws } from './draw/draws.ts';
-import { readFieldsOf, type App } from './model/app.ts';
+import { hasSecret, readFieldsOf, type App } from './model/app.ts';
 import type { Change } from './model/changes.ts';
-import { withoutStatements } from './model/features.ts';
+import { withoutForRoleChanges, withoutForRoleReads, withoutStatements } from './model/features.ts';
 import { Graph, type Actor } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
 import { write } from './model/writes.ts';
@@ -27,6 +28,12 @@ const [firstSeed, seeds] = [
   Number(process.env['RULES_SEED'] ?? 4_000),
   Number(process.env['RULES_SEEDS'] ?? scaled(100)),
 ];
+
+/** The features that have not decided an answer yet. */
+const unseen = {
+  reads: new Map(Object.entries(withoutForRoleReads)),
+  changes: new Map(Object.entries(withoutForRoleChanges)),
+};
 
 test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', async (seed) => {
   const draws = new Draws(seed, 0);
@@ -44,6 +51,17 @@ test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', 
   trial.deploy(fewer);
   expect((await trial.checkRights()).difference(rights)).toEqual(new Set());
 });
+
+if (isFullLength && process.env['RULES_SEED'] === undefined)
+  test('each feature of roles has decided an answer', () => {
+    expect([...unseen.reads.keys(), ...unseen.changes.keys()]).toEqual([]);
+  });
+
+function noteFeatures(features: typeof unseen.reads, graph: Graph, answerOf: (graph: Graph) => unknown): void {
+  const answer = features.size > 0 && answerOf(graph);
+  for (const [name, without] of features)
+    if (!isDeepStrictEqual(answerOf(graph.under(without(graph.app))), answer)) features.delete(name);
+}
 
 /** An app with rules, and without what needs a real node: accounts, functions, pictures and computed properties. */
 function drawPlainApp(draws: Draws): App {
@@ -90,6 +108,7 @@ class Trial {
   async change(actor: Actor, ...changes: readonly Change[]): Promise<void> {
     if (changes.length === 0) return;
     const { after, faults } = write(this.graph, actor, changes);
+    noteFeatures(unseen.changes, this.graph, (graph) => write(graph, actor, changes).faults.length === 0);
     const typed = withPositions(changes.map((change) => typedOperation(this.graph.app, change)));
     const operations = typed.map(({ name, input }) => ({ [name]: input }));
     const request = mutationRequest({ name: 'batch', input: { operations } }, '{ ids }');
@@ -114,6 +133,7 @@ class Trial {
     const ask = (request: Request) => this.#read('operator', request);
     for (const handle of [null, ...handles]) {
       for (const query of graph.app.types.map(({ name }) => listOf(graph.app, name))) {
+        noteFeatures(unseen.reads, graph, (each) => new View(each, { handle }).answer(query));
         const expected = this.#withIds(new View(graph, { handle }).answer(query));
         deepStrictEqual(sorted(await this.#read({ handle }, queryRequest(graph.app, query))), sorted(expected));
       }
@@ -141,9 +161,9 @@ class Trial {
   }
 }
 
-/** All entities of a type with their associations. A required one that leads to a hidden entity would be an error. */
+/** All entities of a type with their secrets and associations. A required one that leads to a hidden entity would be an error. */
 function listOf(app: App, type: string): Query {
   const optional = readFieldsOf(app, type).filter(({ isRequired }) => !isRequired);
   const fields = optional.map(({ name: field }) => ({ field, select: { properties: [], fields: [] } }));
-  return { kind: 'list', type, select: { properties: [], fields } };
+  return { kind: 'list', type, select: { properties: hasSecret(app, type) ? ['secret'] : [], fields } };
 }

@@ -36,6 +36,33 @@ export const withoutForReads = {
   'a hidden association of an interface': withFields(({ type, to }, app) =>
     [type, to].some((end) => abstractOf(app, end)?.kind === 'interface') ? { read: undefined } : {},
   ),
+  'a mute': withLists(({ except }) => ({ except: except.filter((path) => !path.startsWith('muted')) })),
+  'a hidden list along paths': withoutRules('list'),
+  'several paths': withLists(({ paths }) => ({ paths: paths.slice(0, 1) })),
+  except: withLists(() => ({ except: [] })),
+  repeats: withLists(() => ({ repeats: false })),
+  'a repeated step': withLists(({ paths }) => ({ paths: paths.map((path) => path.replaceAll('+', '')) })),
+  'a step along other paths': withLists(({ paths }, app) => ({
+    paths: paths.filter((path) => !path.split('.').some((step) => throughOf(app, step))),
+  })),
+} satisfies Record<string, Without>;
+
+export const withoutForChanges = {
+  'a change by a condition': withoutStatements((right, { where }) => right !== 'read' && where !== undefined),
+  'a change by a condition on the caller': withoutStatements(
+    (right, { caller }) => right !== 'read' && caller !== undefined,
+  ),
+  'a change by everybody': withoutStatements((right, { paths }) => right !== 'read' && paths.includes('everybody')),
+  'a change by an inherited grant': withoutStatements(
+    (right, { inherits }) => right !== 'read' && inherits !== undefined,
+  ),
+  'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
+  'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
+  'a protected property': withoutStatements((right, _, place) => right === 'write' && place === 'property'),
+} satisfies Record<string, Without>;
+
+/** Each of these is in few apps. So `rules.test.ts`, which tries the most, checks that they occur. */
+export const withoutForRoleReads = {
   'a read by isMe': withoutRules('type', (each) => !each.isDenial && hasIsMe(each)),
   'a denial by isMe': withoutStatements((_, each) => each.isDenial === true && hasIsMe(each)),
   'a property that isMe decides': withoutRules('property', hasIsMe),
@@ -52,34 +79,9 @@ export const withoutForReads = {
         passesList(app, each) &&
         inheritedBy(app, each.inherits).some(({ where, isDenial }) => where !== undefined || isDenial),
     )(app),
-  'a mute': withLists(({ except }) => ({ except: except.filter((path) => !path.startsWith('muted')) })),
-  'a hidden list along paths': withoutRules('list'),
-  'several paths': withLists(({ paths }) => ({ paths: paths.slice(0, 1) })),
-  except: withLists(() => ({ except: [] })),
-  repeats: withLists(() => ({ repeats: false })),
-  'a repeated step': withLists(({ paths }) => ({ paths: paths.map((path) => path.replaceAll('+', '')) })),
-  'a step along other paths': withLists(({ paths }, app) => ({
-    paths: paths.filter((path) => !path.split('.').some((step) => throughOf(app, step))),
-  })),
 } satisfies Record<string, Without>;
 
-/** Seeds without roles choose among these alone, so that they keep their runs. */
-export const withoutForPlainChanges = {
-  'a change by a condition': withoutStatements((right, { where }) => right !== 'read' && where !== undefined),
-  'a change by a condition on the caller': withoutStatements(
-    (right, { caller }) => right !== 'read' && caller !== undefined,
-  ),
-  'a change by everybody': withoutStatements((right, { paths }) => right !== 'read' && paths.includes('everybody')),
-  'a change by an inherited grant': withoutStatements(
-    (right, { inherits }) => right !== 'read' && inherits !== undefined,
-  ),
-  'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
-  'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
-  'a protected property': withoutStatements((right, _, place) => right === 'write' && place === 'property'),
-} satisfies Record<string, Without>;
-
-export const withoutForChanges = {
-  ...withoutForPlainChanges,
+export const withoutForRoleChanges = {
   'a change by isMe': withoutStatements((right, each) => right !== 'read' && hasIsMe(each)),
   'a change by a step with a condition': withoutStatements(
     (right, each) => right !== 'read' && pathsOf(each).some(hasConditions),

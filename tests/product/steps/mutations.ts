@@ -3,7 +3,7 @@ import { drawValue, withLongText } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
 import { drawnPropertiesOf, fieldOf, type Condition } from '../model/app.ts';
-import { withoutForChanges, withoutForPlainChanges } from '../model/features.ts';
+import { withoutForChanges, withoutForRoleChanges } from '../model/features.ts';
 import type { Actor } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
 import type { Change, Link } from '../model/changes.ts';
@@ -45,7 +45,7 @@ export const mutationSteps = {
     async play(run, draws) {
       const client = run.drawClient(draws, 0);
       const { actor } = client();
-      const features = draws.hasRoles ? withoutForChanges : withoutForPlainChanges;
+      const features = { ...withoutForChanges, ...(draws.hasRoles && withoutForRoleChanges) };
       const without = run.graph.under(draws.pick(Object.values(features))(run.app));
       for (let tries = 0; tries < 60; tries++) {
         const change = run.changes(draws, actor).any(run.graph);
