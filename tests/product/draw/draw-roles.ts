@@ -27,7 +27,10 @@ export function withRoles(draws: Draws, app: App, type: string, rules: EntityTyp
   const owner = `${type.toLowerCase()}Owner`;
   const members = (): Statement => {
     const [text, role] = draws.pick(Object.entries(stepConditions));
-    if (draws.chance(0.6)) return { paths: [`${toGroup ? `${toGroup}.` : ''}loanParentOf(${text}).loanOwner`] };
+    // A random path of this length rarely leads to anybody. This one returns to the group.
+    const detour = text === 'shade: LOW' ? 'loanParentOf.loanParent.'.repeat(2) : '';
+    if (draws.chance(0.6))
+      return { paths: [`${toGroup ? `${toGroup}.` : ''}${detour}loanParentOf(${text}).loanOwner`] };
     const isMine: Condition = { kind: 'leadsTo', field: 'loanOwner', to: { kind: 'isMe', value: true } };
     const to: Condition = { kind: 'some', field: 'loanParentOf', to: { kind: 'and', of: [role, isMine] } };
     return { paths: [draws.pick(['everybody', owner])], where: toGroup ? { kind: 'leadsTo', field: toGroup, to } : to };
