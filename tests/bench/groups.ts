@@ -24,7 +24,8 @@ async function measure(folder: string): Promise<readonly BenchRow[]> {
   const rows: BenchRow[] = [];
   const [smallData, largeData] = [join(folder, 'small'), join(folder, 'large')];
   const [ofSmall, ofLarge] = [await writeGroups(smallData, 50), await writeGroups(largeData, 50_000)];
-  for (const variant of variants) {
+  // Without the recipe's `@unique`, a rule walks the shorter list. Its cost then grows with that list.
+  for (const variant of variants.filter(({ isUnique }) => isUnique)) {
     await using small = await startGroups(smallData, variant);
     await using large = await startGroups(largeData, variant);
     const sizes = {
