@@ -42,7 +42,6 @@ export const kinds = {
   value: ['a long text', 'a key with a space'],
   bound: ['a deletion of several commits'],
   takingBack: ['a hidden entity is taken back', 'an association is taken back'],
-  vouching: ['a change that vouches for itself', 'a batch that vouches for itself'],
   call: ['a call that a rule allows', 'a call that a rule refuses'],
   outsider: ['an outsider hears of an entity', 'an outsider hears of an association'],
   olderData: ['a removed property that stays hidden', 'a single association with older entries'],

@@ -19,7 +19,7 @@ import type { Change } from './model/changes.ts';
 import { withoutForRoleChanges, withoutForRoleReads, withoutStatements } from './model/features.ts';
 import { Graph, type Actor } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
-import { write } from './model/writes.ts';
+import { isUnfounded, write } from './model/writes.ts';
 import { shortened, sorted } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import { mutationRequest, queryRequest, typedOperation, withPositions, type Request } from './site/documents.ts';
@@ -33,6 +33,7 @@ const [firstSeed, seeds] = [
 const unseen = {
   reads: new Map(Object.entries(withoutForRoleReads)),
   changes: new Map(Object.entries(withoutForRoleChanges)),
+  vouching: new Set(['a change', 'a batch']),
 };
 
 test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', async (seed) => {
@@ -54,7 +55,7 @@ test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', 
 
 if (isFullLength && process.env['RULES_SEED'] === undefined)
   test('each feature of roles has decided an answer', () => {
-    expect([...unseen.reads.keys(), ...unseen.changes.keys()]).toEqual([]);
+    expect([...unseen.reads.keys(), ...unseen.changes.keys(), ...unseen.vouching]).toEqual([]);
   });
 
 function noteFeatures(features: typeof unseen.reads, graph: Graph, answerOf: (graph: Graph) => unknown): void {
@@ -109,6 +110,7 @@ class Trial {
     if (changes.length === 0) return;
     const { after, faults } = write(this.graph, actor, changes);
     noteFeatures(unseen.changes, this.graph, (graph) => write(graph, actor, changes).faults.length === 0);
+    if (isUnfounded({ after, faults })) unseen.vouching.delete(changes.length === 1 ? 'a change' : 'a batch');
     const typed = withPositions(changes.map((change) => typedOperation(this.graph.app, change)));
     const operations = typed.map(({ name, input }) => ({ [name]: input }));
     const request = mutationRequest({ name: 'batch', input: { operations } }, '{ ids }');

@@ -30,7 +30,7 @@ export interface Entity {
 /** An operator, or whoever has this handle. Visitors have none. */
 export type Actor = 'operator' | { readonly handle: string | null };
 
-/** Which grants count, by the fields that lead to the person. Null: the grant is to everybody. `isInWhere`: `isMe` names the person. */
+/** Which grants count, by the fields that lead to the person. Null: the grant is to everybody. `isInWhere`: a condition names the person. */
 type Counts = (fields: readonly string[] | null, isInWhere?: boolean) => boolean;
 const always: Counts = () => true;
 
@@ -157,9 +157,13 @@ export class Graph {
     );
     if (typeof path === 'string') return counts(fields) && reached.some(({ tag }) => tag === this.personOf(actor)?.tag);
     const further: Counts = (rest, isInWhere) => counts(rest && [...fields, ...rest], isInWhere);
-    return reached.some(
-      (end) => this.may(actor, path.right, end, further) && (!needsReading(path) || this.may(actor, 'read', end)),
-    );
+    return reached.some((end) => {
+      if (!needsReading(path)) return this.may(actor, path.right, end, further);
+      // If people read only themselves, that names the person, whoever is granted the change.
+      const readers = ruleOf(this.app, end.type, 'read').flatMap(({ paths, isDenial }) => (isDenial ? [] : paths));
+      const isNamed = readers.length > 0 && readers.every((each) => each === 'self') && further([], true);
+      return this.may(actor, path.right, end, isNamed ? always : further) && this.may(actor, 'read', end);
+    });
   }
 
   /** An association that is there keeps its position. */

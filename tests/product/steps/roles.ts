@@ -1,6 +1,5 @@
 /** People try to give themselves a right, and call a function that has a rule. */
 import { drawVouching } from '../draw/draw-roles.ts';
-import { isUnfounded, write } from '../model/writes.ts';
 import { sendBatch } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -12,8 +11,6 @@ export const roleSteps = {
       const { actor } = client();
       const changes = drawVouching(draws, run.graph, actor);
       if (changes.length === 0) throw new NotApplicable();
-      if (isUnfounded(write(run.graph, actor, changes)))
-        run.saw(changes.length === 1 ? 'a change that vouches for itself' : 'a batch that vouches for itself');
       await sendBatch(run, draws, client, changes);
     },
   },
@@ -22,13 +19,14 @@ export const roleSteps = {
     async play(run, draws) {
       const { app, graph } = run;
       if (app.call === undefined) throw new NotApplicable();
-      const client = run.drawClient(draws);
-      const { actor, refusal } = client();
-      const faults = graph.mayCall(actor) ? [] : ['FORBIDDEN'];
-      const request = { query: 'mutation { it: callUnderRule(calls: []) }' };
-      await run.mutate(draws, client, { after: graph, faults }, { request, result: () => true });
-      if (actor !== 'operator' && refusal === undefined)
-        run.saw(faults.length === 0 ? 'a call that a rule allows' : 'a call that a rule refuses');
+      for (const client of [run.drawClient(draws), () => run.as('nobody')]) {
+        const { actor, refusal } = client();
+        const faults = graph.mayCall(actor) ? [] : ['FORBIDDEN'];
+        const request = { query: 'mutation { it: callUnderRule(calls: []) }' };
+        await run.mutate(draws, client, { after: graph, faults }, { request, result: () => true });
+        if (actor !== 'operator' && refusal === undefined)
+          run.saw(faults.length === 0 ? 'a call that a rule allows' : 'a call that a rule refuses');
+      }
     },
   },
 } satisfies Steps;
