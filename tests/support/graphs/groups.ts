@@ -221,7 +221,8 @@ function writesOf(graph: Graph, scene: Scene): Record<string, Use> {
       const id = await admin.send(admin.postIn(group));
       const hears = async (kind: string): Promise<void> =>
         deepStrictEqual(structuredClone((await events.next()).value?.data), { it: { kind, entityId: id } });
-      await hears('ADDED').finally(() => admin.send({ deleteGroupPost: { id } }));
+      await hears('ADDED');
+      await admin.send({ deleteGroupPost: { id } });
       await hears('REMOVED');
       await events.return?.();
     },
