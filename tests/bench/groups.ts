@@ -1,9 +1,7 @@
 // The pages and writes of the recipe «Groups with roles» in a group of 50,000, for a person in 1,000 groups, and for both at once. Each is compared
 // with a group of 50 and a person in 20 groups. The graphs are embedded, so HTTP does not dilute the ratios.
 // BENCH_CASES: a regular expression. Only the rows whose names match it are measured.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startGroups, usesOf, variants, writeGroups } from '#tests/support/graphs/groups.ts';
 import { roundsOf, secondsOf } from './support/parameters.ts';
 import { atMost, type BenchRow } from './support/row.ts';
@@ -12,17 +10,8 @@ const chosen = new RegExp(process.env['BENCH_CASES'] ?? '');
 const roundMs = 1_000 * secondsOf(0.03);
 
 export async function run(): Promise<readonly BenchRow[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-groups-'));
-  try {
-    return await measure(folder);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-}
-
-async function measure(folder: string): Promise<readonly BenchRow[]> {
   const rows: BenchRow[] = [];
-  const [smallData, largeData] = [join(folder, 'small'), join(folder, 'large')];
+  const [smallData, largeData] = [testFolder(), testFolder()];
   const [ofSmall, ofLarge] = [await writeGroups(smallData, 50), await writeGroups(largeData, 50_000)];
   // Without the recipe's `@unique`, a rule walks the shorter list. Its cost then grows with that list.
   for (const variant of variants.filter(({ isUnique }) => isUnique)) {

@@ -1,14 +1,11 @@
 // Goal: the pages and writes of the recipe «Groups with roles» are right in a group of 50,000, and for a person in 1,000 groups.
 // Method: each graph is written once, and then served from memory and from SQL, with and without the unique combination.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startGroups, usesOf, variants, writeGroups } from '#tests/support/graphs/groups.ts';
 
 test.for([50, 50_000])('a group of %i members', { timeout: 900_000 }, async (memberCount) => {
-  const data = mkdtempSync(join(tmpdir(), 'instaface-groups-'));
-  onTestFinished(() => rmSync(data, { recursive: true }));
+  const data = testFolder();
   const scenes = await writeGroups(data, memberCount);
   const failures: string[] = [];
   for (const variant of variants) {
