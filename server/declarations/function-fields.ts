@@ -1,5 +1,7 @@
 import type { DocumentNode, NameNode } from 'graphql';
+import type { Declarations } from '#server/graph/declarations.ts';
 import { isBuiltIn } from './later-files.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf } from './type-nodes.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 
@@ -24,4 +26,19 @@ export function functionFieldsIn({ definitions }: DocumentNode, calls: readonly 
         isForVisitors: directiveOf(field, 'visitors') !== undefined,
       })),
   );
+}
+
+/** A strict schema closes everything else that has no rule. `@visitors` says that a function is for everybody. */
+export function warnOfOpenFunctions(
+  fields: readonly FunctionField[],
+  { rules }: Declarations,
+  errors: SchemaErrors,
+): void {
+  if (!rules?.isStrict) return;
+  for (const { action, name, isForVisitors } of fields)
+    if (!isForVisitors && !rules.actions?.get(action)?.grants)
+      errors.warn(
+        name,
+        `no rule says who may call ${name.value}, so everybody who may write can: state it with @access, even if it is call: ["${rules.subject ? 'signedIn' : 'everybody'}"]`,
+      );
 }

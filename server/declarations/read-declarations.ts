@@ -4,7 +4,7 @@ import type { GraphQLError, DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
-import { functionFieldsIn, type FunctionField } from './function-fields.ts';
+import { functionFieldsIn, warnOfOpenFunctions, type FunctionField } from './function-fields.ts';
 import { warnOfGains } from './gains/warn-of-gains.ts';
 import { warnOfIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
@@ -53,6 +53,7 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const functionFields = functionFieldsIn(document, calls);
   const late = new SchemaErrors();
   warnOfIdleDirectives(document, { sources, calls, errors: late });
+  warnOfOpenFunctions(functionFields, declared.declarations, late);
   if (sources.size > 0) warnOfGains(document, declared.declarations, late);
   return { typeDefs, ownDefinitions, functionFields, ...declared, warnings: [...declared.warnings, ...late.warnings] };
 }

@@ -92,3 +92,15 @@ test.each([
   const type = `type Person @entity(key: "name") @access(read: ["${readers}"]) { name: String!`;
   expect(warningsOf(strict, type, `login: String! @unique @subject ${rule} }`)).toEqual(only(warning));
 });
+
+test.each([
+  [strict, '', 'schema:3: no rule says who may call expel'],
+  [strict, '@deny(caller: { hasConfirmedEmail: false })', 'no rule says who may call expel'],
+  [strict, '@access(call: ["signedIn"])', null],
+  [strict, '@access(call: ["everybody"])', null],
+  [strict, '@access(call: [])', null],
+  [strict, '@visitors', null],
+  ['', '', null],
+])('a function in a schema with "%s" and "%s"', (line, rule, warning) => {
+  expect(warningsOf(line, person(), `extend type Mutation { expel: Boolean ${rule} }`)).toEqual(only(warning));
+});

@@ -10,7 +10,7 @@ import type { Search, Way } from './search.ts';
 import { isClient, type Edge, type Thing } from './sketch.ts';
 
 /** Fields that say by their name who has written an entity. */
-const namesOfAuthors = /^(author|creator|sender|writer|(created|written|posted|sent)By)$/;
+const namesOfAuthors = /^(author|creator|sender|reporter|writer|(created|written|posted|sent)By)$/;
 /** Lists that say by their name that they hold the ordinary people of a group. */
 const namesOfMembers = /^(members|memberships|participants)$/;
 
@@ -133,7 +133,9 @@ function* intrusions(
       return grant && !(isOwn && isForMembers) && applies(way, right, grant.clause);
     });
   const isIdle = (way: Way): boolean =>
-    way.reasons.some(({ trail, value }) => !value && trail.includes(edge.to)) ||
+    standingIn(way, edge.to).length > 0 ||
+    isClient(way, edge.to) ||
+    grants(way, ofEntity(way, 'update', edge.to)) ||
     isOpenToAll(way, edge.to) ||
     way.grants.some(({ clause }) => needsRole(clause)) ||
     readsThere(way);

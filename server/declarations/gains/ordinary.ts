@@ -45,9 +45,15 @@ export function standingIn({ reasons }: Way, scope: Thing): readonly Reason[] {
   return reasons.filter(({ demand, trail, value }) => demand.right !== 'read' && !value && trail.includes(scope));
 }
 
-/** Whether the rules of a change ask for a property of the scope, such as `isOpen`. */
+/** Whether the rules of a change ask for a property of the scope, such as `isOpen`, or of what it belongs to. */
 export function isOpenToAll({ reasons }: Way, scope: Thing): boolean {
-  return reasons.some(({ demand, trail, value }) => demand.right !== 'read' && value && trail.includes(scope));
+  return reasons.some(
+    ({ demand, trail, value }) =>
+      demand.right !== 'read' &&
+      value &&
+      trail.includes(scope) &&
+      trail.slice(trail.indexOf(scope) + 1).every(({ via }) => via?.association.single),
+  );
 }
 
 /** A value that the client chooses, and that no rule of the change is about. */

@@ -16,6 +16,7 @@ export function* gainedRights(search: Search, rights: readonly Right[]): Generat
     for (const goal of right.ways) {
       const clause = goal.grants[0]?.clause ?? right.rule.denials[0];
       if (clause === undefined || clausesOf(right.rule).every(({ isBuiltIn }) => isBuiltIn)) continue;
+      if (search.isCut) return;
       for (const attempt of attemptsAt(search, right, goal)) {
         if (!isAboutRight(attempt, right, clause) || isOwnObstacle(attempt)) continue;
         const { change, scope } = attempt;
