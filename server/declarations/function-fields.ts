@@ -35,10 +35,12 @@ export function warnOfOpenFunctions(
   errors: SchemaErrors,
 ): void {
   if (!rules?.isStrict) return;
-  for (const { action, name, isForVisitors } of fields)
-    if (!isForVisitors && !rules.actions?.get(action)?.grants)
+  for (const { action, name, isForVisitors } of fields) {
+    const rule = rules.actions?.get(action);
+    if (!isForVisitors && !rule?.grants && !rule?.openedBy)
       errors.warn(
         name,
         `no rule says who may call ${name.value}, so everybody who may write can: state it with @access, even if it is call: ["${rules.subject ? 'signedIn' : 'everybody'}"]`,
       );
+  }
 }

@@ -34,6 +34,8 @@ export interface SchemaDeclarations {
 
 export interface ReadOptions extends SchemaOptions {
   readonly modules?: readonly (SchemaModule & GraphModule)[];
+  /** Nobody reads the warnings, so the search for gains is left out. */
+  readonly isQuiet?: boolean;
   /** Compares the schema with the resolvers. Its errors are reported with all others. `calls`: the mutations that functions answer. */
   readonly check?: (typeDefs: DocumentNode) => {
     readonly errors: readonly GraphQLError[];
@@ -54,7 +56,7 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const late = new SchemaErrors();
   warnOfIdleDirectives(document, { sources, calls, errors: late });
   warnOfOpenFunctions(functionFields, declared.declarations, late);
-  if (sources.size > 0) warnOfGains(document, declared.declarations, late);
+  if (sources.size > 0 && !options.isQuiet) warnOfGains(document, declared.declarations, late);
   return { typeDefs, ownDefinitions, functionFields, ...declared, warnings: [...declared.warnings, ...late.warnings] };
 }
 

@@ -41,7 +41,7 @@ const own: Partial<ThreadCalls> = {
   stop: () => process.exit(0),
 };
 const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
-const schema = readNodeSchema(config.schema);
+const schema = readNodeSchema({ ...config.schema, isQuiet: true });
 const webFiles = readWebClient(join(programFolder, 'web', 'dist'));
 const tracing = await tracingOf(config, log, version);
 

@@ -1,8 +1,8 @@
 /** The changes that bring about one fact of a sketch, or end it. */
 import { associationsFrom, typesIn } from '#server/graph/declarations.ts';
 import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { asStated, ofEdge, ofEntity, ofProperty, ofUpdate, type Demand } from './demands.ts';
-import type { Way } from './search.ts';
+import { allows, asStated, ofEdge, ofEntity, ofProperty, ofUpdate, type Demand } from './demands.ts';
+import type { Search, Way } from './search.ts';
 import { endsOf, fits, reversed, type Edge, type Thing, type Value } from './sketch.ts';
 
 export interface Change {
@@ -73,9 +73,17 @@ export function linking(way: Way, act: 'add' | 'remove', edge: Edge): readonly C
   return [...(single?.association.required ? [] : [change()]), ...(single ? [change(elsewhere(single))] : [])];
 }
 
-/** The demands of a change, and those for reading what it names. */
-export function withReading({ start, demands, named }: Change): readonly Demand[] {
-  return [...demands, ...named.map((thing) => ofEntity(start, 'read', thing))];
+/** The ways in which the client may make a change. For each, one way to read what it names is enough. */
+export function waysToMake(
+  search: Search,
+  { start, demands, named }: Change,
+  isIdle: (way: Way) => boolean,
+): Iterable<Way> {
+  const reading = named.map((thing) => ofEntity(start, 'read', thing));
+  const isAllowed = (way: Way): boolean => demands.every((demand) => allows(way, demand));
+  return search
+    .passing(start, demands, isIdle)
+    .flatMap((way) => search.passing(way, reading, isIdle).filter(isAllowed).take(1));
 }
 
 /** An edge to a thing of which nothing is known. */

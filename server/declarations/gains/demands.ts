@@ -1,12 +1,7 @@
 /** Says which rules a right or a change must pass, and at which things of a sketch. It follows `evaluation/authorization.ts`. */
 import { declaredInverse, owningEnds, type Declarations } from '#server/graph/declarations.ts';
-import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { noRule, type Clause, type EntityRight, type Rule } from '#server/graph/rules/access-rules.ts';
-import { callersOf } from '#server/graph/rules/callers.ts';
-import { clientParameter } from '#server/graph/query/id-parameters.ts';
-import { inParts } from '#server/graph/rules/read-rights.ts';
-import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { holds, reversed, type Edge, type Sketch, type Thing, type Time, type Value } from './sketch.ts';
 
 /** A rule that must allow the client. */
@@ -75,15 +70,12 @@ export function applies(sketch: Sketch, demand: Demand, clause: Clause): boolean
 }
 
 export function partsOf(sketch: Sketch, { at, target, time }: Demand, clause: Clause): readonly Part[] {
-  const conditionsOf = conditionsIn(sketch.declarations);
   const part = (thing: Thing, where: Conditions): Part => ({
     thing,
     where,
     time: thing === sketch.only.after ? 'after' : time,
   });
-  const parts = target
-    ? [part(at, conditionsOf(inParts(clause).from)), part(target, conditionsOf(inParts(clause).to))]
-    : [part(at, conditionsOf(clause))];
+  const parts = [part(at, clause.where), ...(target ? [part(target, clause.ofTarget ?? [])] : [])];
   return clause.caller ? [...parts, { thing: sketch.client, where: clause.caller.where, time }] : parts;
 }
 
@@ -91,13 +83,3 @@ export function partsOf(sketch: Sketch, { at, target, time }: Demand, clause: Cl
 export function needsRole({ caller }: Clause): boolean {
   return caller !== undefined && caller.where.length > 0;
 }
-
-/** The conditions of a clause, for a client who has its `caller` and no other role. */
-const conditionsIn = oncePer((declarations: Declarations) => {
-  const common = callersOf(declarations).filter(({ where, isOfDenial }) => where.length === 0 && !isOfDenial);
-  return oncePer((clause: Clause): Conditions => {
-    const callers = new Set([...common, clause.caller ?? []].flat().map(({ key }) => key));
-    const situation = { subject: clientParameter, callers, isDeleting: false, isPaired: () => true };
-    return new RuleConditions(declarations, situation).ofClause(clause);
-  });
-});

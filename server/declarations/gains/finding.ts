@@ -24,3 +24,8 @@ export function whoIn({ grants }: Pick<Way, 'grants'>): string | undefined {
     .map(({ clause }) => (needsRole(clause) && pathOf(clause) === 'everybody' ? 'caller' : pathOf(clause)));
   return paths.find((path) => path !== 'everybody') ?? paths[0];
 }
+
+/** The same without the grants for an entity as it was, when it may have been the client's own. */
+export function whoAfterwards({ grants }: Way): string | undefined {
+  return whoIn({ grants: grants.filter(({ demand }) => demand.right !== 'update' || demand.time === 'after') });
+}

@@ -1,9 +1,9 @@
 /** Finds the changes by which people act for others, or where they do not belong. */
 import { associationsFrom, isOneOf } from '#server/graph/declarations.ts';
 import { associationName, entityTypeName } from '#server/graph/schema-names.ts';
-import { creating, elsewhere, linking, nameOfEdge, withReading, type Change } from './changes.ts';
+import { creating, elsewhere, linking, nameOfEdge, waysToMake, type Change } from './changes.ts';
 import { allows, applies, grants, needsRole, ofEntity } from './demands.ts';
-import { whoIn, type Finding } from './finding.ts';
+import { whoAfterwards, whoIn, type Finding } from './finding.ts';
 import { isOpenToAll, standingIn } from './ordinary.ts';
 import { entryTypes, holderOf, type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
@@ -40,11 +40,8 @@ function* forgeries(search: Search, edge: Edge): Generator<Finding> {
     way.grants.some(({ demand: { at, target } }) => [at, target].includes(edge.to) && target !== undefined) ||
     way.grants.some(({ demand }) => demand.right === 'remove');
   for (const change of [creating(sketch, edge.from), ...linking(sketch, 'add', edge)])
-    for (const way of search.passing(change.start, withReading(change), isIdle)) {
-      // Before the change, the client may well be the author.
-      const who = whoIn({
-        grants: way.grants.filter(({ demand }) => demand.right === 'create' || demand.time === 'after'),
-      });
+    for (const way of waysToMake(search, change, isIdle)) {
+      const who = whoAfterwards(way);
       if (who === undefined || createsForOthers(way, edge.from)) continue;
       const isNew = change.act === 'create';
       yield {
@@ -80,11 +77,13 @@ export function* misplacedEntities(search: Search, rights: readonly Right[]): Ge
         const changes = linking(sketch, 'add', edge);
         for (const change of changes) yield* foreignShares(search, change, { right, edge });
         if (right.right !== 'read' || entries.has(from.type) || from.type === goal.client.type) continue;
+        const isInCharge = grants(goal, ofEntity(goal, 'update', to));
         const isForMembers =
+          edge.association.required === true &&
           trail.some(({ via }) => via && namesOfMembers.test(associationName(via.association))) &&
-          goal.values.every(({ thing, property }) => !holderOf(goal, thing) || property.values === undefined);
+          (!isInCharge || goal.values.length === 0);
         // What only those in charge read is sent to them, like an application.
-        if (!isForMembers && grants(goal, ofEntity(goal, 'update', to))) continue;
+        if (!isForMembers && isInCharge) continue;
         for (const change of [creating(sketch, from), ...changes])
           yield* intrusions(search, change, { right, edge, isForMembers });
       }
@@ -107,7 +106,7 @@ function* foreignShares(search: Search, change: Change, { right, edge }: Placing
   if (edge.from.type === search.empty.client.type) return;
   const { place, act } = change;
   const type = entityTypeName(search.empty.declarations, edge.from.type);
-  for (const way of search.passing(change.start, withReading(change), isIdle)) {
+  for (const way of waysToMake(search, change, isIdle)) {
     const who = whoIn(way);
     if (who === undefined) continue;
     yield {
@@ -140,8 +139,8 @@ function* intrusions(
     way.grants.some(({ clause }) => needsRole(clause)) ||
     readsThere(way);
   const [type, other] = [edge.from, edge.to].map((each) => entityTypeName(search.empty.declarations, each.type));
-  for (const way of search.passing(change.start, withReading(change), isIdle)) {
-    const [who, place] = [whoIn(way), nameOfEdge(way, edge)];
+  for (const way of waysToMake(search, change, isIdle)) {
+    const [who, place] = [whoAfterwards(way), nameOfEdge(way, edge)];
     if (who === undefined) continue;
     yield {
       place,

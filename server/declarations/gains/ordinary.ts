@@ -23,7 +23,7 @@ interface Gain {
 }
 
 export function isOrdinary(way: Way, attempt: Attempt, gain: Gain): boolean {
-  const { change, scope, holder, isLifting } = attempt;
+  const { change, scope, isLifting } = attempt;
   const { right, at } = gain.right;
   const standing = standingIn(way, scope);
   const byRole = way.grants.filter(({ demand, clause }) => demand.right !== 'read' && needsRole(clause));
@@ -36,7 +36,7 @@ export function isOrdinary(way: Way, attempt: Attempt, gain: Gain): boolean {
   if (isStated)
     return !takesOver || standing.every((reason) => !isOneOfMany(reason, scope) || isInvited(way, reason, scope));
   // Those who may update a group decide on the roles in it, but they do not move it or choose its owner.
-  const isMoved = change.act === 'change' && holder === scope;
+  const isMoved = [way.only.before, way.only.after].every((edge) => edge && 'to' in edge && edge.from === scope);
   return !takesOver && !isMoved && (byRole.length > 0 || grants(way, ofEntity(way, 'update', scope)));
 }
 
@@ -80,14 +80,20 @@ export function isOwnObstacle({ change: { start, demands }, scope, isLifting }: 
 /** People join what is open to them, and take part. That gives them no power over what others have made. */
 function isJoining(way: Way, attempt: Attempt, { right: { right, at, target }, entries }: Gain): boolean {
   const { change, scope } = attempt;
-  if (change.act === 'set' || freeValueIn(way, attempt)) return false;
+  if (freeValueIn(way, attempt)) return false;
   const isOwn = at !== scope && way.edges.some(({ from, to }) => from === at && isClient(way, to));
   if ((right === 'update' || right === 'delete') && !isOwn) return false;
+  if (change.act === 'set') return way.reasons.some(isAccepting);
   if (isOpenToAll(way, scope)) return true;
   if (change.act !== 'add' || !way.grants.some(({ demand }) => demand.right === 'add')) return false;
   // The list says that people add themselves. Either only some can see it, or it only lets them contribute.
   if (way.reasons.some(({ trail }) => trail.includes(scope))) return true;
   return !entries.has(at.type) && (isOwn || right === 'create' || (right === 'add' && target === scope));
+}
+
+/** Whether a rule names the value before a change and that after it, and no other, as in `[INVITED, MEMBER]`. */
+function isAccepting({ demand, value }: Reason): boolean {
+  return demand.right === 'update' && value?.time === 'after' && value.isMet && value.condition.values.length === 2;
 }
 
 /** Whether the client is in a list of the scope, and not its one owner, or somebody above it. */

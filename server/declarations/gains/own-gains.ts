@@ -1,14 +1,15 @@
 /** Finds the changes by which people give themselves a right. */
-import { declaredInverse } from '#server/graph/declarations.ts';
+import { declaredInverse, type PropertyDeclaration } from '#server/graph/declarations.ts';
+import { valueForm } from '#server/graph/query/property-indexes.ts';
 import { clausesOf, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { creating, deleting, linking, nameOfProperty, setting, withReading, type Change } from './changes.ts';
+import { creating, deleting, linking, nameOfProperty, setting, waysToMake, type Change } from './changes.ts';
 import { allows, grants, needsRole, ofEntity, type Demand } from './demands.ts';
-import { whoIn, type Finding } from './finding.ts';
+import { whoAfterwards, whoIn, type Finding } from './finding.ts';
 import { freeValueIn, isOrdinary, isOwnObstacle, standingIn, type Attempt } from './ordinary.ts';
 import { entryTypes, holderOf, pathOf, type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
-import { holds, isClient, type Edge, type Thing } from './sketch.ts';
+import { holds, isClient, type Edge, type Thing, type Value } from './sketch.ts';
 
 export function* gainedRights(search: Search, rights: readonly Right[]): Generator<Finding> {
   const entries = entryTypes(rights);
@@ -24,8 +25,9 @@ export function* gainedRights(search: Search, rights: readonly Right[]): Generat
           allows(way, { ...right, time: 'before' }) ||
           isClient(way, scope) ||
           grants(way, ofEntity(way, 'delete', scope));
-        for (const way of search.passing(change.start, withReading(change), isIdle)) {
-          const who = whoIn(way);
+        for (const way of waysToMake(search, change, isIdle)) {
+          const isMovedIn = change.act === 'change' && standingIn(way, scope).length === 0;
+          const who = isMovedIn ? whoAfterwards(way) : whoIn(way);
           if (who === undefined || !allows(way, right) || isOrdinary(way, attempt, { right, entries })) continue;
           const { place } = change;
           yield { place, who, gain: right.name, location: clause.location, ...wordsFor(way, attempt, who) };
@@ -55,6 +57,42 @@ export function* gainedRoles(search: Search, rights: readonly Right[]): Generato
             yield { place, who: whoIn(way) ?? 'everybody', gain: name, deed, mend: protection(change), location };
           }
     }
+}
+
+/** No rule need name a banned membership: by `@unique`, it stands in the way of a new one. */
+export function* shedBans(search: Search, rights: readonly Right[]): Generator<Finding> {
+  for (const { at, ways, name } of rights.filter(({ right }) => right === 'create')) {
+    const declaration = search.empty.declarations.entities.get(at.type);
+    if (declaration?.combinations === undefined) continue;
+    for (const goal of ways.filter(({ aliases }) => aliases.some(({ via }) => via?.from === at)))
+      for (const ban of declaration.properties.values().flatMap((property) => bansIn(at, property))) {
+        const { start, demands, place } = deleting({ ...goal, values: [ban] }, at);
+        if (!demands.every((demand) => allows(start, demand))) continue;
+        const [way = start] = search.passing(start, demands);
+        const who = whoIn(way) ?? 'everybody';
+        const deed = `"${who}" may delete the ${place} that bans them`;
+        yield {
+          place,
+          who,
+          gain: name,
+          deed,
+          mend: 'limit that grant with a where',
+          location: goal.grants[0]?.clause.location,
+        };
+      }
+  }
+}
+
+/** The values of a property that are bans by their names. */
+function bansIn(thing: Thing, property: PropertyDeclaration): readonly Value[] {
+  const isBan = (name: string): boolean => /^(is)?(banned|blocked|suspended)$/i.test(name);
+  const bans =
+    property.kind === 'Boolean' && isBan(propertyName(property)) ? [true] : (property.values ?? []).filter(isBan);
+  const form = valueForm(property);
+  return bans.map((ban) => {
+    const condition = { kind: 'value', property: form.key, operator: '=', values: [form.valueOf(ban)] } as const;
+    return { thing, property, condition, isMet: true };
+  });
 }
 
 /** What a role needs can also be stated when an entity is created, as at signing up. */

@@ -2,6 +2,7 @@
 import { declaredAssociation, typesIn, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociatedCondition, Condition, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import type { Clause } from '#server/graph/rules/access-rules.ts';
+import { isAboutCaller } from '#server/graph/rules/client-conditions.ts';
 import { allows, applies, grants, partsOf, type Demand, type Part } from './demands.ts';
 import { endsOf, isPossible, isSame, propertyOf, type Sketch, type Thing, type Time, type Value } from './sketch.ts';
 
@@ -26,15 +27,15 @@ interface Place extends Pick<Reason, 'demand' | 'trail'> {
   readonly time: Time;
 }
 
-/** The most steps for one schema. An app with a dozen types takes a few thousand. */
-export const stepsMax = 300_000;
-
 export class Search {
   /** The sketch that has only the client. */
   readonly empty: Way;
+  /** The bound of all searches together. An app with a dozen types takes about 6,000 steps. */
+  readonly stepsMax: number;
   #steps = 0;
 
   constructor(declarations: Declarations) {
+    this.stepsMax = 200_000 + 10_000 * declarations.entities.size;
     const client = { type: declarations.rules?.subject?.type ?? '' };
     const facts = { aliases: [], edges: [], values: [], only: {} };
     this.empty = { declarations, client, ...facts, grants: [], reasons: [], obstacles: [] };
@@ -42,11 +43,12 @@ export class Search {
 
   /** The steps are used up, and nothing more is found. */
   get isCut(): boolean {
-    return this.#steps > stepsMax;
+    return this.#steps > this.stepsMax;
   }
 
   /** The ways in which all demands allow the client. `isIdle`: a way is of no interest, whatever is added to it. */
   passing(start: Way, demands: readonly Demand[], isIdle?: (way: Way) => boolean): IteratorObject<Way> {
+    if (demands.some(({ rule }) => rule.grants?.length === 0) || isIdle?.(start)) return [].values();
     return inTurn(start, demands, (way, demand) => this.#passing(way, demand).filter((each) => !isIdle?.(each))).filter(
       (way) => demands.every((demand) => allows(way, demand)),
     );
@@ -59,10 +61,23 @@ export class Search {
     );
   }
 
+  /** Counts one step for each fact, since a larger sketch takes longer. False: the search must end. */
+  #step({ edges, values }: Way): boolean {
+    this.#steps += 1 + edges.length + values.length;
+    return !this.isCut;
+  }
+
   *#passing(start: Way, demand: Demand): Generator<Way> {
+    if (!this.#step(start)) return;
     const { rule } = demand;
+    // Each escape from a denial is another way to a right. For a change, one is enough.
+    const escapesMax = start === this.empty ? Infinity : 1;
     const withoutDenials = (granted: Way) =>
-      inTurn(granted, rule.denials, (way, clause) => this.#escaping(way, demand, clause));
+      inTurn(granted, rule.denials, (way, clause) =>
+        this.#escaping(way, demand, clause)
+          .filter((each) => !applies(each, demand, clause))
+          .take(escapesMax),
+      );
     if (rule.grants === null) return yield* withoutDenials(start);
     const isBefore =
       demand.time === 'before' && ![demand.at, demand.target].some((end) => end && end === start.only.after);
@@ -84,9 +99,11 @@ export class Search {
   }
 
   *#assume(way: Way, condition: Condition, place: Place): Generator<Way> {
-    if (++this.#steps > stepsMax) return;
+    if (!this.#step(way)) return;
     const { thing, demand, trail } = place;
     if (condition.kind === 'value') yield* withValue(way, { condition, isMet: true }, place);
+    else if (isAboutCaller(condition))
+      yield* this.meeting(way, demand, [{ thing: way.client, where: condition.caller.where, time: place.time }]);
     else if (condition.kind === 'type' && condition.type === thing.type) yield way;
     else if (condition.kind === 'ids' && thing.type === way.client.type)
       yield { ...way, aliases: [...way.aliases, thing], reasons: [...way.reasons, { demand, trail }] };
@@ -99,7 +116,7 @@ export class Search {
   }
 
   *#refute(way: Way, condition: Condition, place: Place): Generator<Way> {
-    if (++this.#steps > stepsMax) return;
+    if (!this.#step(way)) return;
     const { thing, time } = place;
     if (condition.kind === 'value') yield* withValue(way, { condition, isMet: false }, place);
     else if (condition.kind === 'not')

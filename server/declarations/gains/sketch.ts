@@ -2,6 +2,7 @@ import { declaredAssociation, type Declarations } from '#server/graph/declaratio
 import type { AssociationDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import { absentValue, declaredIndex, formsOf } from '#server/graph/query/property-indexes.ts';
+import { isAboutCaller } from '#server/graph/rules/client-conditions.ts';
 
 /** An imagined entity. */
 export interface Thing {
@@ -57,6 +58,8 @@ export function holds(sketch: Sketch, thing: Thing, where: Conditions, time: Tim
 }
 
 function meets(sketch: Sketch, thing: Thing, condition: Condition, time: Time): boolean {
+  if (isAboutCaller(condition))
+    return condition.caller.hasConfirmedEmail !== false && holds(sketch, sketch.client, condition.caller.where, time);
   if (condition.kind === 'ids') return isClient(sketch, thing);
   if (condition.kind === 'type') return condition.type === thing.type;
   if (condition.kind === 'any') return condition.of.some((where) => holds(sketch, thing, where, time));

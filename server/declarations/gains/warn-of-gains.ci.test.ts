@@ -45,6 +45,21 @@ const groups = `
     author: Person! ~author
   }`;
 
+const states = `
+  enum State { INVITED MEMBER ADMIN BANNED }
+  type Group @entity @access(read: ["signedIn"], update: ["inof(role: ADMIN).person"]) {
+    isOpen: Boolean! @index
+    address: String @access(read: ["inof(role: [MEMBER, ADMIN]).person"])
+  }
+  type Membership @entity @unique(fields: ["group", "person"])
+    @access(read: ["signedIn"], write: ["mayUpdate(group)"])
+    @access(create: ["person"], where: { role: { eq: MEMBER }, group: { isOpen: { eq: true } } })
+    @access(update: ["person"], delete: ["person"], where: { role: { in: [INVITED, MEMBER] } }) {
+    role: State! @index
+    group: Group! ~in @access(remove: [])
+    person: Person! ~holder
+  }`;
+
 const drive = `
   type Team @entity @access(read: ["everybody"], write: ["lead"]) {
     lead: Person! ~lead
@@ -131,6 +146,17 @@ const designs: readonly (readonly [name: string, sdl: string, readonly Mistake[]
         ') @access(delete: ["memberships.person"], where: { memberships: { some: { role: { eq: OWNER } } } }',
         "another person's entry of Group.memberships",
       ],
+    ],
+  ],
+  [
+    'memberships with states',
+    states,
+    [
+      ['[INVITED, MEMBER]', '[INVITED, MEMBER, BANNED]', 'may set Membership.role, and so read Group.address'],
+      ['[INVITED, MEMBER]', '[MEMBER, ADMIN]', 'may set Membership.role, and so update Group'],
+      ['"], write:', '"], delete: ["person"], write:', 'may delete the Membership that bans them'],
+      ['@access(remove: [])', '', 'may change Membership.group'],
+      ['["signedIn"], write', '["everybody"], write', 'the required Membership.group is hidden'],
     ],
   ],
   [

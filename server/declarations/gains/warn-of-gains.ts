@@ -15,9 +15,9 @@ import { directiveText, directiveValue, isEntityType } from '../type-nodes.ts';
 import type { Finding } from './finding.ts';
 import { forgedAuthors, misplacedEntities } from './foreign-writes.ts';
 import { hiddenEnds, otherEntries } from './loose-ends.ts';
-import { gainedRights, gainedRoles } from './own-gains.ts';
+import { gainedRights, gainedRoles, shedBans } from './own-gains.ts';
 import { rightsIn } from './rights.ts';
-import { Search, stepsMax } from './search.ts';
+import { Search } from './search.ts';
 
 /** One gain that an `@intended` states. */
 interface Intention extends Pick<Finding, 'place' | 'who' | 'gain'> {
@@ -34,6 +34,7 @@ export function warnOfGains(typeDefs: DocumentNode, declarations: Declarations, 
   const [found, intended] = [new Set(findings.map(keyOf)), new Set(intentions.map(keyOf))];
   const places = placesOfApp(typeDefs);
   const open = findings.filter((finding) => !intended.has(keyOf(finding)));
+  // A hidden end, which has no location, is a matter of its own.
   // One mend often ends all gains at a place. So only the first is told, with all else that the same deed gains.
   for (const [first, ...others] of Map.groupBy(open, ({ place, location }) => `${place} ${!location}`).values()) {
     const at = first && (places.get(first.place) ?? first.location);
@@ -44,7 +45,7 @@ export function warnOfGains(typeDefs: DocumentNode, declarations: Declarations, 
   if (search.isCut)
     return errors.warn(
       'schema',
-      `the search for ways to a right ended after ${stepsMax} steps, so warnings may be missing`,
+      `the search for ways to a right ended after ${search.stepsMax} steps, so warnings may be missing`,
     );
   for (const { directive, place, who, gain } of intentions.filter((each) => !found.has(keyOf(each))))
     errors.warn(directive, `@intended has no effect, since no warning of ${place} says that "${who}" may ${gain}`);
@@ -53,7 +54,7 @@ export function warnOfGains(typeDefs: DocumentNode, declarations: Declarations, 
 function findingsOf(search: Search): readonly Finding[] {
   if (search.empty.declarations.rules === undefined) return [];
   const rights = rightsIn(search);
-  const finders = [gainedRoles, otherEntries, gainedRights, forgedAuthors, misplacedEntities, hiddenEnds];
+  const finders = [gainedRoles, otherEntries, gainedRights, shedBans, forgedAuthors, misplacedEntities, hiddenEnds];
   return finders.flatMap((find) => [...find(search, rights)]);
 }
 
