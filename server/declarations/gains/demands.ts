@@ -1,4 +1,4 @@
-/** Says which rules a right or a change must pass, and at which things of a sketch. It follows `evaluation/authorization.ts`. */
+/** Says which rules a right or a change must pass, and at which things of a sketch. It follows `authorization.ts`. */
 import { declaredInverse, owningEnds, type Declarations } from '#server/graph/declarations.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { noRule, type Clause, type EntityRight, type Rule } from '#server/graph/rules/access-rules.ts';
