@@ -1,7 +1,7 @@
 /** The interface between the gateway and a node. These are only types, without details of how the cluster works. */
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import type { AssociationDeclaration, Computation } from '#server/graph/declarations.ts';
+import type { AssociationDeclaration, Computation, Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
 import type { Effect, OperationResult, RecordedMutation } from '#server/graph/payload/log-payload.ts';
@@ -74,6 +74,10 @@ export interface ReadCost {
  * `endRun` until that returns true.
  */
 export interface ReadSession {
+  /** With what the record of the schema adds. */
+  readonly declarations: Declarations;
+  /** Whether the graph has the key `deletionUnderWay`. It counts as no look-up. Undefined: the key is not in memory. */
+  isDeleting(): boolean | undefined;
   entity(id: EntityId): Entity | null | undefined;
   unique(type: EntityType, key: string): EntityId | null | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;

@@ -59,8 +59,8 @@ test.each([
 
 test('a compiled rule follows a step once, and has no denial that cannot concern the client', () => {
   const declarations = read('@access(read: ["mayRead(post)", "post.author.blockedby"])');
-  const variants = variantsOf(declarations, rightsOf(declarations).ruleOf('Comment'), false);
-  const client = { subject: clientParameter, callers: new Set<string>(), isDeleting: false, isPaired: () => true };
+  const variants = variantsOf(declarations, rightsOf(declarations).ruleOf('Comment'));
+  const client = { subject: clientParameter, callers: new Set<string>(), isPaired: () => true };
   const followed = (blockers: readonly [] | null) =>
     JSON.stringify(variants.variantFor(client, () => blockers).where).match(/(?<="association":")(on|blocks)\b/g);
   expect(followed([])).toEqual(['on']);

@@ -140,6 +140,14 @@ export type StoreResult =
   /** The database has no complete index of this property yet. */
   | { readonly kind: 'index-missing'; readonly property: string };
 
+/** A page of entities with only these of them. It is not partial, since the caller has found all that it wants. */
+export function withOnly(result: StoreResult, ids: readonly EntityId[]): StoreResult {
+  const kept = new Set(ids);
+  if (result.kind === 'ranked') return { ...result, places: result.places.filter(({ id }) => kept.has(id)) };
+  if (result.kind !== 'found') return { kind: 'ids', ids };
+  return { kind: 'found', places: result.places.filter(({ id }) => kept.has(id)), isPartial: false };
+}
+
 /** The entities to which the results lead. */
 export function idsIn(result: StoreResult): readonly EntityId[] {
   if (result.kind === 'ids') return result.ids;

@@ -14,6 +14,7 @@ import { typesIn, type PropertyDeclaration } from './declarations.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import type { AnyIndexedQuery } from './query/indexed-query.ts';
 import { declaredIndex, namesInEntity, type IndexDeclarations } from './query/property-indexes.ts';
+import { deletionUnderWay } from './deletion/under-way.ts';
 import { touchedBy } from './query/touched-by.ts';
 import { searchedType } from './query/word-search.ts';
 import { hashOfName, hashOfText, mix } from './mix.ts';
@@ -44,6 +45,9 @@ const seeds = {
 
 /** Any removal of an entity, of whatever type. */
 const removals = dependencyOf(seeds.removals);
+
+/** Everything depends on this without naming it: the first commit of a large deletion hides entities that it does not touch. */
+export const dependencyOfAll = dependencyOnKey(deletionUnderWay);
 
 export function dependencyOnKey(key: CacheKey): Dependency {
   switch (key.kind) {

@@ -106,7 +106,7 @@ test('in a long list, the entry that leads to the person is named', async () => 
   expect(await why('cyd', 'read')).toMatch(/guests leads to Club "c0"\n +members leads to Person "cyd"/);
 });
 
-test('a deletion under way is named where it takes a right', async () => {
+test('what a deletion under way will remove is absent', async () => {
   const gateway = new TestGateway(served);
   const created = await gateway.data(`mutation { batch(input: { operations: [
     { createPerson: { login: "ada" } }
@@ -117,8 +117,8 @@ test('a deletion under way is named where it takes a right', async () => {
   const why = async (id: string) => JSON.stringify(await gateway.data(queryOf(id)));
   expect(await why(note)).toContain('may read Note');
   toggleDeletion(gateway.node, club);
-  expect(await why(note)).toMatch(/may not read Note.*the step to Club \w+ fails: it is being deleted/);
-  expect(await why(club)).toContain(`may not update Club ${club}. The entity is being deleted.`);
+  expect(await why(note)).toMatch(/may not read Note.*club leads nowhere/);
+  await expect(why(club)).rejects.toThrow();
 });
 
 test('a question about nothing is refused', async () => {

@@ -9,7 +9,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import type { LogPayload, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { deletionUnderWay } from '#server/graph/rules/during-deletion.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { AppliedProgress } from '../read-view/applied-progress.ts';

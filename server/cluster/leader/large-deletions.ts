@@ -12,7 +12,7 @@ import { deletionStep } from '#server/graph/deletion/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
-import { deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { NodeCore } from '../node-core.ts';
 import { type Fills, loadAndWait } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
@@ -173,11 +173,11 @@ export class LargeDeletions implements OwnEntries {
     this.#announcement ??= { pinned: new PinnedValues(this.#options.cache), isLoading: false };
   }
 
-  /** Removes the key by which rules know that a deletion is under way. */
+  /** Removes the key by which readers know that a deletion is under way. */
   #announceEnd(entry: EntryHead): Uint8Array | null {
-    const { background, schema } = this.#options;
+    const { background } = this.#options;
     const announcement = this.#announcement;
-    if (announcement === null || announcement.isLoading || !watchesDeletions(schema.declarations)) return null;
+    if (announcement === null || announcement.isLoading) return null;
     const { type, key } = deletionUnderWay;
     const found = announcement.pinned.unique(type, key);
     if (found === undefined)

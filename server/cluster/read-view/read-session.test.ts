@@ -13,12 +13,14 @@ import type { NodeIndexes } from './memory-queries.ts';
 import { NodeReadSession, ReadGate } from './read-session.ts';
 
 const zero = 0 as LogIndex;
+const schema = { declarations: { entities: new Map(), associations: new Map(), digest: '' } };
 
 function sessionOver(cache: GraphCache, clock: ManualClock, fills: object = {}): NodeReadSession {
   return new NodeReadSession({
     cache,
     touched: new LastTouched(1_000),
     indexes: {} as NodeIndexes,
+    schema,
     // Only the given ones are used.
     fills: fills as Fills,
     progress: new AppliedProgress(clock, zero),
@@ -86,6 +88,7 @@ function gateOf({
     cache: new GraphCache({ bytesMax: 1_000, horizon: zero }),
     touched: new LastTouched(1_000),
     indexes: {} as NodeIndexes,
+    schema,
     fills: {} as Fills,
     progress,
     clock,

@@ -6,6 +6,9 @@ import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
+import { isAbsent } from '#server/graph/cache-key.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { NodeCore } from '../node-core.ts';
@@ -111,8 +114,8 @@ export class ReadGate {
   }
 
   #session(options: Pick<ReadSessionOptions, 'floor' | 'isLocal' | 'deadline' | 'waitedMs'>): ReadSession {
-    const { cache, touched, fills, indexes, progress, clock, willArrive } = this.#options;
-    return new NodeReadSession({ cache, touched, fills, indexes, progress, clock, willArrive, ...options });
+    const { cache, touched, fills, indexes, schema, progress, clock, willArrive } = this.#options;
+    return new NodeReadSession({ cache, touched, fills, indexes, schema, progress, clock, willArrive, ...options });
   }
 
   /** The read index for the first SESSION read after a start. It covers everything that this node answered before the start. */
@@ -158,6 +161,7 @@ interface ReadSessionOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progres
   readonly touched: LastTouched;
   readonly fills: Pick<Fills, 'load' | 'query'>;
   readonly indexes: NodeIndexes;
+  readonly schema: { readonly declarations: Declarations };
   /** Whether this node has the entry in its log or will receive it. It receives none after its removal from the cluster. */
   readonly willArrive: (index: LogIndex) => boolean;
   /** The index that the answer must include; 0 for `LOCAL`, which has no such bound. */
@@ -224,6 +228,16 @@ export class NodeReadSession implements ReadSession {
     this.#waitMs = options.waitedMs;
     this.#deadline = options.deadline;
     this.#readMs = options.deadline - options.clock.monotonicMs();
+  }
+
+  get declarations(): Declarations {
+    return this.#options.schema.declarations;
+  }
+
+  isDeleting(): boolean | undefined {
+    const { cache } = this.#options;
+    const known = this.#pastIndex === null ? cache.valueAt(deletionUnderWay) : undefined;
+    return known && known.asOfIndex <= cache.appliedIndex ? !isAbsent(known.value) : undefined;
   }
 
   entity(id: EntityId): Entity | null | undefined {

@@ -140,18 +140,19 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     this.fills = fills;
     this.#builds = new IndexBuilds({ ...core, fills });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
+    this.schema = new SchemaWatch({ ...core, fills, onRecord: options.onSchema });
     this.reads = new ReadGate({
       ...core,
       touched,
       fills,
       indexes: this.#nodeIndexes(),
+      schema: this.schema,
       willArrive: (index) => index <= raft.status().lastIndex || isInCluster(),
       raft,
       readDeadlineMs: timings.readDeadlineMs,
       gaps: historyGaps(clusterId),
       answered: options.answered,
     });
-    this.schema = new SchemaWatch({ ...core, fills, onRecord: options.onSchema });
     this.traced = new TracedCommands(options.tracing);
     this.forwarder = new MutationForwarder({
       ...core,

@@ -7,6 +7,7 @@ import { keySpaces, typeOfSpace } from '#server/graph/declarations.ts';
 import type { Computation, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Entity } from '#server/graph/entity.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { moduleOperation } from '#server/graph/evaluation/graph-module.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
@@ -322,7 +323,8 @@ export class SchemaWatch {
 
   async #fetch(): Promise<void> {
     const pinned = new PinnedValues(this.#options.cache);
-    await loadAndWait(this.#options, pinned, [{ kind: 'entity', id: schemaEntityId }]);
+    // Every query needs that key, so it comes along.
+    await loadAndWait(this.#options, pinned, [{ kind: 'entity', id: schemaEntityId }, deletionUnderWay]);
     const entity = pinned.entity(schemaEntityId);
     if (entity === undefined) throw new Error('the record of the schema was dropped before it was read');
     // The log may have delivered it in the meantime.

@@ -1,6 +1,6 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import type { Dependency } from '#server/graph/dependencies.ts';
+import { dependencyOfAll, type Dependency } from '#server/graph/dependencies.ts';
 import type { Clock } from '../clock.ts';
 import type { TouchOptions } from '../node-service.ts';
 import { Signal } from '../signal.ts';
@@ -18,6 +18,7 @@ export class TouchWatch {
   }
 
   touch(dependency: Dependency, index: LogIndex): void {
+    if (dependency === dependencyOfAll) return this.touchAll(index);
     this.#touched.touch(dependency, index);
     if (index !== this.#last) this.#signal.wake(null, false);
     this.#last = index;

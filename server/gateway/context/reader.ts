@@ -5,10 +5,12 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice } from './time-slices.ts';
+import { RemainingReader } from './remaining-reader.ts';
 import { narrower, reuses, type Reuse } from './reuse.ts';
 import { policyOf } from './run-policy.ts';
 
@@ -35,7 +37,8 @@ interface RunOptions {
 
 /**
  * The look-ups of one operation. A cache hit is returned without a promise. The misses of one level are loaded together, in one fill. A
- * value that could not be loaded fails with its error, in this run and in every later one, and is not requested again.
+ * value that could not be loaded fails with its error, in this run and in every later one, and is not requested again. What a large
+ * deletion will remove is absent.
  */
 export class Reader {
   readonly #session: ReadSession | null;
@@ -65,6 +68,8 @@ export class Reader {
   /** Null: no resolver has needed it. */
   #work: LongWork | null = null;
   #prepared: Map<object, Map<unknown, unknown>> | null = null;
+  /** Null: no deletion is under way. Undefined: this run has not asked yet. */
+  #remaining: MaybePromise<RemainingReader | null> | undefined;
 
   /** `session`: null if the operation does not read the graph. */
   constructor(session: ReadSession | null) {
@@ -79,6 +84,7 @@ export class Reader {
     this.#isFindingMore = isFindingMore;
     this.#lookups = 0;
     this.#hasLooked = false;
+    this.#remaining = undefined;
     this.#prepared = null;
     this.#run++;
     this.#work?.drop();
@@ -206,43 +212,117 @@ export class Reader {
     this.#failure = error;
     this.#isExcused = false;
     this.#prepared = null;
+    this.#remaining = null;
     // Nothing may wait for the unfinished work of the last run.
     this.#run++;
     this.#work?.drop();
   }
 
   entity(id: EntityId): MaybePromise<Entity | null> {
-    return this.#look(finders.entity, { kind: 'entity', id });
+    return this.#isPlain ? this.storedEntity(id) : this.#withoutDoomed.entity(id);
   }
 
   unique(type: EntityType, key: string): MaybePromise<EntityId | null> {
-    return this.#look(finders.unique, { kind: 'unique', type, key });
+    return this.#isPlain ? this.storedUnique(type, key) : this.#withoutDoomed.unique(type, key);
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    return this.#look(finders.association, { kind: 'association', from, type, to });
+    return this.#isPlain ? this.storedAssociation(from, type, to) : this.#withoutDoomed.association(from, type, to);
   }
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
-    return this.#look(finders.count, { kind: 'count', from, type });
-  }
-
-  /** See `ReadSession`. It is no dependency. */
-  cachedCount(from: EntityId, type: AssociationType): number | undefined {
-    return this.#session?.cachedCount(from, type);
+    return this.#isPlain ? this.storedCount(from, type) : this.#withoutDoomed.count(from, type);
   }
 
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
-    return this.#look(finders.list, { kind: 'list', from, type, length });
+    return this.#isPlain ? this.storedList(from, type, length) : this.#withoutDoomed.list(from, type, length);
   }
 
   query(query: StoreQuery): MaybePromise<StoreResult> {
+    return this.#isPlain ? this.storedQuery(query) : this.#withoutDoomed.query(query);
+  }
+
+  /** Whether a large deletion is under way, so that the stored counts of lists and types may be too high. */
+  isDeleting(): MaybePromise<boolean> {
+    if (this.#remaining === null) return false;
+    const known = this.#session === null || this.#failure !== null ? false : this.#session.isDeleting();
+    return known ?? andThen(this.storedUnique(deletionUnderWay.type, deletionUnderWay.key), (id) => id !== null);
+  }
+
+  /** Whether it is known that no entity is doomed. */
+  get #isPlain(): boolean {
+    if (this.#remaining === undefined) this.#remaining = this.#remainingOfRun();
+    return this.#remaining === null;
+  }
+
+  #remainingOfRun(): MaybePromise<RemainingReader | null> {
+    const session = this.#session;
+    return andThen(this.isDeleting(), (isDeleting) => {
+      const options = isDeleting &&
+        session && { stored: this.#stored, reader: this, declarations: session.declarations };
+      return (this.#remaining = options ? new RemainingReader(options) : null);
+    });
+  }
+
+  get #withoutDoomed(): GraphReader {
+    const remaining = this.#remaining;
+    if (!isPromise(remaining)) return remaining ?? this.#stored;
+    // The stored value is loaded in the same fill as the key, since it is nearly always the answer.
+    const later = <Value>(look: (graph: GraphReader) => MaybePromise<Value>): MaybePromise<Value> =>
+      andThen(look(this.#stored), (value) => andThen(remaining, (graph) => (graph === null ? value : look(graph))));
+    return {
+      entity: (id) => later((graph) => graph.entity(id)),
+      unique: (...key) => later((graph) => graph.unique(...key)),
+      association: (...edge) => later((graph) => graph.association(...edge)),
+      count: (...list) => later((graph) => graph.count(...list)),
+      list: (...list) => later((graph) => graph.list(...list)),
+      query: (query) => later((graph) => graph.query(query)),
+    };
+  }
+
+  get #stored(): GraphReader {
+    return {
+      entity: this.storedEntity.bind(this),
+      unique: this.storedUnique.bind(this),
+      association: this.storedAssociation.bind(this),
+      count: this.storedCount.bind(this),
+      list: this.storedList.bind(this),
+      query: this.storedQuery.bind(this),
+    };
+  }
+
+  protected storedEntity(id: EntityId): MaybePromise<Entity | null> {
+    return this.#look(finders.entity, { kind: 'entity', id });
+  }
+
+  protected storedUnique(type: EntityType, key: string): MaybePromise<EntityId | null> {
+    return this.#look(finders.unique, { kind: 'unique', type, key });
+  }
+
+  protected storedAssociation(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
+    return this.#look(finders.association, { kind: 'association', from, type, to });
+  }
+
+  protected storedCount(from: EntityId, type: AssociationType): MaybePromise<number> {
+    return this.#look(finders.count, { kind: 'count', from, type });
+  }
+
+  protected storedList(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
+    return this.#look(finders.list, { kind: 'list', from, type, length });
+  }
+
+  protected storedQuery(query: StoreQuery): MaybePromise<StoreResult> {
     const find = (session: ReadSession) => session.query(query, this.#onDependencies);
     const session = this.#beginLookup();
     this.#throwIfFailed({ query });
     const found = find(session);
     return found === undefined ? this.#load(session, find, { query }) : found;
+  }
+
+  /** See `ReadSession`. It is no dependency. */
+  cachedCount(from: EntityId, type: AssociationType): number | undefined {
+    return this.#session?.cachedCount(from, type);
   }
 
   /** See `ReadSession`. */
@@ -254,7 +334,9 @@ export class Reader {
   queryIfIndexed(query: StoreQuery, missRows: number): StoreResult | undefined {
     if (this.#failure !== null) throw this.#failure;
     this.#hasLooked = true;
-    return this.#session?.queryIfIndexed(query, missRows, this.#onDependencies);
+    const ask = (asked: StoreQuery) => this.#session?.queryIfIndexed(asked, missRows, this.#onDependencies);
+    if (this.#isPlain) return ask(query);
+    return isPromise(this.#remaining) ? undefined : this.#remaining?.ifUnaffected(query, ask);
   }
 
   get #onDependencies(): OnDependencies | undefined {

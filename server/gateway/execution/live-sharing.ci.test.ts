@@ -1,6 +1,7 @@
 // Goal: people who hold the same live query share its runs, and each still gets exactly their own answer. Method: while rights change at random, a
 // holder asks again only if one of its dependencies was touched. Its last answer is compared with a fresh one that shares nothing.
 import { assert, expect, test } from 'vitest';
+import { isTouchedIn } from '../testing/memory-read-session.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
@@ -39,7 +40,7 @@ function liveGateway(node: MemoryNode) {
   const executor = new OperationExecutor({ ...served, ...options, service: node, log: recordingLog(), responseCache });
   const holders: Holders = new Map();
   const isTouched = ({ dependencies, trueSince }: WhatWasRead): boolean =>
-    dependencies?.some((each) => (node.state.touched.get(each) ?? 0) > trueSince) ?? true;
+    !dependencies || isTouchedIn(node.state, dependencies, trueSince);
   const hold = (subject: string | null, query: string) => {
     const sharing = new LiveSharing(requestOf(subject, query), holders);
     let read: WhatWasRead | null = null;

@@ -32,10 +32,9 @@ export function knowingCaller(resolver: Resolver): Resolver {
   });
 }
 
-/** Holds as long as the association exists, also during a deletion. */
 const leadingToCaller = oncePer((list: AssociationDeclaration): Rule => {
   const grant = { text: list.type, where: [associated(list, list.inverse, [isClient])] };
-  return { grants: [grant], denials: [], isAdapted: true };
+  return { grants: [grant], denials: [] };
 });
 
 /** The arguments for a caller who is not in the list. False: they say more about the caller than `id: { isMe }`. */

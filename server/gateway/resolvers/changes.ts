@@ -149,7 +149,9 @@ async function* chosen<Followed extends EntityChange | AssociationChange>(
 
 function entityChange(effect: Effect, commit: Commit): EntityChange | null {
   if (effect.kind === 'entity-put') {
-    const { id, type } = effect.entity;
+    const { id, type, deletingKey } = effect.entity;
+    // The mark of a large deletion is no change. Its removal follows.
+    if (deletingKey !== null) return null;
     return { id, type, kind: effect.created ? 'ADDED' : 'CHANGED', commit };
   }
   return effect.kind === 'entity-removed' ? { id: effect.id, type: effect.type, kind: 'REMOVED', commit } : null;

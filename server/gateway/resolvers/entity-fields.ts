@@ -215,11 +215,7 @@ function onlyAssociation(type: string, required: string | null): Resolver {
       if (edge !== null) return context.reader.entity(edge.to);
       if (required === null) return null;
       if (!context.seesAll) throw new GraphError('NOT_FOUND', `there is no ${required} that you may read`);
-      return missingAssociation(entityTypeName(context.declarations, entity.type), entity, required);
+      const name = entityTypeName(context.declarations, entity.type);
+      throw schemaDiffers(entity, `this ${name} was written before ${required} was required: give it one`);
     });
-}
-
-function missingAssociation(type: string, entity: Entity, field: string): never {
-  if (entity.deletingKey !== null) throw new GraphError('NOT_FOUND', `this ${type} is being deleted`);
-  throw schemaDiffers(entity, `this ${type} was written before ${field} was required: give it one`);
 }

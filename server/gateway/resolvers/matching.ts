@@ -110,5 +110,5 @@ async function find(
     edges.map(({ to }) => to),
   );
   // One that is deleted in several commits can still be read.
-  return entities.filter((entity) => entity !== null).filter(({ deletingKey }) => deletingKey === null);
+  return entities.filter((entity) => entity !== null);
 }

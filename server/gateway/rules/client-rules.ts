@@ -72,7 +72,7 @@ export class ClientRules {
   }
 
   #choose(rule: Rule): MaybePromise<CompiledRule> {
-    const variants = variantsOf(this.#options.declarations, rule, this.#situation.isDeleting);
+    const variants = variantsOf(this.#options.declarations, rule);
     const chosen = andThen(allOf(variants.lastSteps.map((step) => this.#readEnds(step))), () => {
       const variant = variants.variantFor(this.#situation, this.#leading);
       this.#compiled.set(rule, variant);

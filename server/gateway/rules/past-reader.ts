@@ -7,6 +7,8 @@ import type { AssociationType, EntityId, LogIndex, TimeMs } from '#server/graph/
 import { listLengthMax } from '#server/graph/limits.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { lostProperties } from '#server/graph/query/scan.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
+import { excludingTypes } from '#server/graph/rules/excluding-types.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { Reader } from '../context/reader.ts';
@@ -39,10 +41,19 @@ export class PastReader extends Reader {
     this.#index = index;
   }
 
-  override entity(id: EntityId): MaybePromise<Entity | null> {
+  /** The past of doomed entities is often lost. So they are left out only if a half-finished deletion could give somebody a right. */
+  override isDeleting(): MaybePromise<boolean> {
+    const { rules } = this.#session.declarations;
+    if (rules === undefined || excludingTypes(rules).size === 0) return false;
+    const past = this.#session.pastValue(deletionUnderWay, this.#index);
+    const id = past?.kind === 'unique' ? past.id : this.storedUnique(deletionUnderWay.type, deletionUnderWay.key);
+    return andThen(id, (found) => found !== null);
+  }
+
+  protected override storedEntity(id: EntityId): MaybePromise<Entity | null> {
     if (createdIn(id) > this.#index) return null;
     const key = { kind: 'entity', id } as const;
-    return andThen(super.entity(id), (entity) => {
+    return andThen(super.storedEntity(id), (entity) => {
       const [next] = this.#effectsOn(key);
       if (next?.kind !== 'entity-put' && next?.kind !== 'entity-removed') return entity;
       const past = this.#session.pastValue(key, this.#index);
@@ -63,8 +74,8 @@ export class PastReader extends Reader {
   }
 
   /** Only shows whether the key was there. */
-  override unique(type: string, key: string): MaybePromise<EntityId | null> {
-    return andThen(super.unique(type, key), (id) => {
+  protected override storedUnique(type: string, key: string): MaybePromise<EntityId | null> {
+    return andThen(super.storedUnique(type, key), (id) => {
       const [next] = this.#effectsOn({ kind: 'unique', type, key });
       if (next === undefined) return id;
       // The key of a combination may pass from one entity to another in one effect.
@@ -72,17 +83,21 @@ export class PastReader extends Reader {
     });
   }
 
-  override association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    return andThen(super.association(from, type, to), (edge) => {
+  protected override storedAssociation(
+    from: EntityId,
+    type: AssociationType,
+    to: EntityId,
+  ): MaybePromise<Association | null> {
+    return andThen(super.storedAssociation(from, type, to), (edge) => {
       const before = this.#edgesBefore({ kind: 'association', from, type, to }).get(to);
       return before === undefined ? edge : before;
     });
   }
 
   /** Associations whose time is lost come last. */
-  override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
+  protected override storedList(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     const key = { kind: 'list', from, type, length } as const;
-    const now = super.list(from, type, length + Math.min(this.#effectsOn(key).length + 1, listLengthMax));
+    const now = super.storedList(from, type, length + Math.min(this.#effectsOn(key).length + 1, listLengthMax));
     return andThen(now, (prefix) => {
       const before = this.#edgesBefore(key);
       const past = withChanges(prefix, before);
@@ -93,7 +108,7 @@ export class PastReader extends Reader {
   }
 
   /** The database has only the present. */
-  override query(): never {
+  protected override storedQuery(): never {
     throw new PastUnknown();
   }
 

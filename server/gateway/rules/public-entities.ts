@@ -23,7 +23,6 @@ export class PublicEntities {
     const ofVisitor = new RuleConditions(declarations, {
       subject: null,
       callers: noCallers,
-      isDeleting: false,
       isPaired: (type) => history.isPaired(type),
     });
     this.#scanned = new ScannedReader(reader, declarations);

@@ -5,7 +5,6 @@ import { leadsToClient } from '#server/graph/rules/client-conditions.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { changesDuringDeletion, deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
 import { splitAtOwner } from '#server/graph/rules/split-at-owner.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { allOf, andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
@@ -74,12 +73,9 @@ export class ReadAuthorizer {
     return this.#rights.isOpen(types) || andThen(this.#variantOf(this.#rights.ruleOf(types)), isOpen);
   }
 
-  /** Whether the rule allows the client all entities that it grants to everybody. A denial or a deletion under way may hide some. */
+  /** Whether the rule allows the client all entities that it grants to everybody. A denial may hide some. */
   seesPublic(stated: Rule): MaybePromise<boolean> {
-    return andThen(
-      this.#variantOf(stated),
-      ({ isAdapted, denials }) => isAdapted === stated.isAdapted && denials.length === 0,
-    );
+    return andThen(this.#variantOf(stated), ({ denials }) => denials.length === 0);
   }
 
   /** False: the client may read no entity of the type, so none needs to be checked. */
@@ -109,8 +105,7 @@ export class ReadAuthorizer {
     };
     return andThen(this.#variantOf(this.#rights.ruleOf(toType)), (rule): MaybePromise<ShareOf> => {
       if (isOpen(rule)) return () => 'all';
-      // During a deletion, the owner does not show which of its entities will go.
-      if (ofOwner === null || rule.isAdapted === true || !leadsBack) return someOrNone;
+      if (ofOwner === null || !leadsBack) return someOrNone;
       return andThen(rule.denials.length === 0 ? noRule : this.#variantOf(pastOwner), (others): ShareOf => {
         const granted = isOpen(others) ? 'all' : 'unless-denied';
         const isOwnerEnough = this.#isOwnerEnough(type);
@@ -150,9 +145,9 @@ export class ReadAuthorizer {
     return isOpen(stated) ? stated : andThen(this.#rules(), (rules) => rules.shortened(stated));
   }
 
-  /** Shows which of its own denials the rule has for this client, and whether it is adapted to a deletion. */
+  /** Shows which of its own denials the rule has for this client. */
   #variantOf(stated: Rule): MaybePromise<Rule> {
-    if (stated.denials.length === 0 && !changesDuringDeletion(this.#options.declarations, stated)) return stated;
+    if (stated.denials.length === 0) return stated;
     return andThen(this.#rules(), (rules) => andThen(rules.compiled(stated), ({ rule }) => rule));
   }
 
@@ -171,26 +166,18 @@ export class ReadAuthorizer {
   }
 
   #findClient(): MaybePromise<ClientRules> {
-    const { declarations, history, reader } = this.#options;
-    const deletion = watchesDeletions(declarations) ? reader.unique(deletionUnderWay.type, deletionUnderWay.key) : null;
-    const isPaired = (type: AssociationType): boolean => history.isPaired(type);
-    return andThen(allOf([this.#findSubject(), deletion]), ([subject = null, deleted]) => {
-      const isDeleting = deleted !== null;
-      return andThen(
-        this.#callersMetBy(subject, isDeleting),
-        (callers) => new ClientRules(this.#options, { subject, callers, isDeleting, isPaired }),
-      );
-    });
+    const isPaired = (type: AssociationType): boolean => this.#options.history.isPaired(type);
+    return andThen(this.#findSubject(), (subject) =>
+      andThen(this.#callersMetBy(subject), (callers) => new ClientRules(this.#options, { subject, callers, isPaired })),
+    );
   }
 
-  #callersMetBy(subject: EntityId | null, isDeleting: boolean): MaybePromise<MetCallers> {
+  #callersMetBy(subject: EntityId | null): MaybePromise<MetCallers> {
     const { declarations, reader } = this.#options;
     if (subject === null || callersOf(declarations).length === 0) return noCallers;
     // One that is unknown must not hide what other rules decide.
     const isProven = (proof: Conditions) => orElse(() => this.#scanned.holdsFor(subject, proof), falseIfUnknown);
-    const proven = andThen(reader.entity(subject), (person) =>
-      allOf(proofsFor(declarations, person, isDeleting).map(isProven)),
-    );
+    const proven = andThen(reader.entity(subject), (person) => allOf(proofsFor(declarations, person).map(isProven)));
     return andThen(proven, (areProven) => metCallers(declarations, areProven));
   }
 

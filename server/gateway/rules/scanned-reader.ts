@@ -17,10 +17,10 @@ import { boundConditions } from '#server/graph/query/id-parameters.ts';
 /** Reads the whole graph, including hidden entities. */
 export type UnfilteredReader = GraphReader &
   MemoReader &
-  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll'>;
+  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'isDeleting'>;
 
 /** The part of it by which rules are decided. */
-export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed'>;
+export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed' | 'isDeleting'>;
 
 /** Null as a result: it depends on `lostProperties`. */
 type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;

@@ -78,14 +78,14 @@ export class VisibleCounts {
     return andThen(this.#authorizer.conditions(), (conditions) =>
       andThen(this.#byIndex(list, length, conditions), (count) => {
         if (count !== null) return count;
-        return this.#isChecked(list, length, conditions) ? this.#byChecking(list, length) : this.#byQuery(list);
+        return this.#isChecked(list, length) ? this.#byChecking(list, length) : this.#byQuery(list);
       }),
     );
   }
 
-  /** Null: no index has the count now. The rules that hold during a deletion are not worth one. */
+  /** Null: no index has the count now. */
   #byIndex(list: VisibleList, length: number, conditions: RuleConditions): MaybePromise<number | null> {
-    const rule = length <= shortList || conditions.isDeleting ? null : this.#ruleOfEntries(list);
+    const rule = length <= shortList ? null : this.#ruleOfEntries(list);
     if (rule === null) return null;
     const narrowed = andThen(this.#authorizer.inForce(rule), (inForce) =>
       narrowedInList(this.#options, list, [...conditions.ofRule(list.ofEdges), ...conditions.ofRule(inForce)]),
@@ -126,7 +126,7 @@ export class VisibleCounts {
     return share === 'unless-denied' ? pastOwner : this.#rights.ruleOf(toType);
   }
 
-  #isChecked({ from, association, ofEdges }: VisibleList, length: number, { isDeleting }: RuleConditions): boolean {
+  #isChecked({ from, association, ofEdges }: VisibleList, length: number): boolean {
     const { declarations, reader } = this.#options;
     const { toType } = this.#rights.listOf(association);
     // It is not worth loading the entries of a long list.
@@ -135,7 +135,7 @@ export class VisibleCounts {
     const chosen = areChecked.get(from);
     if (chosen !== undefined) return chosen;
     const rules = [ofEdges, ...typesIn(toType).map((type) => this.#rights.ruleOf(type))];
-    const lookups = length * rules.reduce((sum, rule) => sum + variantsOf(declarations, rule, isDeleting).lookups, 1);
+    const lookups = length * rules.reduce((sum, rule) => sum + variantsOf(declarations, rule).lookups, 1);
     const fits = this.#lookups + lookups <= lookupsMax;
     if (fits) this.#lookups += lookups;
     areChecked.set(from, fits);

@@ -5,7 +5,7 @@
  * What the cache has, and the head of a list in the database, is checked one by one. For everything else, the database applies the rules.
  */
 import { bound } from '#server/graph/bound.ts';
-import { idsIn, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, withOnly, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
@@ -127,10 +127,12 @@ export class VisibleGraph implements GraphReader {
   }
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
-    if (this.#isOpenList(from, type)) return this.#reader.count(from, type);
+    // A stored count lags during a deletion. It must not tell of entries that were hidden until then.
+    const takesStored = !this.#rights.listOf(type).opensByRemoval || this.#reader.isDeleting() === false;
+    if (takesStored && this.#isOpenList(from, type)) return this.#reader.count(from, type);
     return andThen(this.#visibleList(from, type), (list) => {
       if (list === null) return 0;
-      if (list.isWhole) return this.#reader.count(from, type);
+      if (takesStored && list.isWhole) return this.#reader.count(from, type);
       if (list.named !== null) return andThen(this.#edgesTo(list, list.named), ({ edges }) => edges.length);
       return this.#counts.of(list);
     });
@@ -371,7 +373,7 @@ export class VisibleGraph implements GraphReader {
     const visible = (some: readonly EntityId[]) =>
       list === undefined ? this.#idsOf(some, type) : this.#kept(some, (id) => this.#seesListed(list, id));
     const { items, isAll } = yield* firstVisible(length, { read, visible, lengthMax: headLength });
-    return isAll || items.length >= length ? only(head, items.slice(0, length)) : null;
+    return isAll || items.length >= length ? withOnly(head, items.slice(0, length)) : null;
   }
 
   /** Entities in an order that takes no conditions. `inOrder`: puts all visible ones into it. */
@@ -452,11 +454,4 @@ function exists(entity: Entity | null): boolean {
 /** Finds one more entity than is ever checked. */
 function allOfType(type: EntityType): IndexedQuery {
   return { kind: 'indexed', type, within: null, where: [], order: null, after: null, length: checkedMax + 1 };
-}
-
-/** The result with only these of its entities. */
-function only(result: Extract<StoreResult, { kind: 'ids' | 'found' }>, ids: readonly EntityId[]): StoreResult {
-  if (result.kind === 'ids') return { kind: 'ids', ids };
-  const kept = new Set(ids);
-  return { kind: 'found', places: result.places.filter(({ id }) => kept.has(id)), isPartial: false };
 }

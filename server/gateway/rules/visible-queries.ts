@@ -87,7 +87,7 @@ export class VisibleQueries {
     const { within } = query;
     if (within !== null && (yield* waitFor(this.#reader.count(within.from, within.association))) <= shortList)
       return yield* this.#ask(query, where, [...others, ...conditions.ofRule(rule)]);
-    const isException = (clause: Clause): boolean => clause.isOfDeletion === true || isNever(withoutIds(clause.where));
+    const isException = (clause: Clause): boolean => isNever(withoutIds(clause.where));
     const split = (clauses: readonly Clause[]) => ({
       toAll: conditions.ofAny(clauses.filter((each) => !isException(each))),
       toClient: conditions.ofAny(clauses.filter(isException)),
@@ -132,7 +132,8 @@ export class VisibleQueries {
       if (result.kind === 'found' && result.isPartial && result.places.length === 0) throw tooManyHidden();
       return result;
     }
-    if (query.kind !== 'count-indexed' || where.length > 0)
+    // A stored count lags during a deletion. With exact ones subtracted from it, it would include hidden entities.
+    if (query.kind !== 'count-indexed' || where.length > 0 || (yield* waitFor(this.#reader.isDeleting())))
       return yield* read({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) });
     const { type, within } = query;
     if (within === null) return yield* read({ kind: 'count-of-type', type });

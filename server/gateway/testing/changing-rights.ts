@@ -4,7 +4,7 @@ import { assert } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { deletionUnderWay } from '#server/graph/rules/during-deletion.ts';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import { emptyStoredSchema, recordTypes } from '#server/graph/stored-schema.ts';
 import { drawer } from './answer-comparison.ts';
 import { MemoryNode } from './memory-node.ts';

@@ -34,7 +34,7 @@ import type {
 } from '#server/cluster/node-service.ts';
 import { EventFeed } from '#server/cluster/telemetry/event-feed.ts';
 import { clusterOfOne } from './cluster-of-one.ts';
-import { MemoryReadSession, type MemoryState } from './memory-read-session.ts';
+import { isTouchedIn, MemoryReadSession, type MemoryState } from './memory-read-session.ts';
 
 export const startMs = Date.parse('2026-11-22T09:00:00.000Z');
 
@@ -147,9 +147,7 @@ export class MemoryNode implements NodeService {
   async untilTouched({ dependencies, after, signal, onTouched }: TouchOptions): Promise<boolean> {
     const { touched } = this.state;
     const isTouched = (): boolean =>
-      dependencies === null
-        ? this.state.appliedIndex > after
-        : dependencies.some((dependency) => (touched.get(dependency) ?? 0) > after);
+      dependencies === null ? this.state.appliedIndex > after : isTouchedIn({ touched }, dependencies, after);
     let wake: () => void = () => {};
     const onChange = (): void => wake();
     this.#followers.add(onChange);

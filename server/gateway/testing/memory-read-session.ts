@@ -1,6 +1,7 @@
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
+import { dependenciesOfQuery, dependencyOfAll, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { GraphError } from '#server/graph/errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -31,6 +32,14 @@ export interface MemoryState {
   beforeFill: (keys: readonly CacheKey[]) => void | Promise<void>;
 }
 
+export function isTouchedIn(
+  { touched }: Pick<MemoryState, 'touched'>,
+  dependencies: ArrayLike<number>,
+  after: LogIndex,
+): boolean {
+  return [dependencyOfAll, ...Array.from(dependencies)].some((each) => (touched.get(each) ?? 0) > after);
+}
+
 /** A read session over the graph in memory. It only knows values that were filled, and counts the cost of its reads. */
 export class MemoryReadSession implements ReadSession {
   readonly #state: MemoryState;
@@ -46,6 +55,14 @@ export class MemoryReadSession implements ReadSession {
   constructor(state: MemoryState) {
     this.#state = state;
     this.#runIndex = state.appliedIndex;
+  }
+
+  get declarations(): Declarations {
+    return this.#state.declarations;
+  }
+
+  isDeleting(): boolean {
+    return this.#state.graph.unique(deletionUnderWay.type, deletionUnderWay.key) !== null;
   }
 
   entity(id: EntityId): Entity | null | undefined {
@@ -135,7 +152,7 @@ export class MemoryReadSession implements ReadSession {
   }
 
   isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean {
-    return Array.from(dependencies).some((dependency) => (this.#state.touched.get(dependency) ?? 0) > after);
+    return isTouchedIn(this.#state, dependencies, after);
   }
 
   effectsAfter(key: CacheKey, after: LogIndex): readonly Effect[] {

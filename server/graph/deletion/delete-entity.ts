@@ -10,7 +10,7 @@ import { keysBehind, type GraphDraft } from '../evaluation/graph-draft.ts';
 import { existingEntity, type EvaluationContext } from '../evaluation/evaluation-context.ts';
 import { nameOf } from '../evaluation/refusal.ts';
 import { heldKeys, removeKeysOf } from '../evaluation/unique-keys.ts';
-import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
+import { deletionUnderWay } from './under-way.ts';
 import { removeTexts } from '../long-texts.ts';
 
 /** The prefix of the key under which a deletion goes on, unless it is all that a client has asked for. */
@@ -42,10 +42,10 @@ export function entityOfKey(key: string): EntityId | null {
   return key.startsWith(ownDeletionKey) ? (Number(key.slice(ownDeletionKey.length)) as EntityId) : null;
 }
 
-/** Tells the rules that a deletion of several commits is under way, if they need to know. */
+/** Tells all readers that more entities are doomed. Each change of the key outdates their cached answers. */
 export function announceDeletion(draft: GraphDraft, { id }: Entity): void {
   const { type, key } = deletionUnderWay;
-  if (watchesDeletions(draft.declarations) && draft.unique(type, key) === null) draft.putKey(type, key, id);
+  if (draft.unique(type, key) !== id) draft.putKey(type, key, id);
 }
 
 /** Removes entities with all of their edges. All unknown values are requested together. */

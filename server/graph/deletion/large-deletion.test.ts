@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { deletionUnderWay } from './under-way.ts';
 import type { EntityId, LogIndex } from '../identifiers.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
 import { checkGraph } from '../testing/check-graph.ts';
@@ -30,7 +31,10 @@ test('an entity with as many edges as fit goes at once, with one more it is only
   const { outcome, effects } = graph.run(remove(star));
   expect(outcome).toEqual({ kind: 'pending' });
   const entity = { ...before, deletingKey: `key-${graph.index}` };
-  expect(effects).toEqual([{ kind: 'entity-put', entity, created: false }]);
+  expect(effects).toEqual([
+    { kind: 'entity-put', entity, created: false },
+    { ...deletionUnderWay, kind: 'key-put', id: star },
+  ]);
 });
 
 test('a marked entity is still readable and not found by every command', () => {

@@ -19,6 +19,7 @@ import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax, listLengthMax } from '../limits.ts';
 import { announceDeletion, markEntity, removeBareEntity, removeWhole } from './delete-entity.ts';
 import { countKeys, edgesCount, hasDependents } from './dependents.ts';
+import { deletionUnderWay } from './under-way.ts';
 import { followCombinations } from '../evaluation/combination-keys.ts';
 import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
 import { afterCommand } from '../evaluation/graph-module.ts';
@@ -68,14 +69,18 @@ export function deletionStep(options: StepOptions): {
   assert(entity !== null && entity.deletingKey !== null, `entity ${options.id} is not marked as being deleted`);
   // One by one, each unknown value would be a read of the database.
   const declaration = storedEntityType(options.declarations, entity.type);
-  draft.need([...countKeys(draft, entity), ...(declaration === undefined ? [] : heldKeys(declaration, entity))]);
+  draft.need([
+    deletionUnderWay,
+    ...countKeys(draft, entity),
+    ...(declaration === undefined ? [] : heldKeys(declaration, entity)),
+  ]);
   const size = { effectsMax: effectsMax - bareEffects(draft.declarations, entity), edgesMax };
   const edgesLeft = removeNextEdges(draft, entity, size);
   if (!edgesLeft) removeBareEntity(draft, entity);
   const { length } = draft.takeEffects();
   assert(length <= effectsMax, `${length} effects in one step of a deletion`);
-  // The deletion may have begun under other rules.
-  announceDeletion(draft, entity);
+  // For stored data of 0.5.0, which put the key only for some rules.
+  if (draft.unique(deletionUnderWay.type, deletionUnderWay.key) === null) announceDeletion(draft, entity);
   followCombinations(draft, options.view);
   followComputed(draft, options.view);
   options.onChanged?.(draft);

@@ -11,7 +11,6 @@ import type { Association, Entity } from '../entity.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
 import { readEach, type GraphView } from '../evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
-import { deletionUnderWay } from '../rules/during-deletion.ts';
 import type { CheckProgress } from './check-progress.ts';
 import { pageLength, walkOf, type DeletionWalk } from './deletion-walk.ts';
 import { isDoomed, isDoomedByCommand, mayDoom, type DeletionScope } from './doomed.ts';
@@ -44,8 +43,7 @@ export class RemainingGraph implements GraphView, DeletionScope {
 
   unique(type: EntityType, key: string): EntityId | null {
     const id = this.draft.unique(type, key);
-    // This key stands for all deletions, whichever entity it names.
-    return id === null || (type !== deletionUnderWay.type && isDoomed(this, id)) ? null : id;
+    return id === null || isDoomed(this, id) ? null : id;
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null {

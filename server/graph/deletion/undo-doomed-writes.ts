@@ -13,7 +13,7 @@ import { changeKeys } from '../evaluation/unique-keys.ts';
 import type { EntityId } from '../identifiers.ts';
 import { jsonEqual } from '../json.ts';
 import { isTextReference, removeTexts } from '../long-texts.ts';
-import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
+import { deletionUnderWay } from './under-way.ts';
 import { markEntity, removeBareEntity } from './delete-entity.ts';
 import { isDoomedByCommand } from './doomed.ts';
 
@@ -39,8 +39,7 @@ export function undoDoomedWrites(draft: GraphDraft, before: GraphView): void {
 
   const { type, key } = deletionUnderWay;
   const hasMarks = draft.deletions.some(({ id }) => draft.entity(id) !== null);
-  if (!hasMarks && watchesDeletions(draft.declarations) && before.unique(type, key) === null)
-    draft.removeKey(type, key);
+  if (!hasMarks && before.unique(type, key) === null) draft.removeKey(type, key);
 }
 
 function formerEdge(draft: GraphDraft, before: GraphView, { from, type, to }: Association): Association | null {

@@ -71,7 +71,7 @@ test('a large deletion gives a function no right to what an earlier one has not 
   expect(graph.run(remove(ann)).outcome.kind).toBe('pending');
   const edit = change(status, { text: 'edited' });
   expect([[edit], [remove(bob)], [remove(bob), edit]].map((changes) => outcomeOf(graph, changes))).toEqual([
-    'FORBIDDEN',
+    'NOT_FOUND',
     'done',
     'NOT_FOUND',
   ]);

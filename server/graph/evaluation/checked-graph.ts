@@ -5,7 +5,6 @@ import type { EntityId } from '../identifiers.ts';
 import type { AssociatedCondition, UniquePair } from '../query/indexed-query.ts';
 import { Scan, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '../rules/callers.ts';
-import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
 import { RuleConditions } from '../rules/rule-conditions.ts';
 import { changedBy } from './combination-keys.ts';
 import type { GraphDraft } from './graph-draft.ts';
@@ -48,20 +47,17 @@ export class CheckedGraph implements GraphView, ScannedGraph {
   rulesFor(subject: EntityId | null, callers?: MetCallers): RuleConditions {
     const { declarations } = this;
     this.#searched.clear();
-    const isDeleting =
-      watchesDeletions(declarations) && typeof this.unique(deletionUnderWay.type, deletionUnderWay.key) === 'number';
     return new RuleConditions(declarations, {
       subject,
-      callers: callers ?? this.#callersMetBy(subject, isDeleting),
-      isDeleting,
+      callers: callers ?? this.#callersMetBy(subject),
       isPaired: (type) => declarations.associations.get(type)?.formerInverses === undefined,
     });
   }
 
-  #callersMetBy(subject: EntityId | null, isDeleting: boolean): MetCallers {
+  #callersMetBy(subject: EntityId | null): MetCallers {
     const { declarations, scan } = this;
     if (subject === null || callersOf(declarations).length === 0) return noCallers;
-    const proofs = proofsFor(declarations, this.entity(subject) ?? null, isDeleting);
+    const proofs = proofsFor(declarations, this.entity(subject) ?? null);
     return metCallers(
       declarations,
       proofs.map((proof) => scan.holdsFor(subject, proof) === true),

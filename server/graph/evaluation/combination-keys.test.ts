@@ -2,6 +2,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { combinationOf } from '../combinations.ts';
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
+import { deletionUnderWay } from '../deletion/under-way.ts';
 import { deletionStep } from '../deletion/large-deletion.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
@@ -117,7 +118,7 @@ test.each([3, 250].flatMap((length) => [{ length }, { length, onDelete: 'CASCADE
     expect(keys.size).toBe(length);
     mutate(remove(hall));
     while (graph.entity(hall) !== null) commit((options) => deletionStep({ ...options, id: hall }));
-    expect(keys.size).toBe(0);
+    expect([...keys].filter((key) => key !== deletionUnderWay.key)).toEqual([]);
   },
 );
 

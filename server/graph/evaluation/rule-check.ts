@@ -12,6 +12,7 @@ import { inParts, rightsOf, type EdgeClause } from '../rules/read-rights.ts';
 import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
+import { GraphDraft } from './graph-draft.ts';
 import { GraphOverlay } from './graph-overlay.ts';
 import { Refusal } from './refusal.ts';
 
@@ -25,20 +26,21 @@ const budget: Budget = {
     ),
 };
 
-/** The draft as rules see it: a large deletion that it has begun counts as ended. */
+/** The draft as rules see it: large deletions count as ended. */
 export function graphForRules(scope: DeletionScope): CheckedGraph {
-  const { declarations, deletions, view } = scope.draft;
-  return new CheckedGraph(
-    deletions.length === 0 ? view : new GraphOverlay(new RemainingGraph(scope)),
-    declarations,
-    budget,
-    scope.draft,
-  );
+  return new CheckedGraph(remainingView(scope), scope.draft.declarations, budget, scope.draft);
 }
 
 /** The same without the effects of the draft. */
-export function formerGraphForRules({ draft }: DeletionScope): CheckedGraph {
-  return new CheckedGraph(draft.viewBefore(), draft.declarations, budget, draft);
+export function formerGraphForRules({ draft, progress }: DeletionScope): CheckedGraph {
+  const { declarations, index, now } = draft;
+  const before = new GraphDraft({ view: draft.viewBefore(), declarations, index, now });
+  return new CheckedGraph(remainingView({ draft: before, progress }), declarations, budget, draft);
+}
+
+function remainingView(scope: DeletionScope): GraphOverlay {
+  const isDeleting = scope.draft.deletions.length > 0 || scope.progress.leader?.isDeleting === true;
+  return isDeleting ? new GraphOverlay(new RemainingGraph(scope)) : scope.draft.view;
 }
 
 /** Decides rules at the leader, for one client and one state of the graph. */
@@ -86,7 +88,7 @@ export class RuleCheck {
   /** A command names few entities, so denials are followed from these, and not from the client. */
   compiled(rule: Rule): Conditions {
     const { situation } = this.#conditions;
-    return variantsOf(this.#graph.declarations, rule, situation.isDeleting).variantFor(situation, () => null).where;
+    return variantsOf(this.#graph.declarations, rule).variantFor(situation, () => null).where;
   }
 
   allows(rule: Rule, id: EntityId): Truth {
@@ -119,8 +121,7 @@ export class RuleCheck {
     const { inverse, toType, ofOwner, pastOwner, ofAny } = rights.listOf(type);
     const [forth, back] = [declarations.associations.get(type), declarations.associations.get(inverse ?? '')];
     const leadsBack = forth?.formerInverses === undefined && back !== undefined && back.wasList !== true;
-    // During a deletion, the owner does not show which of its entities will go.
-    if (leadsBack && this.#conditions.inForce(rights.ruleOf(toType)).isAdapted !== true) {
+    if (leadsBack) {
       if (ofOwner !== null && this.allows(ofOwner, owner)) return this.#conditions.ofRule(pastOwner);
       if (!this.allows(ofAny, owner)) return never;
     }
@@ -129,7 +130,7 @@ export class RuleCheck {
 
   /** All conditions that `allowsEdge` may decide, each with its end. */
   askedOfEnds(rule: Rule, from: EntityId, to: EntityId): readonly (readonly [EntityId, Conditions])[] {
-    const { grants, denials } = this.#conditions.inForce(rule);
+    const { grants, denials } = rule;
     return [...(grants ?? []), ...denials].flatMap((clause) => [
       [from, this.#conditions.ofClause(inParts(clause).from)] as const,
       [to, this.#conditions.ofClause(inParts(clause).to)] as const,
@@ -138,7 +139,7 @@ export class RuleCheck {
 
   /** `from`: the end of the association that states the rule. The association need not exist. */
   allowsEdge(rule: Rule, from: EntityId, to: EntityId, scan: Pick<Scan, 'holdsFor'> = this.#graph.scan): Truth {
-    const { grants, denials } = this.#conditions.inForce(rule);
+    const { grants, denials } = rule;
     const holdsAt = (id: EntityId, part: Clause): Truth => scan.holdsFor(id, this.#conditions.ofClause(part));
     const holds = (clause: Clause): Truth => holdsAt(from, inParts(clause).from) && holdsAt(to, inParts(clause).to);
     const [isGranted, isDenied] = [grants === null || some(grants, holds), some(denials, holds)];

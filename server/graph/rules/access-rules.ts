@@ -54,8 +54,6 @@ export interface Rule {
   readonly openedBy?: readonly Clause[];
   /** A strict schema states no grant. This says which directive is missing. */
   readonly missing?: string;
-  /** It is already adapted to the deletions that are under way (`during-deletion.ts`). */
-  readonly isAdapted?: boolean;
 }
 
 export const noRule: Rule = { grants: null, denials: [] };
@@ -101,8 +99,6 @@ export interface Clause {
   readonly exceptions?: readonly Clause[];
   /** It holds only for clients that meet this. */
   readonly caller?: CallerCondition;
-  /** It denies the right to what a deletion under way will remove. */
-  readonly isOfDeletion?: boolean;
   /** A module states it, and not the app. */
   readonly isBuiltIn?: boolean;
 }

@@ -5,7 +5,6 @@ import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { lostProperties, precompiled } from '../query/scan.ts';
 import { allRules, callersIn, type CallerCondition } from './access-rules.ts';
-import { amongStaying, staying } from './during-deletion.ts';
 import { never, not, rewritten } from './logic.ts';
 
 /** The keys of the conditions that hold for one client. A client without an entity meets none. */
@@ -26,15 +25,14 @@ export const callersOf = oncePer(({ rules }: Declarations): readonly CallerCondi
 
 /**
  * For each of `callersOf`, what a person must be known to meet to get its grant, or to escape its denial. So rules fail closed where a value is unknown,
- * and for a person who is being deleted, whose bans may be gone already.
+ * and for a person who has been deleted, with their bans.
  */
-export function proofsFor(declarations: Declarations, person: Entity | null, isDeleting: boolean): Conditions[] {
+export function proofsFor(declarations: Declarations, person: Entity | null): Conditions[] {
   return callersOf(declarations).map((caller) => {
-    if (person === null || person.properties === lostProperties || person.deletingKey !== null) return never;
+    if (person === null || person.properties === lostProperties) return never;
     const { hasConfirmedEmail: wanted, isOfDenial } = caller;
     if (wanted !== null && wanted !== hasConfirmedEmail(person)) return isOfDenial ? [] : never;
-    const proof = proofOf(caller);
-    return isDeleting ? [...amongStaying(declarations, proof), ...staying(declarations, person.type)] : proof;
+    return proofOf(caller);
   });
 }
 

@@ -15,8 +15,6 @@ export interface Situation {
   /** The entity of the client; null: it has none. */
   readonly subject: EntityId | null;
   readonly callers: MetCallers;
-  /** Whether the graph has the key `deletionUnderWay`. */
-  readonly isDeleting: boolean;
   /** Whether every association of a type has its inverse. Only then can entities be found from the other end. */
   readonly isPaired: (type: AssociationType) => boolean;
 }

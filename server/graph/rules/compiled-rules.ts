@@ -58,7 +58,7 @@ export class RuleVariants {
   readonly #followed: ReadonlySet<AssociationType>;
   readonly #variants = new Map<string, CompiledRule>();
 
-  constructor(declarations: Declarations, stated: Rule, isDeleting: boolean) {
+  constructor(declarations: Declarations, stated: Rule) {
     this.#declarations = declarations;
     this.#stated = stated;
     this.#callers = new Set(callersIn(stated).map(({ key }) => key));
@@ -70,9 +70,9 @@ export class RuleVariants {
       ...stated.denials.flatMap((denial) => lastStepsOf(denial, true)),
       ...(stated.grants ?? []).flatMap((grant) => lastStepsOf(grant, false)),
     ];
-    const withAllClauses = { subject: clientParameter, callers: this.#callers, isDeleting, isPaired: () => true };
+    const withAllClauses = { subject: clientParameter, callers: this.#callers, isPaired: () => true };
     const conditions = new RuleConditions(declarations, withAllClauses);
-    const all = nestedConditions(clausesOf(conditions.inForce(stated)).flatMap(conditionsIn));
+    const all = nestedConditions(clausesOf(stated).flatMap(conditionsIn));
     this.#followed = new Set(all.flatMap((each) => (each.kind === 'associated' ? each.association : [])));
     this.lookups = lookupsFor(withJoinedSteps(conditions.ofRule(stated)));
   }
@@ -102,23 +102,20 @@ export class RuleVariants {
   }
 }
 
-const variantsIn = oncePer((declarations: Declarations) => ({
-  usually: oncePer((rule: Rule) => new RuleVariants(declarations, rule, false)),
-  duringDeletion: oncePer((rule: Rule) => new RuleVariants(declarations, rule, true)),
-}));
+const variantsIn = oncePer((declarations: Declarations) =>
+  oncePer((rule: Rule) => new RuleVariants(declarations, rule)),
+);
 
 /** Pass the same object for the same rule, or it is compiled again. */
-export function variantsOf(declarations: Declarations, rule: Rule, isDeleting: boolean): RuleVariants {
-  const { usually, duringDeletion } = variantsIn(declarations);
-  return isDeleting ? duringDeletion(rule) : usually(rule);
+export function variantsOf(declarations: Declarations, rule: Rule): RuleVariants {
+  return variantsIn(declarations)(rule);
 }
 
 /**
  * The rule as it applies to one client. Most people are blocked by nobody, or by a few. So a denial ends one step earlier, at the entities that lead
  * to the client, and it is left out if there are none.
  */
-export function shortenedRule(stated: Rule, conditions: RuleConditions, leading: LeadingToClient): Rule {
-  const rule = conditions.inForce(stated);
+export function shortenedRule(rule: Rule, conditions: RuleConditions, leading: LeadingToClient): Rule {
   const endEarlier = (condition: Condition, excludes: boolean): Conditions => {
     if (conditions.subject === null && namesClient(condition)) return never;
     const type = excludes ? lastStepOf(condition) : null;

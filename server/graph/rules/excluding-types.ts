@@ -2,7 +2,7 @@
 import type { AssociationType } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
-import { allRules, callersIn, conditionsIn, type AccessRules, type Clause, type Rule } from './access-rules.ts';
+import { allRules, conditionsIn, type AccessRules, type Clause, type Rule } from './access-rules.ts';
 import { isAboutCaller, leadsToClient, namesClient } from './client-conditions.ts';
 import { negatedConditions, rewritten } from './logic.ts';
 
@@ -11,12 +11,7 @@ export const excludingTypes = oncePer(
   (rules: AccessRules): ReadonlySet<AssociationType> => new Set(allRules(rules).flatMap(typesOfRule)),
 );
 
-/** Whether somebody may gain the right when an association is removed, or their own entity, without which no ban applies. */
-export const dependsOnAbsence = oncePer(
-  (rule: Rule): boolean => typesOfRule(rule).length > 0 || callersIn(rule).some(({ isOfDenial }) => isOfDenial),
-);
-
-function typesOfRule({ grants, denials }: Rule): readonly AssociationType[] {
+export function typesOfRule({ grants, denials }: Rule): readonly AssociationType[] {
   return [...denials.flatMap(typesOfDenial), ...(grants ?? []).flatMap(typesOfGrant)];
 }
 
@@ -33,7 +28,7 @@ function typesIn(where: Conditions): readonly AssociationType[] {
 }
 
 /** The conditions of a clause, with those that it has on the entity of the caller. They only show what it reads, and cannot be decided. */
-export function withCallers(clause: Clause): Conditions {
+function withCallers(clause: Clause): Conditions {
   return rewritten(conditionsIn(clause), (each) => (isAboutCaller(each) ? [each, ...each.caller.where] : [each]));
 }
 

@@ -12,7 +12,7 @@ import { formsOf } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Rule } from './access-rules.ts';
 import { isAboutCaller, leadsToClient } from './client-conditions.ts';
-import { edgesDuringDeletion, isExposedByDeletion } from './during-deletion.ts';
+import { typesOfRule } from './excluding-types.ts';
 import { implies } from './implied-rules.ts';
 import { anyOf, not } from './logic.ts';
 
@@ -34,9 +34,10 @@ export interface ListRules {
   readonly pastOwner: Rule;
   /** Another rule at the owner. Who lacks this right may read no listed entity, because a denial or all grants lead through the owner. */
   readonly ofAny: Rule;
-  /** Who may read the associations themselves. Null: everybody who may read both ends, also during a deletion. */
+  /** Who may read the associations themselves. Null: everybody who may read both ends. */
   readonly ofEdges: EdgeRule | null;
-  readonly ofEdgesDuringDeletion: EdgeRule | null;
+  /** The removal of an association can make the owner or some entries visible, as that of a ban does. */
+  readonly opensByRemoval: boolean;
 }
 
 /** A rule for reading an association, seen from one of its ends. */
@@ -71,7 +72,7 @@ const unknownList: ListRules = {
   pastOwner: nobody,
   ofAny: noRule,
   ofEdges: null,
-  ofEdgesDuringDeletion: null,
+  opensByRemoval: false,
 };
 
 /** The rules of a schema about reading, by type. Computed once for each schema, since they are needed for every entity. */
@@ -104,9 +105,16 @@ export class ReadRights {
         const { ofOwner, pastOwner } = back === undefined ? unknownList : rulesOfOwner(this.ruleOf(toType), back);
         const ofAny = back?.single === true && entities.has(toType) ? ruleOfAny(this.ruleOf(toType), back) : noRule;
         const isOwnerEnough = ofOwner !== null && entities.has(fromType) && implies(this.ruleOf(fromType), ofOwner);
-        const edgeRules = edgeRulesOf(association, declarations);
-        const hasOpenEntries = ends.isToOpen && edgeRules.ofEdges === null;
-        return [type, { ...ends, inverse, hasOpenEntries, ofOwner, isOwnerEnough, pastOwner, ofAny, ...edgeRules }];
+        const ofEdges = edgeRuleOf(association, declarations);
+        const opensByRemoval = [
+          ...[fromType, toType].flatMap(typesIn).map((each) => this.ruleOf(each)),
+          ...[type, inverse ?? type].map((each) => rules?.associations.get(each)?.read ?? noRule),
+        ].some((rule) => isStatedByApp(rule) && typesOfRule(rule).length > 0);
+        const hasOpenEntries = ends.isToOpen && ofEdges === null;
+        return [
+          type,
+          { ...ends, inverse, hasOpenEntries, ofOwner, isOwnerEnough, pastOwner, ofAny, ofEdges, opensByRemoval },
+        ];
       }),
     );
     const all = [...(rules?.types.values() ?? []), ...(rules?.associations.values() ?? [])];
@@ -215,24 +223,14 @@ function ruleOfAny({ grants, denials }: Rule, back: AssociationDeclaration): Rul
   };
 }
 
-function edgeRulesOf(
-  association: AssociationDeclaration,
-  declarations: Declarations,
-): Pick<ListRules, 'ofEdges' | 'ofEdgesDuringDeletion'> {
-  const { rules } = declarations;
+function edgeRuleOf(association: AssociationDeclaration, { rules }: Declarations): EdgeRule | null {
   const stated =
     [association.type, ...inverseTypes(association)].find((type) => rules?.associations.has(type)) ?? association.type;
   const rule = rules?.associations.get(stated)?.read ?? noRule;
-  if (isOpen(rule) && !isExposedByDeletion(declarations, stated)) return { ofEdges: null, ofEdgesDuringDeletion: null };
-  const fromThisEnd = ({ grants, denials }: Rule): EdgeRule => {
-    if (association.inverse === association.type) return symmetricRule({ grants, denials });
-    const partsOf = stated === association.type ? inParts : inReversedParts;
-    return { grants: grants?.map(partsOf) ?? null, denials: denials.map(partsOf) };
-  };
-  return {
-    ofEdges: fromThisEnd(rule),
-    ofEdgesDuringDeletion: fromThisEnd(edgesDuringDeletion(declarations, stated, rule)),
-  };
+  if (isOpen(rule)) return null;
+  if (association.inverse === association.type) return symmetricRule(rule);
+  const partsOf = stated === association.type ? inParts : inReversedParts;
+  return { grants: rule.grants?.map(partsOf) ?? null, denials: rule.denials.map(partsOf) };
 }
 
 /** A symmetric association is the same from both ends, so a clause may hold at either. But it is only public if both ends make it so. */

@@ -6,7 +6,6 @@ import { isMetWithoutValue } from '../query/scan.ts';
 import type { Clause, Rule } from './access-rules.ts';
 import type { MetCallers } from './callers.ts';
 import { conditionsFor, type Situation } from './clause-conditions.ts';
-import { duringDeletion } from './during-deletion.ts';
 import { anyOf, isNever, never, not } from './logic.ts';
 import { rightsOf, type EdgeClause, type EdgeRule, type ReadRights } from './read-rights.ts';
 
@@ -18,7 +17,6 @@ const noEdgeRule: EdgeRule = { grants: null, denials: [] };
 export class RuleConditions {
   readonly subject: EntityId | null;
   readonly callers: MetCallers;
-  readonly isDeleting: boolean;
   readonly situation: Situation;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
@@ -28,21 +26,14 @@ export class RuleConditions {
   constructor(declarations: Declarations, situation: Situation) {
     this.subject = situation.subject;
     this.callers = situation.callers;
-    this.isDeleting = situation.isDeleting;
     this.#declarations = declarations;
     this.#rights = rightsOf(declarations);
     this.situation = situation;
   }
 
-  /** The rule as it holds now. */
-  inForce(rule: Rule): Rule {
-    return this.isDeleting ? duringDeletion(this.#declarations, rule) : rule;
-  }
-
-  /** The same for reading the associations of a type. */
+  /** The rule for reading the associations of a type. */
   edgeRuleOf(type: AssociationType): EdgeRule {
-    const { ofEdges, ofEdgesDuringDeletion } = this.#rights.listOf(type);
-    return (this.isDeleting ? ofEdgesDuringDeletion : ofEdges) ?? noEdgeRule;
+    return this.#rights.listOf(type).ofEdges ?? noEdgeRule;
   }
 
   /** Met by the entities of these types that the client may read. */
@@ -54,8 +45,7 @@ export class RuleConditions {
   }
 
   /** Met by the entities at which the rule gives the client its right. */
-  ofRule(rule: Rule): Conditions {
-    const { grants, denials } = this.inForce(rule);
+  ofRule({ grants, denials }: Rule): Conditions {
     const granted = grants === null ? [] : this.ofAny(grants);
     return denials.length === 0 ? granted : [...granted, ...not(this.ofAny(denials))];
   }

@@ -18,8 +18,8 @@ interface SplitRule {
 export const splitAtOwner = oncePer((rule: EdgeRule): SplitRule => {
   const [grants, denials] = [rule.grants ?? [], rule.denials];
   const atOwner = [
-    ...grants.map(({ from }) => ({ grants: [from], denials: [], isAdapted: true })),
-    ...denials.map(({ from }) => ({ grants: null, denials: [from], isAdapted: true })),
+    ...grants.map(({ from }) => ({ grants: [from], denials: [] })),
+    ...denials.map(({ from }) => ({ grants: null, denials: [from] })),
   ];
   const known = new Map<string, Rule>();
   const ofListed = (outcomes: readonly boolean[]): Rule => {
@@ -38,5 +38,5 @@ function leftToListed({ grants, denials }: EdgeRule, holds: readonly boolean[], 
   const granted = grants?.filter((_, position) => holds[position]).map(({ to }) => to);
   const denied = denials.filter((_, position) => !fails[position]).map(({ to }) => to);
   if (denied.some(isForAll)) return nobody;
-  return { grants: granted === undefined || granted.some(isForAll) ? null : granted, denials: denied, isAdapted: true };
+  return { grants: granted === undefined || granted.some(isForAll) ? null : granted, denials: denied };
 }

@@ -1,4 +1,5 @@
 import type { Declarations } from '../declarations.ts';
+import { deletionUnderWay } from '../deletion/under-way.ts';
 import { assert } from '../errors.ts';
 import { jsonEqual } from '../json.ts';
 import type { ReplayedGraph } from './replayed-graph.ts';
@@ -42,6 +43,7 @@ function checkKeys(graph: ReplayedGraph, declarations: Declarations): void {
     assert(!expected.has(`${entity.type} ${key}`), `two have the key ${key}`);
     expected.set(`${entity.type} ${key}`, entity.id);
   }
-  assert(expected.size === graph.keys.size, `${graph.keys.size} keys for ${expected.size} entities that have one`);
+  const count = graph.keys.size - Number(graph.keys.has(`${deletionUnderWay.type} ${deletionUnderWay.key}`));
+  assert(expected.size === count, `${count} keys for ${expected.size} entities that have one`);
   for (const [key, id] of expected) assert(graph.keys.get(key) === id, `the key ${key} does not lead to ${id}`);
 }

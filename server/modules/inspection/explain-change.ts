@@ -122,4 +122,4 @@ function* clausesOfAssociation(
   return clauses;
 }
 
-const alone = (clause: Clause) => ({ grants: [clause], denials: [], isAdapted: true });
+const alone = (clause: Clause) => ({ grants: [clause], denials: [] });

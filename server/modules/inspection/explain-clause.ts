@@ -40,16 +40,15 @@ export class ClauseExplainer {
     this.#scanned = new ScannedReader(reader, declarations);
   }
 
-  /** All clauses of a rule. The denial that a deletion adds is left out unless it holds. */
+  /** All clauses of a rule. */
   *ofRule(rule: Rule, entity: Entity): Waiting<ExplainedClause[]> {
-    const { grants, denials } = this.#conditions.inForce(rule);
+    const { grants, denials } = rule;
     const explained: ExplainedClause[] = [];
     for (const clause of [...(grants ?? rule.openedBy ?? []), ...denials]) {
       const holds = yield* waitFor(this.#scanned.meets(entity, this.#conditions.ofClause(clause)));
-      if (clause.isOfDeletion && !holds) continue;
       explained.push({
         isDenial: denials.includes(clause),
-        text: clause.isOfDeletion ? 'everybody, during a deletion' : clause.text,
+        text: clause.text,
         location: clause.location ?? null,
         holds,
         details: yield* this.#detailsOf(clause, entity),
@@ -76,7 +75,7 @@ export class ClauseExplainer {
     if (others.length > 0)
       details.push(verdict('the condition', yield* this.#meets(entity, others), yield* this.#facts(entity, others)));
     details.push(...(yield* this.#ofCaller(clause)));
-    const denials = yield* this.ofRule({ grants: null, denials: exceptions, isAdapted: true }, entity);
+    const denials = yield* this.ofRule({ grants: null, denials: exceptions }, entity);
     const refusing = denials.filter(({ holds }) => holds).flatMap(linesOf);
     return refusing.length === 0 ? details : [...details, 'an inherited rule refuses:', ...indented(refusing)];
   }
@@ -89,7 +88,6 @@ export class ClauseExplainer {
     ];
     const person = yield* this.person();
     if (person === null) return told('the client has no entity');
-    if (person.deletingKey !== null) return told('the person is being deleted');
     const ofEmail = caller.hasConfirmedEmail === null ? [] : [`hasConfirmedEmail is ${hasConfirmedEmail(person)}`];
     return told(...ofEmail, ...(yield* this.#facts(person, caller.where)));
   }
@@ -181,12 +179,11 @@ export class ClauseExplainer {
         return yield* this.#factsOfAssociation(entity, condition, path);
       case 'type':
         return [`${it} is ${this.nameOf(entity)}`];
-      case 'deleting':
-        return entity.deletingKey === null ? [] : [`${it} is being deleted`];
       case 'ids':
         if (!isAboutCaller(condition)) return [`${it} is ${this.nameOf(entity)}`];
         return yield* this.#ofCaller({ text: '', where: [], caller: condition.caller });
-      // Rules cannot state it.
+      // Rules cannot state these.
+      case 'deleting':
       case 'time':
         return [];
     }

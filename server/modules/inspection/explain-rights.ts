@@ -72,7 +72,6 @@ function* judgeChange(question: Question, right: 'update' | 'delete', read: Verd
   const { entity, declarations, authorizer } = question;
   const ruleOf = (rules: AccessRules): Rule => rules.types.get(entity.type)?.[right] ?? noRule;
   const verdict = yield* judge(question, ruleOf);
-  if (entity.deletingKey !== null) return { ...verdict, isAllowed: false, reason: 'The entity is being deleted.' };
   if (declarations.rules === undefined) return verdict;
   if (declarations.rules.subject !== null && (yield* waitFor(authorizer.subject())) === null)
     return { ...verdict, isAllowed: false, reason: 'A client without an entity may change nothing.' };

@@ -1,3 +1,4 @@
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
 import { type EntityId, idsPerEntryMax } from '#server/graph/identifiers.ts';
 import type { ClusterObservation, ClusterChecker } from './cluster-observation.ts';
@@ -16,7 +17,8 @@ export class IdsAreUnique implements ClusterChecker {
       for (const effect of payload.records.flatMap(({ effects }) => effects)) {
         if (effect.kind === 'entity-put' && effect.created) this.#create(effect.entity.id, index);
         if (effect.kind === 'key-removed') this.#owners.delete(`${effect.type} ${effect.key}`);
-        if (effect.kind !== 'key-put') continue;
+        // The key of the deletions belongs to no entity.
+        if (effect.kind !== 'key-put' || effect.type === deletionUnderWay.type) continue;
         const owner = this.#owners.get(`${effect.type} ${effect.key}`) ?? effect.id;
         this.#owners.set(`${effect.type} ${effect.key}`, effect.id);
         if (owner !== effect.id)

@@ -1,3 +1,4 @@
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import { schemaEntityType } from '#server/graph/stored-schema.ts';
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
 import type { ClusterObservation, ClusterChecker } from './cluster-observation.ts';
@@ -21,7 +22,7 @@ export class RejectedIsNotDone implements ClusterChecker {
       if (payload?.kind !== 'mutations') continue;
       for (const { key, hash } of payload.records) {
         // The leader's own commands, which no client sends.
-        if (hash === schemaEntityType) continue;
+        if (hash === schemaEntityType || key === `${deletionUnderWay.type}Ended:${index}`) continue;
         const copies = this.#of(key, hash);
         if (copies.underWay === 0 && !copies.mayBeDone)
           throw new Violation(this.property, `key ${key} is committed at ${index}, and every copy of it was rejected`);
