@@ -119,5 +119,11 @@ function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[
     return [plain.join(', '), ...others].filter(Boolean);
   };
   const granted = grants === null ? [byDefault] : grants.length === 0 ? ['nobody'] : grouped(grants);
-  return [...granted, ...grouped(denials).map((text) => `but not ${text}`)];
+  return [...granted, ...grouped(denials).map((text) => `but not ${text}`)].flatMap(wrapped);
+}
+
+/** Breaks a long rule between its words, after at most 60 characters. */
+function wrapped(text: string): readonly string[] {
+  const lines = text.match(/\S.{0,59}(?= |$)|\S+/g) ?? [];
+  return lines.map((line, nth) => (nth === 0 ? line : `  ${line}`));
 }
