@@ -43,6 +43,10 @@ export class ArchiveWriter {
   #queueBytes = 0;
   /** The last entry that is durable in the archive; 0: none. */
   #archivedIndex = 0;
+  /** The first entry after the last gap. */
+  #unbrokenFrom = 0;
+  /** The first entry of this node that has not expired. */
+  #keptFrom = 0;
   /** The segment that has this entry. It shows whether a folder is the same archive, whatever its path. */
   #written: { readonly file: string; readonly bytes: number; readonly begunMs: number } | null = null;
   /** False until the folder has been compared with the progress file. Entries that it may lack wait in the queue. */
@@ -60,9 +64,10 @@ export class ArchiveWriter {
     const writer = new ArchiveWriter(options);
     const lines = (await readFile(options.progressFile, 'utf8').catch(() => '')).trim().split('\n');
     // For stored data of 0.3.0: its file has only the first two lines.
-    const [target = '', index, file = keptFile, bytes = 0, begunMs = Infinity] = lines;
+    const [target = '', index, file = keptFile, bytes = 0, begunMs = Infinity, unbrokenFrom] = lines;
     if (basename(target) !== options.cluster) return writer;
     writer.#archivedIndex = Number(index) || 0;
+    writer.#unbrokenFrom = Number(unbrokenFrom) || 0;
     writer.#written = { file, bytes: Number(bytes), begunMs: Number(begunMs) };
     writer.#isChecked = false;
     await Promise.race([writer.flush(), pause(waitMsMax, undefined, { ref: false })]);
@@ -76,6 +81,11 @@ export class ArchiveWriter {
   /** For metrics. `gapMs`: when this process last found that entries are missing. */
   get stats() {
     return { writable: this.failure === null, archivedIndex: this.#archivedIndex, gapMs: this.#gapMs };
+  }
+
+  /** The newest entries that the segments of this node have without a gap. Both ends are included. */
+  get range() {
+    return { from: Math.max(this.#unbrokenFrom, this.#keptFrom), to: this.#archivedIndex };
   }
 
   /** What is wrong with the folder, without its path; null: nothing. */
@@ -118,12 +128,16 @@ export class ArchiveWriter {
   /** Includes the segments of removed nodes and of the cluster before a recovery, which nobody else would remove. */
   async #expire(): Promise<void> {
     if (Math.abs(Date.now() - this.#expiredMs) < expireEveryMs) return;
-    const { cluster, folder, keptMs } = this.#options;
+    const { cluster, folder, keptMs, node } = this.#options;
+    let keptFrom = this.#archivedIndex + 1;
     for (const [owner, segments] of Map.groupBy(await listSegments(folder), (segment) => segment.cluster)) {
       const stated = owner === cluster ? keptMs : await readFile(join(folder, owner, keptFile), 'utf8').catch(() => '');
       const beforeMs = Date.now() - segmentMsMax - (Number(stated) || Infinity);
-      for (const segment of segments) if (segment.begunMs < beforeMs) await rm(pathOf(segment), { force: true });
+      for (const segment of segments)
+        if (segment.begunMs < beforeMs) await rm(pathOf(segment), { force: true });
+        else if (owner === cluster && segment.node === node) keptFrom = Math.min(keptFrom, segment.firstIndex);
     }
+    this.#keptFrom = keptFrom;
     this.#expiredMs = Date.now();
   }
 
@@ -173,6 +187,8 @@ export class ArchiveWriter {
         this.#gapMs = Date.now();
         onGap({ from: this.#archivedIndex + 1, to: first.index - 1 });
       }
+      if (this.#archivedIndex === 0 || first.index > this.#archivedIndex + 1) this.#unbrokenFrom = first.index;
+      this.#keptFrom = Math.min(this.#keptFrom, first.index);
       this.#current = current;
       this.#written = written;
       this.#isLost = false;
@@ -180,7 +196,14 @@ export class ArchiveWriter {
       this.#queueBytes -= bytes;
       this.#archivedIndex = first.index + count - 1;
       this.#answeredMs = performance.now();
-      const lines = [join(folder, cluster), this.#archivedIndex, written.file, written.bytes, written.begunMs];
+      const lines = [
+        join(folder, cluster),
+        this.#archivedIndex,
+        written.file,
+        written.bytes,
+        written.begunMs,
+        this.#unbrokenFrom,
+      ];
       await writeFile(`${progressFile}.new`, `${lines.join('\n')}\n`);
       await rename(`${progressFile}.new`, progressFile);
     }

@@ -53,6 +53,19 @@ test('the gap of one node is reported, and closed by the segments of another', a
   expect(await read()).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
+test('the range begins after the last gap, also after a restart, and loses what expires', async () => {
+  const { open } = newArchive();
+  const first = await open('n1');
+  await commit(first, 1, 2);
+  expect(first.range).toEqual({ from: 1, to: 2 });
+  await commit(first, 5, 6);
+  const second = await open('n1');
+  expect(second.range).toEqual({ from: 5, to: 6 });
+  vi.setSystemTime(Date.now() + 4 * hourMs);
+  await commit(second, 7, 8);
+  expect(second.range).toEqual({ from: 7, to: 8 });
+});
+
 test('no changed byte goes unnoticed, and an unfinished write is not damage', async () => {
   const { open, read, paths } = newArchive();
   await commit(await open('n1'), 1, 2);

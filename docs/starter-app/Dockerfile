@@ -6,7 +6,7 @@ COPY package*.json *.tgz ./
 # The optional packages of Instaface are the decoder of pictures, and a second Node, which the image does not need.
 # The folders are for volumes, which take over their owner.
 RUN npm install --omit=dev --no-audit --no-fund && rm -rf node_modules/node-linux-* node_modules/.bin/node ~/.npm \
-  && install -d -o node -g node /data /pictures /nodes /nodes/n1 /nodes/n2 /nodes/n3
+  && install -d -o node -g node /data /pictures /archive /backups /nodes /nodes/n1 /nodes/n2 /nodes/n3
 # The same switches as in `npm start`.
 ENV INSTAFACE_ACCOUNTS=1 INSTAFACE_SOCIAL=0
 ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_READY_PORT=4200 INSTAFACE_PEER_HOST=0.0.0.0 \

@@ -1388,6 +1388,8 @@ export type Mutation = {
   readonly deleteUsers: Maybe<MatchesPayload>;
   /** Adds a user's like to a status. An existing like is not changed. */
   readonly likeStatus: Maybe<LikePayload>;
+  /** For operators: tells the nodes that a backup has just been made, as `instaface backup` does. They report its age from then on. */
+  readonly noteClusterBackup: Maybe<Scalars['Boolean']['output']>;
   /** Creates a status and the association to its author, in one commit. */
   readonly postStatus: Maybe<StatusPayload>;
   /** For operators: makes a learner a voter as soon as it has caught up with the log. */
@@ -1591,6 +1593,18 @@ export type MutationDeleteUsersArgs = {
  */
 export type MutationLikeStatusArgs = {
   input: LikeInput;
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
+export type MutationNoteClusterBackupArgs = {
+  cluster: Scalars['ID']['input'];
+  index: Scalars['LogIndex']['input'];
 };
 
 

@@ -94,6 +94,7 @@ export class InstafaceNode implements NodeService {
   /** This node's report about itself. */
   readonly report = (): NodeReport => this.#parts.report.build();
   readonly cacheStats = () => this.#parts.readView.cacheStats;
+  readonly backupState = () => this.#parts.backups.state();
   readonly cacheFill = () => this.#parts.readView.cacheFill;
   readonly databaseReport = (): DatabaseReport => this.#parts.database();
   readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
@@ -206,6 +207,11 @@ export class InstafaceNode implements NodeService {
     return collectFunctionLines(links, nodes, functionLines);
   }
 
+  async noteBackup(index: LogIndex): Promise<void> {
+    this.#parts.backups.note(index);
+    this.#parts.monitor.sendNow();
+  }
+
   clusterState(): ClusterState {
     const { addresses, clusterId: id } = this.#options;
     const publicUrlOf = (member: NodeId): string => addresses.of(member)?.publicUrl ?? '';
@@ -250,7 +256,7 @@ export class InstafaceNode implements NodeService {
     if (health.ready && !this.#hasBeenReady) this.#warmWait.onReady();
     this.#isWarming = health.warming === true;
     this.#hasBeenReady ||= health.ready;
-    return health;
+    return { ...health, backup: this.backupState() };
   }
 
   raftStatus(): ReturnType<NodeService['raftStatus']> {

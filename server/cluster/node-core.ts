@@ -16,7 +16,8 @@ import type { Tracing } from '#server/observability/tracing.ts';
 import type { Clock } from './clock.ts';
 import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
-import type { UsageReport } from './node-service.ts';
+import type { IndexRange, UsageReport } from './node-service.ts';
+import type { BackupNoteFile } from './telemetry/backup-watch.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
 import type { AppliedProgress } from './read-view/applied-progress.ts';
 import type { AppDigests } from './node-service.ts';
@@ -71,6 +72,10 @@ export interface InstafaceNodeOptions {
   readonly threadCount?: number | undefined;
   /** Absent: it is not measured. */
   readonly usage?: (() => UsageReport) | undefined;
+  /** Where the last backup is noted. Absent: only in memory. */
+  readonly backupNoteFile?: BackupNoteFile | undefined;
+  /** The newest entries that the archive has without a gap. Absent or null: there is no archive. */
+  readonly archived?: () => IndexRange | null;
   /** Null: nothing is traced. */
   readonly tracing: Tracing | null;
   /** This node's answer to a node that has an empty data folder and asks how to begin. */

@@ -26,6 +26,7 @@ import { EventRelay } from './telemetry/event-relay.ts';
 import { Monitor } from './telemetry/monitor.ts';
 import { OwnEvents } from './telemetry/own-events.ts';
 import { CommitStats, OwnReport } from './telemetry/own-report.ts';
+import { BackupWatch } from './telemetry/backup-watch.ts';
 import { TakeoverWatch } from './telemetry/takeover-watch.ts';
 
 /** What the parts are given by the node, beside its options. */
@@ -219,14 +220,23 @@ function buildDatabase(
 }
 
 function buildView(
-  { addresses, appDigests, clusterId, config, incarnation, usage, version }: InstafaceNodeOptions,
+  options: InstafaceNodeOptions,
   { isWarm, problems, raft }: NodeHooks,
   { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
+  const { addresses, appDigests, archived = () => null, clusterId, config, incarnation, usage, version } = options;
   const { self } = core;
   const { publicUrl } = config;
   const { electionTimeoutTicks, tickMs } = config.timings;
   const takeover = new TakeoverWatch({ ...core, raft });
+  const backups: BackupWatch = new BackupWatch({
+    clock: core.clock,
+    file: options.backupNoteFile,
+    reports: () => [
+      { id: self, firstIndex: raft.status().firstIndex, archived: archived() },
+      ...monitor.reachableReports(),
+    ],
+  });
   const report = new OwnReport({
     ...core,
     publicUrl,
@@ -239,6 +249,8 @@ function buildView(
     commits: () => commits.report(),
     usage: () => usage?.() ?? null,
     takeover: () => takeover.report,
+    backup: () => backups.last(),
+    archived,
     problems,
     isWarm,
   });
@@ -266,5 +278,5 @@ function buildView(
   };
   const operator = new Operator({ ...core, raft, membership, changed, isCold: (id) => monitor.isCold(id) });
   const joining = new JoiningAnswers({ raft, clusterId });
-  return { report, monitor, operator, joining, events, ownEvents, relay, takeover };
+  return { report, monitor, operator, joining, events, ownEvents, relay, takeover, backups };
 }

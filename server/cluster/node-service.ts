@@ -218,6 +218,31 @@ export interface NodeReport {
   readonly commits: CommitReport | null;
   readonly usage: UsageReport | null;
   readonly takeover: TakeoverReport | null;
+  /** The last backup that it knows of. For mixed nodes of 0.5.0: they send neither this nor `archived`. */
+  readonly backup?: BackupNote | null;
+  /** The newest entries that its archive has without a gap. Null: it keeps no archive. */
+  readonly archived?: IndexRange | null;
+}
+
+/** Both ends are included. */
+export interface IndexRange {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface BackupNote {
+  /** Counts the backups of a cluster, so that their order does not depend on clocks. */
+  readonly sequence: number;
+  /** The last commit in the backup. */
+  readonly index: number;
+  readonly atMs: number;
+}
+
+/** The last backup, and the nodes whose logs or archives have all commits after it. */
+export interface BackupState extends Pick<BackupNote, 'index'> {
+  readonly ageSeconds: number;
+  readonly logs: readonly string[];
+  readonly archives: readonly string[];
 }
 
 export interface UsageReport {
@@ -293,6 +318,8 @@ export interface NodeHealth {
   readonly code?: 'DATABASE_REFUSED';
   /** Problems that an operator should know of, although the node serves. */
   readonly degraded: readonly string[];
+  /** The last backup. Null: none is known. */
+  readonly backup?: BackupState | null;
 }
 
 export interface MutationStatusAnswer {
@@ -355,6 +382,8 @@ export interface NodeService {
    */
   setPlugged(node: NodeId, plugged: boolean): Promise<void>;
   setLink(from: NodeId, to: NodeId, connected: boolean): Promise<void>;
+  /** Notes that a backup up to this commit has just been made. */
+  noteBackup(index: LogIndex): Promise<void>;
   transferLeadership(to: NodeId): Promise<void>;
   /**
    * At the leader, one change at a time. Adding a voter waits until it has caught up. Rejects with NOT_FOUND, CONFLICT, BAD_INPUT,

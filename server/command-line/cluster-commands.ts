@@ -1,4 +1,6 @@
 import { connect, type AnyVariables } from '#server/client/client.ts';
+import type { GraphMark } from '#server/graph/store-port.ts';
+import { backupStateAt } from './backup-state.ts';
 import { statusQuery, type ClusterStatus, statusTable } from './status-table.ts';
 
 /** Operator commands are not retried: the operator sees the answer and decides. */
@@ -13,8 +15,8 @@ export interface ClusterTarget {
 const membersTimeoutMs = 45_000;
 
 export async function status({ urls, json }: ClusterTarget): Promise<string> {
-  const data = await ask(urls, statusQuery, {});
-  const cluster = data['cluster'] as ClusterStatus;
+  const [data, backup] = await Promise.all([ask(urls, statusQuery, {}), backupStateAt(urls)]);
+  const cluster = { ...(data['cluster'] as ClusterStatus), backup };
   // Only the table needs the links. They may still name a node that was removed.
   return json ? JSON.stringify({ ...cluster, links: undefined }) : statusTable(cluster, new Date());
 }
@@ -37,6 +39,12 @@ export function setLink(
 export function transfer(target: ClusterTarget, to: string): Promise<string> {
   const document = 'mutation Transfer($to: ID!) { transferLeadership(to: $to) { term leader { id } } }';
   return operate(target, document, { to }, `${to} leads`);
+}
+
+export async function noteBackup(urls: readonly string[], { cluster, index }: GraphMark): Promise<void> {
+  const document =
+    'mutation Backup($cluster: ID!, $index: LogIndex!) { noteClusterBackup(cluster: $cluster, index: $index) }';
+  await ask(urls, document, { cluster, index: String(index) });
 }
 
 export interface NewMember {

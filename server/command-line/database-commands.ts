@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { GraphError } from '#server/client/client.ts';
 import { readSettings } from '#server/config/config-source.ts';
+import { withReplayed } from '#server/node/archive/replay.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
 import { recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
@@ -111,25 +112,27 @@ interface ReplacingCommand extends DatabaseCommand {
 interface RestoreCommand extends ReplacingCommand {
   /** `-`: the standard input. */
   readonly file: string;
+  /** The folder of an archive, whose commits after the backup are restored too. */
+  readonly archive?: string;
   /** Whether `data` was named, and is not just the usual folder. */
   readonly isDataNamed?: boolean;
 }
 
 /** Returns null if it was not confirmed, and nothing was changed. */
 export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | null> {
-  const { file, urls, yes, ignoreSessions = false } = of;
+  const { archive, file, urls, yes, ignoreSessions = false } = of;
   const databaseUrl = databaseUrlFor(of);
   const { path, remove } = await asFile(file);
-  try {
-    const restored = await restore({
-      file: path,
+  const restoreFrom = (graph: string) =>
+    restore({
+      file: graph,
       databaseUrl,
       dataFolder: of.data,
       ignoresSessions: ignoreSessions,
       restorePictures: async () => {
         if (of.pictures === false) return;
         const store = pictureStoreFor(of, databaseUrl);
-        reportMissingPictures(await copyPictures(path, fromBackup(path, store), store.put.bind(store)));
+        reportMissingPictures(await copyPictures(graph, fromBackup(path, store), store.put.bind(store)));
       },
       confirm: async (plan) => {
         const { replaced } = plan;
@@ -142,6 +145,10 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
         return confirmByTyping('restore');
       },
     });
+  try {
+    const restored = await (archive === undefined
+      ? restoreFrom(path)
+      : withReplayed({ file: path, archive, until: { kind: 'end' } }, restoreFrom));
     if (restored !== null && of.isDataNamed === true) noteRestored(of);
     return restored;
   } finally {
@@ -261,7 +268,7 @@ async function refuseRunning(urls: readonly string[], cluster: string): Promise<
 }
 
 /** Those of the URLs at which a node of the cluster answers. `cluster` null: of any cluster. */
-async function nodesAt(urls: readonly string[], cluster: string | null): Promise<readonly string[]> {
+export async function nodesAt(urls: readonly string[], cluster: string | null): Promise<readonly string[]> {
   const clusters = await Promise.all(urls.map(async (url) => (await healthAt(url, healthMsMax))?.['cluster']));
   return urls.filter((_, nth) => (cluster === null ? clusters[nth] !== undefined : clusters[nth] === cluster));
 }

@@ -25,6 +25,7 @@ import { certificateMistakes } from '#server/cluster/telemetry/health.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { pictureChecks, type PictureCheck } from '#server/modules/pictures/picture-checks.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
+import { backupStateAt, describeBackup } from './backup-state.ts';
 
 const answerMsMax = 3_000;
 /** The `Date` header has a resolution of one second. */
@@ -49,7 +50,8 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
   }
   // Reading the schema blocks the thread, so it comes before the checks that measure time.
   const ofApp = checkApp(config);
-  const nodeRuns = await answersAs(config.nodeId, config.listen);
+  const ownUrl = localUrl(config.listen);
+  const nodeRuns = (await liveAt(ownUrl))?.node === config.nodeId;
   const others = [...config.peers].filter(([id]) => id !== config.nodeId);
   const otherUrls = [...config.publicUrls].filter(([id]) => id !== config.nodeId);
   const findings = await Promise.all([
@@ -59,6 +61,7 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
     checkDatabase(config.databaseUrl, config.timings.databaseTimeoutMs),
     checkEachServer(config.databaseUrl, config.timings.databaseTimeoutMs),
     checkDatabaseHolder(input, config),
+    checkBackup(nodeRuns ? [ownUrl] : otherUrls.map(([, url]) => url)),
     ofApp,
     ...others.map(([id, address]) => checkPeer(id, address, config)),
     ...otherUrls.map(([id, url]) => checkClock(id, url)),
@@ -111,11 +114,18 @@ async function checkPort(
   return problem('PORT', subject, remedies[code] ?? other);
 }
 
-/** Whether a node of that name answers on the client port, which means that this node is running. */
-async function answersAs(nodeId: string, { host, port }: PeerAddress): Promise<boolean> {
+/** The address at which this machine reaches a node that listens there. */
+function localUrl({ host, port }: PeerAddress): string {
   const loopback = host === '::' ? '::1' : '127.0.0.1';
-  const dialled = isWildcard(host) ? loopback : host;
-  return (await liveAt(`http://${writeAddress({ host: dialled, port })}`))?.node === nodeId;
+  return `http://${writeAddress({ host: isWildcard(host) ? loopback : host, port })}`;
+}
+
+/** Only running nodes know how far their logs reach, so there is no finding without one. */
+async function checkBackup(urls: readonly string[]): Promise<readonly Finding[]> {
+  const state = await backupStateAt(urls);
+  if (state === undefined) return [];
+  const { message, advice } = describeBackup(state);
+  return [{ level: advice === null ? 'ok' : 'warning', code: 'BACKUP', subject: 'last backup', message, advice }];
 }
 
 /** The time and the name in an answer of `/health/live`. Null: nothing answers there. */
@@ -444,6 +454,7 @@ export interface Finding {
     | 'DISK_SPACE'
     | 'DISK_SPEED'
     | 'DATABASE'
+    | 'BACKUP'
     | 'PICTURES'
     | 'PEER'
     | 'CLOCK';

@@ -12,7 +12,14 @@ import { clientSchemaText } from './check-command.ts';
 
 const starterFolder = join(programFolder, 'docs', 'starter-app');
 const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts', 'tsconfig.json'];
-const deploymentFiles = ['Dockerfile', 'docker-compose.yml', 'nginx.conf', '.dockerignore', '.gitignore'];
+const deploymentFiles = [
+  'Dockerfile',
+  'docker-compose.yml',
+  'defaults.env',
+  'nginx.conf',
+  '.dockerignore',
+  '.gitignore',
+];
 /** The script `test` that `npm init` writes. */
 const noTest = 'echo "Error: no test specified" && exit 1';
 

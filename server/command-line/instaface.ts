@@ -21,6 +21,7 @@ import {
   status,
   transfer,
 } from './cluster-commands.ts';
+import { backupNamed } from './backup-folder.ts';
 import { operateAt, withCluster, type ClusterFlags } from './cluster-access.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
@@ -113,7 +114,7 @@ withNodeOptions(
 withNodeOptions(
   program
     .command('doctor')
-    .description('check ports, disk, database, secret and clock for a node with these flags')
+    .description('check ports, disk, database, secret, clock and backup for a node with these flags')
     .option('--json', 'print one line of JSON', false),
 ).action(async ({ json, ...flags }: Record<string, string> & { json: boolean }) => {
   const { doctorCommand } = await import('./doctor.ts');
@@ -384,41 +385,39 @@ function addBackupCommands(): void {
   withDatabase(program.command('backup'))
     .argument('<file>', 'the file to write; - for standard output')
     .description('back up the database of a cluster into one file, while everything runs')
+    .option(
+      '--daily',
+      'keep running: write a backup without large pictures into this folder every day, and remove old ones',
+    )
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
     .addOption(pictureStoreOption())
     .option('--no-pictures', 'leave out the files of large pictures')
     .action(async (file: string, options) => {
-      const { backupCommand } = await import('./database-commands.ts');
-      const { isStandardOutput } = await import('#server/files/transfer/export-target.ts');
-      const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
+      const { backUpDaily, backUpOnce } = await import('./backup-command.ts');
       exitAtSignals();
-      const summary = await backupCommand({ ...options, file });
-      const { bytes, cluster, index, attention } = summary;
-      const missing =
-        attention === null
-          ? ''
-          : `Attention: changes that only the logs of the nodes hold may be missing: ${attention}\n`;
-      const text = `${file}: the graph of cluster ${cluster} up to commit ${index}, ${(bytes / 1_000_000).toFixed(1)} MB\n${missing}`;
-      output.write(options.json ? `${JSON.stringify(summary)}\n` : text);
+      await (options.daily ? backUpDaily : backUpOnce)({ ...options, file });
     });
   withArchive(withDatabase(program.command('restore')), 'replay the archive up to there, into a new cluster')
-    .argument('<file>', 'a file that `backup` wrote; - for standard input')
-    .description('replace the database of a stopped cluster, or an empty one, by a backup')
+    .argument('<file>', 'a file that `backup` wrote, or a folder of daily ones; - for standard input')
+    .description(
+      'replace the database of a stopped cluster, or an empty one, by a backup; --archive adds the later commits',
+    )
     .addOption(pictureStoreOption())
     .option('--no-pictures', 'leave out the files of large pictures')
     .option('--recover', 'then make a new cluster of it, as `recover` does', false)
     .option('--members <list>', 'with --recover or --until: the voters of the new cluster (default: n1,n2,n3)', idList)
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(ignoreSessionsOption())
-    .action(async (file: string, options, command: Command) => {
+    .action(async (named: string, options, command: Command) => {
+      const file = backupNamed(named);
       const { restoreClusterCommand, restoreCommand } = await import('./database-commands.ts');
       exitAtSignals();
       if (options.until !== undefined) {
         const { restoreUntilCommand } = await import('./archive-commands.ts');
         return print(await restoreUntilCommand({ ...options, file }));
       }
-      if (options.archive !== undefined || (options.members !== undefined && !options.recover))
-        throw new UsageError('--archive needs --until, and --members needs --until or --recover. Nothing was changed.');
+      if (options.members !== undefined && !options.recover)
+        throw new UsageError('--members needs --until or --recover. Nothing was changed.');
       const isDataNamed = command.getOptionValueSource('data') === 'cli';
       if (options.recover) return print(await restoreClusterCommand({ ...options, file, isDataNamed }));
       const plan = await restoreCommand({ ...options, file, isDataNamed });
@@ -446,7 +445,7 @@ function pictureStoreOption(): Option {
 function withArchive(command: Command, until: string): Command {
   return command
     .option('--until <time|commit>', until, logPoint)
-    .option('--archive <folder>', 'the archive of the nodes (default: INSTAFACE_ARCHIVE)');
+    .option('--archive <folder>', 'the archive of the nodes (default for commits and --until: INSTAFACE_ARCHIVE)');
 }
 
 function addArchiveCommands(): void {

@@ -94,3 +94,9 @@ test('a node is behind by what it has not acknowledged or applied, and not by th
   const applied = shown({ nodes, links, commitIndex: '9000' }).match(/(?<=follows +)[\d,]+( behind)?/g);
   expect(applied).toEqual(['8,000', '8,000', '8,000', '5,000 behind', '500 behind']);
 });
+
+test('a backup of more than 26 hours comes with advice', () => {
+  const backup = { index: 7, ageSeconds: 26 * 3_600, logs: ['n1'], archives: [] };
+  expect(shown({ backup })).toMatch(/^last backup: 26 h old, up to commit 7; only the log of n1 reaches back to it$/m);
+  expect(shown({ backup: { ...backup, ageSeconds: 27 * 3_600 } })).toContain('make a backup every day');
+});

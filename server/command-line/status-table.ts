@@ -1,7 +1,9 @@
 import type { CacheStats, Cluster, ClusterNode, Database } from '#schema/generated/server.ts';
 import { styleText } from 'node:util';
 import { asOfLeader, type ClusterIndexes } from '#server/client/as-of-leader.ts';
-import { textTable } from './text-table.ts';
+import type { BackupState } from '#server/cluster/node-service.ts';
+import { describeBackup } from './backup-state.ts';
+import { duration, textTable } from './text-table.ts';
 
 type PlainFields =
   | 'id'
@@ -28,6 +30,7 @@ interface NodeStatus extends Pick<ClusterNode, PlainFields> {
 export interface ClusterStatus
   extends Pick<Cluster, 'id' | 'term' | 'hasQuorum' | 'commits'>, ClusterIndexes<NodeStatus> {
   readonly database: Omit<Database, 'materializedIndex'> & { readonly materializedIndex: string };
+  readonly backup?: BackupState | null | undefined;
 }
 
 export const statusQuery = `{ cluster { id term leader { id } hasQuorum commitIndex
@@ -55,8 +58,15 @@ export function statusTable(reported: ClusterStatus, now: Date): string {
     }),
     '',
     footOf(cluster),
+    ...backupLines(cluster),
     ...problemsOf(cluster),
   ].join('\n');
+}
+
+function backupLines({ backup }: ClusterStatus): readonly string[] {
+  if (backup === undefined) return [];
+  const { message, advice } = describeBackup(backup);
+  return [advice === null ? `last backup: ${message}` : styleText('red', `last backup: ${message}: ${advice}`)];
 }
 
 function problemsOf({ nodes }: ClusterStatus): readonly string[] {
@@ -129,10 +139,3 @@ function secondsSince(time: string, now: Date): number {
 const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 const ms = (value: number): string => `${value.toFixed(1)} ms`;
 const grouped = (value: number): string => value.toLocaleString('en-GB');
-
-function duration(seconds: number): string {
-  if (seconds < 120) return `${seconds} s`;
-  if (seconds < 7_200) return `${Math.floor(seconds / 60)} min`;
-  if (seconds < 172_800) return `${Math.floor(seconds / 3_600)} h`;
-  return `${Math.floor(seconds / 86_400)} d`;
-}

@@ -66,6 +66,12 @@ export const limitSettings = {
     max: 64,
     about: 'nodes that share the memory and the cores of this machine; `up` sets it',
   },
+  cores: {
+    fallback: 0,
+    min: 0,
+    max: 4_096,
+    about: 'cores that a node plans with, for threads; 0: its share of the machine, or the quota of its container',
+  },
   memoryBytes: {
     fallback: 0,
     min: 0,

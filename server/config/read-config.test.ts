@@ -196,6 +196,12 @@ describe('a configuration', () => {
     expect(read({}, { ...env, INSTAFACE_MEMORY_BYTES: '2 GiB' }).limits.cacheBytesMax).toBe(2 ** 28);
   });
 
+  it('plans threads for the cores that are set', () => {
+    const env = { INSTAFACE_NODES_PER_MACHINE: '3', INSTAFACE_MEMORY_BYTES: '64 GiB' };
+    expect(read({}, { ...env, INSTAFACE_CORES: '4' }).limits.gatewayThreads).toBeGreaterThan(0);
+    expect(read({}, { ...env, INSTAFACE_CORES: '3' }).limits.gatewayThreads).toBe(0);
+  });
+
   it('reads sizes with their units', () => {
     const { limits } = read({}, { INSTAFACE_CACHE_BYTES_MAX: '256 MiB', INSTAFACE_RETAINED_BYTES: '1048576' });
     expect(limits.cacheBytesMax).toBe(268_435_456);

@@ -205,7 +205,7 @@ function readLimits(source: ConfigSource, { isOpen }: { readonly isOpen: boolean
   const given = { cacheBytesMax: ifSet('cacheBytesMax'), gatewayThreads: ifSet('gatewayThreads') };
   return {
     ...limits,
-    ...planMemory({ cores, memoryBytes: limits.memoryBytes }, given),
+    ...planMemory({ cores: limits.cores || cores, memoryBytes: limits.memoryBytes }, given),
     ...(isOpen || source.number('operationsPerSecondMax') !== null ? {} : { operationsPerSecondMax: 0 }),
   };
 }

@@ -18,6 +18,7 @@ import { directiveOf, locationOf, isEntityType } from './type-nodes.ts';
 
 const engineFolder = join(programFolder, 'schema');
 const laterEngineFiles: ReadonlySet<string> = new Set([
+  'cluster-backup.graphql',
   'cluster-details.graphql',
   'declared.graphql',
   'purge.graphql',

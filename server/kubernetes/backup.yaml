@@ -1,5 +1,5 @@
 # Backs up the database every night, beside the running nodes, into a volume of its own. Copy the files from there to another place: this
-# volume is lost with the storage of the cluster. If the cluster uses tokens, put one of role `read` into the Secret `instaface` as `backup-token`.
+# volume is lost with the storage of the cluster. If the cluster uses tokens, put one of role `operate` into the Secret `instaface` as `backup-token`.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -35,6 +35,7 @@ import type { Metrics, MetricSources } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
 import { archiveWarning, openArchive, withArchiving } from './archive/node-archive.ts';
+import { backupNoteFile } from './backup-note-file.ts';
 import { addressOf } from './node-address.ts';
 import { diskOf, meteredStore, usageMeter } from './node-metrics.ts';
 import { openNodeStorage } from './node-storage.ts';
@@ -208,16 +209,9 @@ interface Parts {
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
   const { options, links, addresses, clusterId, initial, bootstrapper } = parts;
-  const { declarations, log, metrics, tracing, version, ended, wrapStore, peerTls } = options;
+  const { declarations, log, metrics, tracing, version, ended, peerTls } = options;
   const modules = modulesOf(config.schema);
-  const opened = openStore(config.databaseUrl, {
-    timeoutMs: config.timings.databaseTimeoutMs,
-    log,
-    indexes: indexedProperties(declarations),
-    searched: searchedTypes(declarations),
-  });
-  const wrapped = wrapStore?.(opened) ?? opened;
-  const store = metrics === null ? wrapped : meteredStore(wrapped, metrics.database);
+  const store = storeOf(config, options);
   const cache = new GraphCache({
     bytesMax: cacheParts(config.limits.cacheBytesMax).values,
     horizon: initial.mark.index,
@@ -245,6 +239,8 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     tracing,
     usage: metrics === null ? undefined : usageMeter(metrics, config.dataFolder),
     bootstrapResponse: () => bootstrapper.answer(),
+    backupNoteFile: options.alone?.inMemory ? undefined : backupNoteFile(config.dataFolder, clusterId, log),
+    archived: () => parts.archive?.range ?? null,
     warnings: () =>
       [
         certificateWarning(peerTls?.() ?? config.peerTls),
@@ -274,6 +270,17 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   return { service, clusterId, links, close: () => (closing ??= close()) };
 }
 
+function storeOf(config: Config, { declarations, log, metrics, wrapStore }: BuildNodeOptions): GraphStore {
+  const opened = openStore(config.databaseUrl, {
+    timeoutMs: config.timings.databaseTimeoutMs,
+    log,
+    indexes: indexedProperties(declarations),
+    searched: searchedTypes(declarations),
+  });
+  const wrapped = wrapStore?.(opened) ?? opened;
+  return metrics === null ? wrapped : meteredStore(wrapped, metrics.database);
+}
+
 function statsOf(service: InstafaceNode, config: Config, { archive, links, options }: Parts): MetricSources {
   return {
     cache: service.cacheStats,
@@ -290,6 +297,10 @@ function statsOf(service: InstafaceNode, config: Config, { archive, links, optio
     certificate: () => ({ endMs: certificateEndMs(options.peerTls?.() ?? config.peerTls) }),
     disk: () => diskOf(config.dataFolder),
     archive: () => archive?.stats ?? null,
+    backup: () => {
+      const { ageSeconds = null, logs = [], archives = [] } = service.backupState() ?? {};
+      return { ageSeconds, isReached: logs.length + archives.length > 0 };
+    },
     database: () => ({ ...service.databaseReport(), available: service.report().database?.available ?? null }),
   };
 }

@@ -45,6 +45,7 @@ const quiet: MetricSources = {
   certificate: () => ({ endMs: null }),
   disk: () => null,
   archive: () => null,
+  backup: () => ({ ageSeconds: null, isReached: false }),
 };
 
 describe('metrics', () => {

@@ -300,6 +300,14 @@ const ofArchive = {
   gapMs: ['instaface_archive_last_gap_seconds', 'Unix time at which this node last found a gap in its archive', 1_000],
 } as const satisfies MetricTable;
 
+const ofBackup = {
+  ageSeconds: ['instaface_backup_age_seconds', 'Age of the last backup of the cluster; absent if none is known'],
+  isReached: [
+    'instaface_backup_reached',
+    '1 while the log or the archive of some node reaches back to the last backup',
+  ],
+} as const satisfies MetricTable;
+
 const ofPictures = {
   decoder: ['instaface_picture_decoder_available', '1 while this node can decode pictures; absent if the app has none'],
   store: ['instaface_picture_store_writable', '1 while this node can store large pictures; absent if it need not'],
@@ -327,6 +335,7 @@ export interface MetricSources {
   readonly certificate: () => StatsOf<typeof ofCertificate, number | null>;
   /** Null: the node keeps nothing on a disk. */
   readonly disk: () => DiskStats | null;
+  readonly backup: () => StatsOf<typeof ofBackup, number | boolean | null>;
   /** Null: the node keeps no archive. */
   readonly archive: () => StatsOf<typeof ofArchive, number | boolean | null> | null;
 }
@@ -341,6 +350,7 @@ function exposeSources(registry: Registry, sources: MetricSources): void {
   exposeStats(registry, ofCertificate, sources.certificate);
   exposeStats(registry, ofDisk, sources.disk);
   exposeStats(registry, ofArchive, sources.archive);
+  exposeStats(registry, ofBackup, sources.backup);
   exposeLinks(registry, sources.links);
 }
 

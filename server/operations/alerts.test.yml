@@ -162,6 +162,20 @@ tests:
             exp_annotations:
               summary: n1 uses 95% of its memory.
               action: It is ended at its limit. Give it more memory, or smaller caches (docs/scaling.md).
+  - name: a backup is reported when it is old, and when nothing reaches back to it
+    interval: 1m
+    input_series:
+      - { series: 'instaface_backup_age_seconds{cluster="c", node="n1"}', values: '90000x20 95000x20 60x40' }
+      - { series: 'instaface_backup_reached{cluster="c", node="n1"}', values: '1x50 0x30' }
+      - { series: 'instaface_backup_reached{cluster="c", node="n2"}', values: '0x80' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 40m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceBackupOld"}' }]
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 75m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceBackupOutOfReach"}' }]
   - name: an archive that cannot be written is reported, and then its gap for an hour
     interval: 1m
     input_series:

@@ -73,6 +73,20 @@ groups:
         annotations:
           summary: '{{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory.'
           action: It is ended at its limit. Give it more memory, or smaller caches (docs/scaling.md).
+      - alert: InstafaceBackupOld
+        expr: min by (cluster) (instaface_backup_age_seconds) > 26 * 3600
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last backup of cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} old.'
+          action: Read the log of the daily backup. It needs the token of an operator to tell the nodes (docs/backups.md).
+      - alert: InstafaceBackupOutOfReach
+        expr: max by (cluster) (instaface_backup_reached) == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Cluster {{ $labels.cluster }} has no backup to which a log or an archive reaches back. Mutations may be lost with its database.'
+          action: Make a backup, and keep an archive (docs/backups.md).
       - alert: InstafaceArchiveFails
         expr: instaface_archive_writable == 0
         for: 1m

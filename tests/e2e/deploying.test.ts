@@ -30,7 +30,17 @@ const visitEveryMs = 100;
 const name = `instaface-deploying-${process.pid}`;
 const password = 'correct horse battery';
 const nextPassword = 'a second password';
+/** A value that only means the same everywhere if quotes do. */
+const webhookSecret = 'an $example # secret';
+/** The limits of the containers. They leave 224 MiB of the manual's server to its system. */
+const memoryMiB = { n1: 400, n2: 400, n3: 400, mysql: 400, 'daily-backup': 160, proxy: 64 };
 const proxy = 'https://graph.example.org:8443';
+const mysql = 'docker compose exec -T -e MYSQL_PWD=$(cat secrets/database-password) mysql mysql -u instaface';
+const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
+const emptyMachines =
+  'for n in 1 2 3; do docker compose --file secrets/n$n/compose.yml down --volumes --timeout 0; done';
+/** More than the logs of the three machines keep. */
+const noteCount = 40;
 const urlAt = (port = 0): string => `http://127.0.0.1:${port}`;
 const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
   codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
@@ -39,7 +49,7 @@ const [up = '', status = '', doctor = ''] = blocks({ chapter: 'One machine', lan
 const [build = '', replace = ''] = blocks({ chapter: 'Change the app', language: 'sh' });
 const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
 const [back = ''] = blocks({ chapter: 'Go back to the last image', language: 'sh' });
-const [backUp = '', restore = ''] = blocks({ chapter: 'Back up and restore', language: 'sh' });
+const [restoreDatabase = '', backUp = '', restore = ''] = blocks({ chapter: 'Back up and restore', language: 'sh' });
 const [bucket = ''] = blocks({ chapter: 'Three machines', language: 'text' });
 const [
   folders = '',
@@ -47,6 +57,7 @@ const [
   first = '',
   again = '',
   allBack = '',
+  remoteRestoreDatabase = '',
   remoteBackUp = '',
   restoreScript = '',
   remoteRestore = '',
@@ -75,10 +86,23 @@ describeWithService('deploying an app', services, (s3: S3Program) => {
 type App = Awaited<ReturnType<typeof newApp>>;
 
 async function onOneMachine(app: App): Promise<void> {
-  const { ports, run, site } = app;
+  const { folder, ports, run, site } = app;
   await ensureNginxImage(/nginx:\S+/.exec(await run('docker compose config --images'))?.[0] ?? '');
-  await run('echo WEBHOOK_SECRET=example >> secrets/app.env');
+  appendFileSync(join(folder, 'secrets/app.env'), `WEBHOOK_SECRET='${webhookSecret}'\nINSTAFACE_NODES_PER_MACHINE=4\n`);
+  appendFileSync(
+    join(folder, 'instaface.graphql'),
+    'type Essay @entity { text: String! @constraint(maxLength: 260000) }',
+  );
+  // A container that exceeds its limit must stay down, so that the test fails.
+  const limits = Object.entries(memoryMiB).map(([service, size]) => [
+    service,
+    { mem_limit: `${size}m`, restart: 'no' },
+  ]);
+  writeFileSync(join(folder, 'docker-compose.override.yml'), JSON.stringify({ services: Object.fromEntries(limits) }));
   await run(up);
+  expect(await run('docker compose exec -T n1 printenv INSTAFACE_NODES_PER_MACHINE INSTAFACE_SITE_URL')).toBe(
+    `4\n${site}\n`,
+  );
   expect((await run(doctor)).match(/\bworks$/gm), 'the decoder and the store').toHaveLength(2);
   await run('docker compose exec -T n1 test ! -e secrets && git init --quiet && git check-ignore secrets/app.env');
   const ada = await signUp([site]);
@@ -88,6 +112,8 @@ async function onOneMachine(app: App): Promise<void> {
     `mutation { createPhoto(input: { picture: "${picture}", caption: "", author: "${me.id}" }) { photo { id } } }`,
   );
   expect(await statusOf(`${site}/${picture}`)).toMatch(/^40[34] /);
+
+  await loseDatabase(app);
 
   const stopVisits = keepVisiting(site, await photoAddress(ada));
   await changeAndGoBack(app, ada);
@@ -108,7 +134,48 @@ async function onOneMachine(app: App): Promise<void> {
   });
   expect(await statusOf(`${site}/${await photoAddress(restored)}`)).toBe(200);
   await servePagesWithTls(app);
-  await run('docker compose rm --stop --force proxy n1 n2 n3');
+  await run('docker compose rm --stop --force proxy n1 n2 n3 daily-backup');
+}
+
+/** Writes 45 MB, which is more than the logs keep, and deletes the volume of the database under the running nodes. */
+async function loseDatabase({ run, site }: App): Promise<void> {
+  const token = (await run('cut -d " " -f 2 secrets/tokens')).trim();
+  const operator = connect([site], { token, patienceMs: stepMsMax });
+  const essayText = (nth: number): string => `${nth} `.padEnd(250_000, 'word ');
+  const ids: string[] = [];
+  while (ids.length < 180) {
+    const { createEssay } = await operator.mutate<{ createEssay: { essay: { id: string } } }>(
+      'mutation ($text: String!) { createEssay(input: { text: $text }) { essay { id } } }',
+      { text: essayText(ids.length) },
+    );
+    ids.push(createEssay.essay.id);
+  }
+  await untilOnlyArchived(site);
+  await run('docker compose kill mysql && docker compose rm --force mysql && docker volume rm my-app_mysql');
+  await run(restoreDatabase);
+  for (const [nth, id] of ids.entries()) {
+    const { node } = await operator.query<{ node: { text: string } | null }>(
+      'query ($id: ID!) { node(id: $id) { ... on Essay { text } } }',
+      { id },
+    );
+    expect(node?.text === essayText(nth), `essay ${nth}`).toBe(true);
+  }
+  expect(await run(doctor)).toMatch(/^ok +backup .* the archive of/m);
+}
+
+async function untilOnlyArchived(url = ''): Promise<void> {
+  await expect
+    .poll(() => healthAt(url), { timeout: stepMsMax, interval: 250 })
+    .toMatchObject({ backup: { logs: [], archives: ['n1', 'n2', 'n3'] } });
+}
+
+async function loseRemoteDatabase({ run }: App, urls: readonly string[], ada: Client): Promise<void> {
+  const backUps = 'for n in 1 2 3; do docker logs my-app-n$n-daily-backup-1 | grep "up to commit"; done';
+  await waitFor('a backup on each machine', () => run(backUps), stepMsMax);
+  for (let nth = 0; nth < noteCount; nth++) await ada.mutate('mutation { addNote(text: "kept") { id } }');
+  await untilOnlyArchived(urls[0]);
+  await run(`${mysql} -e 'drop database instaface'\n${ssh}${remoteRestoreDatabase}`);
+  await areReady(urls, []);
 }
 
 /** The manual gives these changes in sentences. */
@@ -148,7 +215,7 @@ async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promis
   expect(await run(status + build)).toMatch(/^(mysql|mariadb): written[^]*It fits everything that is stored/m);
   // The nodes start, and later stop, with threads that share the ready port, as on a larger machine.
   await run('cp secrets/app.env .. && echo INSTAFACE_GATEWAY_THREADS=2 >> secrets/app.env');
-  await run(replace.replace('n1 n2 n3', 'n1'));
+  await run(replace.replace('n1 n2 n3 daily-backup', 'n1'));
   await areReady(urls, [warning.trim(), 'the functions of n1 differ from those of n2, n3']);
   await expect.poll(() => run(status), { timeout: stepMsMax }).toContain(warning.trim());
   await run(replace.replace('n1 n2 n3', 'n2 n3'));
@@ -168,7 +235,7 @@ function keepVisiting(site: string, picture: string): () => Promise<readonly str
   onTestFinished(() => ending.abort());
   const pay = () => {
     const body = JSON.stringify({ event: randomUUID(), handle: 'ada' });
-    const signature = createHmac('sha256', 'example').update(body).digest('hex');
+    const signature = createHmac('sha256', webhookSecret).update(body).digest('hex');
     return statusOf(`${site}/api/paid`, { method: 'POST', body, headers: { signature } });
   };
   const visits = Object.entries({ webhook: pay, picture: () => statusOf(`${site}/${picture}`) }).map(
@@ -203,7 +270,6 @@ async function photoAddress(client: Client): Promise<string> {
 async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   const { folder, local, ports, run } = app;
   const urls = [1, 2, 3].map((last) => `http://127.0.0.${last}:${ports[0]}`);
-  const mysql = 'docker compose exec -T -e MYSQL_PWD=$(cat secrets/database-password) mysql mysql -u instaface';
   await run(`${mysql} -e 'drop database instaface'`);
   const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}';
   const database = (await run(`docker inspect --format '${format}' $(docker compose ps --quiet mysql)`)).trim();
@@ -216,7 +282,6 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   );
   // This server has signed its own certificate.
   await run(folders.replace('db.example.org', database).replace('tls=on', 'tls=unverified'));
-  const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
   // The engine has the image already.
   for (const [path, text] of Object.entries({ 'deploy.sh': script, 'restore.sh': restoreScript }))
     writeFileSync(join(folder, path), ssh + local(text).replace(/.*docker load\n/, ''));
@@ -229,10 +294,13 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   const mail = 'export async function sendAccountLink({ link }) { console.log(link); }';
   appendFileSync(join(folder, 'instaface.functions.mts'), mail);
   const visitProvider = await addProvider(app);
+  await run('echo INSTAFACE_RETAINED_ENTRIES=16 >> secrets/app.env');
   await run(first);
+  expect(await run('docker exec my-app-n1 printenv WEBHOOK_SECRET')).toBe(`${webhookSecret}\n`);
   await areReady(urls, []);
   const ada = await signUp(urls);
   await resetPassword(ada, app);
+  await loseRemoteDatabase(app, urls, ada);
   const picture = await ada.sendPicture(await photo('large'));
   for (const url of urls) await expect.poll(() => statusOf(`${url}/${picture}`), { timeout: stepMsMax }).toBe(200);
   await ada.mutate(`mutation { addOpenId(${await visitProvider(ada, nextPassword)}) }`);
@@ -248,15 +316,15 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   const answer = await visitProvider(connect(urls.slice(2), { patienceMs: stepMsMax }));
   await ada.signInWith(`mutation { signInWithOpenId(${answer}) { ${sessionFields} } }`);
   expect(await ada.query('{ me { city notes { totalCount } } }')).toEqual({
-    me: { city: null, notes: { totalCount: 1 } },
+    me: { city: null, notes: { totalCount: noteCount + 1 } },
   });
-  expect(await run(`${status}${ssh}{ ${remoteBackUp} } 2>&1`)).toMatch(/the graph of cluster .* MB\n$/);
+  expect(await run(`${ssh}{ ${remoteBackUp} } 2>&1`)).toMatch(/the graph of cluster .* MB\n$/);
   await run(allBack);
   await areReady(urls, []);
   await expect(ada.query('{ me { city } }')).rejects.toThrow('Cannot query field');
 
   await expect(run(remoteRestore)).rejects.toThrow('n1 still has its volume');
-  await run('docker rm --force my-app-n{1,2,3} && docker volume rm my-app-n{1,2,3} && rm -r ../10.0.0.{1,2,3}');
+  await run(`${emptyMachines}; rm -r ../10.0.0.{1,2,3}`);
   await run(`${mysql} -e 'drop database instaface'`);
   // Nothing is stored under this prefix of the bucket.
   await run("sed -i '/^INSTAFACE_PICTURE_STORE=/s/?/-new?/' secrets/app.env");
@@ -264,7 +332,9 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   await areReady(urls, []);
   const restored = connect(urls, { patienceMs: stepMsMax });
   await restored.signIn('ada', nextPassword);
-  expect(await restored.query('{ me { notes { totalCount } } }')).toEqual({ me: { notes: { totalCount: 1 } } });
+  expect(await restored.query('{ me { notes { totalCount } } }')).toEqual({
+    me: { notes: { totalCount: noteCount + 1 } },
+  });
   expect(await statusOf(`${urls[2]}/${picture}`)).toBe(200);
 }
 
@@ -304,7 +374,7 @@ async function newApp() {
     return stdout;
   };
   onTestFinished(async () => {
-    await run(`set +e; docker rm --force my-app-n{1,2,3}; docker volume rm my-app-n{1,2,3}
+    await run(`set +e; ${emptyMachines}
       docker compose down --volumes --timeout 0; docker image rm my-app{,:deployed,:previous} my-app-node{,:previous}; true`);
   }, stepMsMax);
   return { folder, local, ports, run, site: urlAt(proxyPort) };

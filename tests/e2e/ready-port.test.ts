@@ -67,6 +67,25 @@ describeWithService('the ready port behind nginx', findNginx(), (nginx: NginxPro
     expect([await mutate(proxy.url), received]).toEqual([502, 1]);
   });
 
+  test.each(['application/json', 'application/graphql-response+json'])(
+    'a long answer in %s is compressed',
+    async (accept) => {
+      const { url } = await serve();
+      const response = await fetch(`${url}/graphql?query={__schema{types{name}}}`, { headers: { accept } });
+      expect(response.headers.get('content-encoding')).toBe('gzip');
+      expect(await response.text()).toContain('PageInfo');
+    },
+  );
+
+  test('the logs keep no signature, even if no node answers', async () => {
+    const [port] = await freePorts(1);
+    const proxy = await startProxy(nginx, { nodes: [`http://127.0.0.1:${port}`], tls: false });
+    onTestFinished(proxy.stop);
+    await fetch(`${proxy.url}/pictures/private?signature=secret`);
+    await expect.poll(proxy.logs, patiently).toContain('/pictures/private" 502');
+    expect(proxy.logs()).not.toContain('secret');
+  });
+
   test('a node does not start if its ready port is taken', async () => {
     const { port: readyPort, log } = await startNode();
     const options = { config: { ...gatewayConfig, readyPort }, log, node: 'n2', waiting: () => ({ reason: '' }) };

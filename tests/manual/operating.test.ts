@@ -154,6 +154,19 @@ describePage('docs/backups.md', (page) => {
     expect(await machine.data(people, {}, signIn)).toEqual(before);
   });
 
+  test('a lost database comes back from the daily backup and the archive', async () => {
+    const machine = await newMachine();
+    await machine.run('mkdir archive');
+    Object.assign(machine.env, { INSTAFACE_ARCHIVE: 'archive', INSTAFACE_RETAINED_ENTRIES: '0' });
+    const first = await machine.up();
+    await machine.start(page.take('--daily')).prints(/up to commit/);
+    for (const handle of ['ada', 'bob']) await machine.create('User', { handle, name: handle });
+    await first.stop();
+    await machine.run(`rm .instaface/graph.db && ${page.take('restore backups')}`);
+    await machine.up();
+    expect(await machine.data(handles)).toEqual(people('bob', 'ada'));
+  });
+
   test('makes another cluster of a backup, while the original runs', async () => {
     const machine = await newMachine();
     await machine.up();

@@ -221,7 +221,7 @@ export class Materializer {
     if (mark.index + 1 < firstIndex)
       return (
         `the database contains the log up to ${mark.index}, but the log of this node begins at ${firstIndex}: restore a newer backup of the ` +
-        `database. If there is none: ${recoverSteps}`
+        `database, or add --archive to the restore. If there is neither: ${recoverSteps}`
       );
     if (mark.index > commitIndex)
       return `the database contains the log up to ${mark.index}, but this cluster has committed only ${commitIndex}: ${otherHistory}`;

@@ -82,6 +82,7 @@ export class ReadViewFeed implements RaftNodeEvents {
             })
           : links.request(to, channel, payload, { timeoutMs }),
       setPlugged: operator(service.setPlugged.bind(service)),
+      noteBackup: operator(service.noteBackup.bind(service)),
       setLink: operator(service.setLink.bind(service)),
       transferLeadership: operator(service.transferLeadership.bind(service)),
       changeMembers: operator(service.changeMembers.bind(service)),

@@ -14,7 +14,7 @@ import type { WarmUpProgress } from './warm-up.ts';
 
 type OperatorCalls = Pick<
   NodeService,
-  'setPlugged' | 'setLink' | 'transferLeadership' | 'changeMembers' | 'functionLog'
+  'setPlugged' | 'setLink' | 'transferLeadership' | 'changeMembers' | 'functionLog' | 'noteBackup'
 >;
 
 /** What a member does for a read view in another thread. Arguments and results are copied on their way. */
@@ -213,6 +213,7 @@ class RemoteMember {
       freeCacheBytes: readView.freeCacheBytes,
       isComputed: readView.isComputed,
       setPlugged: (...node) => member.setPlugged(...node),
+      noteBackup: (index) => member.noteBackup(index),
       setLink: (...link) => member.setLink(...link),
       transferLeadership: (to) => member.transferLeadership(to),
       changeMembers: (change) => member.changeMembers(change),

@@ -11,8 +11,10 @@ import type { Clock } from '../clock.ts';
 import type { EntryBytes } from '../read-view/applier.ts';
 import type { FetchCost } from '../read-view/fills.ts';
 import type {
+  BackupNote,
   CommitReport,
   DatabaseReport,
+  IndexRange,
   LogEntryReport,
   NodeReport,
   TakeoverReport,
@@ -31,6 +33,8 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly commits: () => CommitReport;
   readonly usage: () => UsageReport | null;
   readonly takeover: () => TakeoverReport | null;
+  readonly backup: () => BackupNote | null;
+  readonly archived: () => IndexRange | null;
   readonly problems: () => readonly string[];
   readonly isWarm: () => boolean;
 }
@@ -95,6 +99,8 @@ export class OwnReport {
       commits: isLeader ? commits() : null,
       usage: this.#options.usage(),
       takeover: this.#options.takeover(),
+      backup: this.#options.backup(),
+      archived: this.#options.archived(),
     };
   }
 

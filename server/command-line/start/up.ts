@@ -101,10 +101,12 @@ function isWatchUsual({ databaseUrl }: UpCommand): boolean {
 
 /** The nodes share this machine. What is set for all nodes counts. */
 function shareOfEach(nodes: number): Readonly<Record<string, string>> {
-  // They also share the memory limit of this container.
+  // They also share the limits of this container.
+  const cores = Math.max(1, Math.floor(machineShare().cores / nodes));
   const memoryBytes = Math.floor(machineShare().memoryBytes / nodes);
   return {
     INSTAFACE_NODES_PER_MACHINE: process.env['INSTAFACE_NODES_PER_MACHINE'] ?? String(nodes),
+    INSTAFACE_CORES: process.env['INSTAFACE_CORES'] ?? String(cores),
     INSTAFACE_MEMORY_BYTES: process.env['INSTAFACE_MEMORY_BYTES'] ?? String(memoryBytes),
   };
 }

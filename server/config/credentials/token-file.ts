@@ -25,6 +25,18 @@ export function readTokens(source: ConfigSource): Pick<Config, 'tokenRoles' | 't
   };
 }
 
+/** The first token of an operator in the file of tokens, if this process can read one. */
+export function readOperatorToken(source: ConfigSource): string | null {
+  const file = source.text('tokenFile');
+  const text = (file && source.fileText(file, { isAscii: true })) ?? '';
+  for (const found of text
+    .split(/[\r\n]/)
+    .flatMap(formsOf)
+    .map(tokenIn))
+    if (typeof found === 'object' && found.role === 'operate') return found.token;
+  return null;
+}
+
 /**
  * Reads the file of tokens. It has a line `role token` or `role token name` for each token; `#` begins a comment. Only digests are kept. A
  * client with a name keeps its idempotency keys when its token is replaced. `tokenRoles` is null without a file.

@@ -5,6 +5,7 @@
 import type {
   ClusterNodeLogArgs,
   MutationAddNodeArgs,
+  MutationNoteClusterBackupArgs,
   MutationPromoteNodeArgs,
   MutationRemoveNodeArgs,
   MutationSetLinkArgs,
@@ -60,6 +61,14 @@ export const clusterResolvers: ResolverMap = {
     ),
     removeNode: clusterMutation((service, { id }: MutationRemoveNodeArgs) =>
       service.changeMembers({ kind: 'remove', id: id as NodeId }),
+    ),
+    noteClusterBackup: withTraits(forOperators, (_, { cluster, index }: MutationNoteClusterBackupArgs, context, info) =>
+      context.once(info, async () => {
+        const { id } = context.service.clusterState();
+        if (cluster !== id) throw new GraphError('CONFLICT', `the backup is not of this cluster, which is ${id}`);
+        await context.service.noteBackup(index as LogIndex);
+        return true;
+      }),
     ),
   },
   Subscription: {

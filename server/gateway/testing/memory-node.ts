@@ -190,6 +190,7 @@ export class MemoryNode implements NodeService {
     throw new GraphError('NOT_FOUND', `there is no link from ${from} to ${to}`);
   }
 
+  readonly noteBackup: NodeService['noteBackup'] = async () => undefined;
   readonly functionLog: NodeService['functionLog'] = async () => [];
 
   async transferLeadership(to: NodeId): Promise<void> {

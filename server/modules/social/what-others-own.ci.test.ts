@@ -53,6 +53,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   setLink: ['(from: "n1", to: "n2", connected: false) { id }'],
   transferLeadership: ['(to: "n2") { id }'],
   addNode: ['(id: "n9", peerUrl: "tcp://127.0.0.1:1", publicUrl: "http://127.0.0.1:1") { id }'],
+  noteClusterBackup: ['(cluster: "c", index: "1")'],
   promoteNode: ['(id: "n2") { id }'],
   purgeProperty: ['(type: "Status", property: "mood") { count }'],
   purgeType: ['(type: "Status") { count }'],

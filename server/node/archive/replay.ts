@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Entry, NodeId, Term } from '#consensus/core/types.ts';
-import { ArchiveError, type ArchivedSegment } from '#consensus/storage/archive-format.ts';
+import { ArchiveError, listSegments, type ArchivedSegment } from '#consensus/storage/archive-format.ts';
 import { readArchive, segmentsOf } from '#consensus/storage/archive-reader.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { GraphStore, MaterializedMark } from '#server/graph/store-port.ts';
@@ -21,8 +21,8 @@ export interface Replay {
   /** A backup. It is not changed. */
   readonly file: string;
   readonly archive: string;
-  /** The last commit that is included. */
-  readonly until: LogPoint;
+  /** The last commit that is included. `end` is the last one in the archive. */
+  readonly until: LogPoint | { readonly kind: 'end' };
 }
 
 const transactionBytesMax = 512 * 1024;
@@ -33,7 +33,7 @@ const transactionBytesMax = 512 * 1024;
  */
 export async function withReplayed<Result>(replay: Replay, act: (file: string) => Promise<Result>): Promise<Result> {
   const { cluster } = await refused(markOfBackup(replay.file));
-  const segments = await segmentsOf(replay.archive, cluster);
+  const segments = await segmentsFor(replay, cluster);
   const folder = mkdtempSync(join(tmpdir(), 'instaface-replay-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // A signal ends the process without the clean-up below.
@@ -46,6 +46,12 @@ export async function withReplayed<Result>(replay: Replay, act: (file: string) =
     process.off('exit', remove);
     remove();
   }
+}
+
+async function segmentsFor({ archive, until }: Replay, cluster: string): Promise<readonly ArchivedSegment[]> {
+  if (until.kind !== 'end' || !existsSync(join(archive, cluster))) return segmentsOf(archive, cluster);
+  // All segments of an idle cluster may have expired. Its folder still shows that this is the right archive.
+  return (await listSegments(archive)).filter((segment) => segment.cluster === cluster);
 }
 
 async function replayInto(url: string, segments: readonly ArchivedSegment[], replay: Replay): Promise<void> {
@@ -69,7 +75,7 @@ async function checkHistory(
   { file, until }: Replay,
 ): Promise<void> {
   const last = lastMutationOf(file);
-  if (until.kind === 'commit' ? until.index < mark.index : until.ms < last.time)
+  if (until.kind === 'commit' ? until.index < mark.index : until.kind === 'time' && until.ms < last.time)
     throw new ArchiveError(
       'UNTIL_OUT_OF_RANGE',
       `the backup holds commit ${mark.index}, which is later than --until: use an older backup`,
@@ -91,7 +97,7 @@ async function checkHistory(
 async function* entriesUntil(
   segments: readonly ArchivedSegment[],
   mark: MaterializedMark,
-  until: LogPoint,
+  until: Replay['until'],
 ): AsyncGenerator<LoggedEntry> {
   let reached = mark.index;
   const isReached = (): boolean => until.kind === 'commit' && reached === until.index;
@@ -105,6 +111,7 @@ async function* entriesUntil(
     reached = entry.index;
     if (isReached()) return;
   }
+  if (until.kind === 'end') return;
   throw new ArchiveError(
     'UNTIL_OUT_OF_RANGE',
     `the archive has nothing after commit ${reached}: give --until ${reached}, or start the nodes, which then archive the rest of their logs`,
@@ -112,7 +119,10 @@ async function* entriesUntil(
 }
 
 async function write(store: GraphStore, mark: MaterializedMark, all: AsyncIterable<LoggedEntry>): Promise<void> {
-  const claim = { cluster: mark.cluster, epoch: (mark.epoch + 1) as Term, owner: 'restore' as NodeId };
+  const { cluster, epoch, owner } = mark;
+  // The replay writes as the last leader did. A higher epoch would lock out the next leader of the same cluster.
+  const claim =
+    owner === null ? { cluster, epoch: (epoch + 1) as Term, owner: 'restore' as NodeId } : { cluster, epoch, owner };
   await store.claim(claim);
   const entries: LoggedEntry[] = [];
   let [after, bytes] = [mark.index, 0];

@@ -259,6 +259,7 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
   const { batchCommandsMax, behindEntriesMax, cacheBytesMax, recentKeysMax, retainedEntries } = profile;
   return {
     nodesPerMachine: 1,
+    cores: 0,
     memoryBytes: 0,
     cacheBytesMax,
     preloadPercent: profile.preloadPercent,

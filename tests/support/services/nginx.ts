@@ -39,6 +39,8 @@ export interface Proxy {
   readonly url: string;
   /** The file of its certificate; null without TLS. */
   readonly certificate: string | null;
+  /** The text of its access log and its error log. */
+  readonly logs: () => string;
   /** Ends all connections, and serves again. */
   readonly restart: () => Promise<void>;
   readonly stop: () => Promise<void>;
@@ -82,6 +84,7 @@ export async function startProxy(
   return {
     url: `${tls ? 'https' : 'http'}://localhost:${port}`,
     certificate,
+    logs: () => ['access', 'error'].map((name) => readFileSync(join(server.folder, `${name}.log`), 'utf8')).join(''),
     restart: async () => {
       await server.kill();
       await server.start();

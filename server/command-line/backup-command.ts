@@ -1,0 +1,104 @@
+/** `backup`: makes one backup, or one every day, and tells the nodes of each. */
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { growingPauseMs } from '#consensus/collections/retry.ts';
+import { syncFolderNow } from '#consensus/storage/disk.ts';
+import { GraphError } from '#server/client/client.ts';
+import { hasToken } from '#server/client/command-token.ts';
+import { readArchiveHours } from '#server/config/archive-settings.ts';
+import { ConfigSource, readSettings } from '#server/config/config-source.ts';
+import { readOperatorToken } from '#server/config/credentials/token-file.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import { isStandardOutput } from '#server/files/transfer/export-target.ts';
+import { healthAt } from '#server/client/node-health.ts';
+import { dailyBackupPath, dailyBackupsIn, isFolder } from './backup-folder.ts';
+import { noteBackup } from './cluster-commands.ts';
+import { backupCommand, nodesAt } from './database-commands.ts';
+
+type BackupFlags = Parameters<typeof backupCommand>[0] & { readonly json: boolean };
+type Summary = Awaited<ReturnType<typeof backupCommand>>;
+
+const hourMs = 3_600_000;
+const healthMsMax = 3_000;
+/** The pause between two looks. It grows after failures, since each attempt may read the whole database. */
+const pauses = { firstMs: 5_000, maxMs: hourMs };
+
+export async function backUpOnce(flags: BackupFlags): Promise<void> {
+  if (!hasToken()) useTokenFile();
+  const output = (await isStandardOutput(flags.file)) ? process.stderr : process.stdout;
+  await report(await backupCommand(flags), flags, output);
+}
+
+/** Runs until a signal ends the process. `flags.file` is the folder. */
+export async function backUpDaily(flags: BackupFlags): Promise<never> {
+  // The folder is never created: it may be on a volume that is not mounted.
+  if (!isFolder(flags.file)) throw new UsageError(`--daily needs an existing folder, and ${flags.file} is none.`);
+  const keptMs = readSettings({ flags: {}, env: process.env }, readArchiveHours) * hourMs;
+  const isTokenGiven = hasToken();
+  process.stderr.write(`Backing up every day, while a node is ready at ${flags.urls.join(', ')}.\n`);
+  for (let failures = 0; ; await pause(growingPauseMs(failures, pauses))) {
+    try {
+      // The file may get new tokens meanwhile.
+      if (!isTokenGiven) useTokenFile();
+      const summary = await backUpIfDue(flags, { keptMs, nowMs: Date.now() });
+      if (summary !== null) await report(summary, flags, process.stdout);
+      failures = 0;
+    } catch (error) {
+      failures += 1;
+      process.stderr.write(
+        `No backup was made, trying again: ${error instanceof Error ? error.message : String(error)}\n`,
+      );
+    }
+  }
+}
+
+/** Makes a backup unless the folder has a recent one of the running cluster. Only then does it remove old ones. */
+export async function backUpIfDue(
+  flags: Omit<BackupFlags, 'json' | 'overwrite'>,
+  { keptMs, nowMs }: { readonly keptMs: number; readonly nowMs: number },
+): Promise<Summary | null> {
+  const { file: folder, urls } = flags;
+  const healths = await Promise.all(urls.map((url) => healthAt(url, healthMsMax)));
+  const cluster = healths.find((health) => health?.ready)?.['cluster'];
+  if (typeof cluster !== 'string') return null;
+  // A short archive must still reach back to the last backup.
+  const everyMs = Math.min(24 * hourMs, keptMs / 2);
+  const present = dailyBackupsIn(folder);
+  if (present.some(({ clusterPrefix, atMs }) => cluster.startsWith(clusterPrefix) && Math.abs(nowMs - atMs) < everyMs))
+    return null;
+  // The store keeps removed pictures as long as the archive. A copy of all pictures for each day would fill the disk.
+  const made = await backupCommand({ ...flags, file: join(folder, 'next.db'), overwrite: true, pictures: false });
+  if (made.attention !== null) {
+    // The database may just have been lost, and an empty graph must not become the newest backup.
+    rmSync(made.file);
+    throw new UsageError(made.attention);
+  }
+  const file = dailyBackupPath(folder, { cluster: made.cluster, atMs: nowMs });
+  renameSync(made.file, file);
+  syncFolderNow(folder);
+  for (const { path, atMs } of present) if (nowMs - atMs >= keptMs) rmSync(path, { force: true });
+  return { ...made, file };
+}
+
+/** A backup runs with the settings of the nodes, so it can take its token from their file. */
+function useTokenFile(): void {
+  const token = readOperatorToken(new ConfigSource({ flags: {}, env: process.env }));
+  if (token !== null) process.env['INSTAFACE_TOKEN'] = token;
+}
+
+/** Tells the nodes and the operator. The backup is good even if the nodes do not learn of it. */
+async function report(summary: Summary, { json, urls }: BackupFlags, output: NodeJS.WritableStream): Promise<void> {
+  const { attention, bytes, cluster, file, index } = summary;
+  const nodes = await nodesAt(urls, cluster);
+  try {
+    if (nodes.length > 0) await noteBackup(nodes, summary);
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+    process.stderr.write(`The nodes have not noted this backup, so \`status\` does not show it: ${error.message}\n`);
+  }
+  const missing =
+    attention === null ? '' : `Attention: changes that only the logs of the nodes hold may be missing: ${attention}\n`;
+  const text = `${file}: the graph of cluster ${cluster} up to commit ${index}, ${(bytes / 1_000_000).toFixed(1)} MB\n${missing}`;
+  output.write(json ? `${JSON.stringify(summary)}\n` : text);
+}

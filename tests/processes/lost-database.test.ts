@@ -1,0 +1,108 @@
+// Goal: a daily backup and the archive bring every write back, and operators see beforehand whether they would.
+// Method: real processes whose logs keep only a few entries.
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { listSegments, pathOf } from '#consensus/storage/archive-format.ts';
+import { connect } from '#server/client/client.ts';
+import { backUpIfDue } from '#server/command-line/backup-command.ts';
+import { backupStateAt } from '#server/command-line/backup-state.ts';
+import { status } from '#server/command-line/cluster-commands.ts';
+import { examine } from '#server/command-line/doctor.ts';
+import { start } from '#server/embedded/start.ts';
+import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
+import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { freePorts } from '#tests/support/free-ports.ts';
+
+const patiently = { timeout: 60_000, interval: 200 };
+const dayMs = 86_400_000;
+const shortLog = { INSTAFACE_RETAINED_ENTRIES: '16' };
+const userCount = 60;
+
+async function createUsers(urls: readonly string[]): Promise<void> {
+  const client = connect(urls);
+  for (let nth = 0; nth < userCount; nth++)
+    await commitOf(client, `createUser(input: { handle: "p${nth}", name: "Somebody" })`);
+}
+
+test('the same cluster goes on with all writes, although its logs begin after the backup', async () => {
+  const site = archiveSite();
+  const cluster = await startSteadyCluster({ env: { ...site.env, ...shortLog } });
+  onTestFinished(() => cluster.stop());
+  const { urls } = cluster;
+  const at = ['--data', cluster.folder, '--url', urls.join()];
+  await site.run('backup', site.file, ...at);
+  await createUsers(urls);
+  const reached = { logs: [], archives: ['n1', 'n2', 'n3'] };
+  for (const url of urls) await expect.poll(() => backupStateAt([url]), patiently).toMatchObject(reached);
+
+  await Promise.all(cluster.nodes.map((node) => node.kill()));
+  for (const end of ['', '-wal', '-shm']) rmSync(join(cluster.folder, `graph.db${end}`), { force: true });
+  await expect(site.run('restore', site.file, '--archive=.', ...at)).rejects.toThrow('ARCHIVE_MISSING');
+  await site.run('restore', site.file, '--archive', site.archive, ...at);
+  for (const node of cluster.nodes) node.start();
+  await cluster.waitUntilReady();
+  const client = connect(urls);
+  await commitOf(client, 'createUser(input: { handle: "last", name: "Last" })');
+  expect(await client.query('{ users { totalCount } }')).toEqual({ users: { totalCount: userCount + 1 } });
+  await expect.poll(() => status({ urls, json: false }), patiently).toContain('the archive of n1, n2, n3 reaches back');
+}, 240_000);
+
+test('without an archive, status, doctor and the metrics say when the log has left the backup behind', async () => {
+  const site = archiveSite();
+  const cluster = await startSteadyCluster({ nodes: 1, env: { ...shortLog, INSTAFACE_GATEWAY_THREADS: '1' } });
+  onTestFinished(() => cluster.stop());
+  const [{ urls }, { url }] = [cluster, await cluster.leader()];
+  const shown = () => status({ urls, json: false });
+  const metrics = async () => (await fetch(`${url}/metrics`)).text();
+  await expect(
+    connect(urls).mutate('mutation { noteClusterBackup(cluster: "other", index: "1") }'),
+  ).rejects.toMatchObject({ code: 'CONFLICT' });
+  expect(await shown()).toContain('last backup: none is known');
+  await site.run('backup', site.file, '--data', cluster.folder, '--url', url);
+  await expect.poll(shown, patiently).toMatch(/\d s old, .* only the log of n1 reaches back/);
+  expect(await metrics()).toMatch(/^instaface_backup_age_seconds\S* \d+$[^]*^instaface_backup_reached\S* 1$/m);
+  await createUsers(urls);
+  await expect.poll(shown, patiently).toContain('NO LOG OR ARCHIVE');
+  await expect.poll(metrics, patiently).toMatch(/^instaface_backup_reached\S* 0$/m);
+  const { port } = new URL(url);
+  const findings = await examine({
+    flags: { id: 'n1', port, peerPort: String(...(await freePorts(1))), data: site.folder },
+    env: {},
+  });
+  expect(findings.find(({ code }) => code === 'BACKUP')).toMatchObject({
+    level: 'warning',
+    message: expect.stringContaining('NO LOG'),
+  });
+}, 240_000);
+
+test('a backup is due every day and for a new cluster, and only a good one removes those of a week ago', async () => {
+  const site = archiveSite();
+  const folder = join(site.folder, 'backups');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'mine.db'), '');
+  await expect(site.run('restore', folder, '--data=copy')).rejects.toThrow('without daily backups');
+  const open = (name: string) => start({ data: join(site.folder, name), port: 0, env: site.env });
+  const onDay = (day: number, name: string, { url }: { readonly url: string | null }) =>
+    backUpIfDue(
+      { file: folder, data: join(site.folder, name), urls: [url ?? ''] },
+      { keptMs: 7 * dayMs, nowMs: (day - 1) * dayMs },
+    );
+  const days = () => readdirSync(folder).map((name) => name.slice(0, 10));
+  await using first = await open('first');
+  for (const day of [1, 1.9, 2]) await onDay(day, 'first', first);
+  await using second = await open('second');
+  // This database is not that of the node.
+  await expect(onDay(20, 'first', second)).rejects.toThrow('no node of the cluster');
+  expect(days()).toEqual(['1970-01-01', '1970-01-02', 'mine.db']);
+  await onDay(8, 'first', first);
+  const newest = await onDay(8.5, 'second', second);
+  expect(days()).toEqual(['1970-01-02', '1970-01-08', '1970-01-08', 'mine.db']);
+
+  await Promise.all([first.stop(), second.stop()]);
+  // The segments of an idle cluster expire.
+  for (const segment of await listSegments(site.archive)) rmSync(pathOf(segment));
+  expect(await site.run('restore', folder, '--archive', site.archive, '--data=copy')).toContain(
+    `${newest?.cluster} up to commit ${newest?.index}.`,
+  );
+}, 240_000);
