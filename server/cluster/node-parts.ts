@@ -134,6 +134,8 @@ function buildWriting(
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
     deletions,
+    // For mixed nodes of 0.5.0.
+    hasFormerMember: () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.5.')) === false,
     deduplicator,
     raft,
     retention,

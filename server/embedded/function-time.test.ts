@@ -106,7 +106,7 @@ test('the function of a type has time to read a computed property of each entity
 test.each([
   ['take long', 'spin(2); graph.later(tell, before.id, far);', 1],
   ['need more ids than an entry has', 'for (let nth = 0; nth < 45; nth++) graph.later(tell, before.id, far);', 45],
-])('a large deletion takes smaller steps if its functions %s, and loses no job', async (_, act, jobsOfEach) => {
+])('a large deletion loses no job if its functions %s', async (_, act, jobsOfEach) => {
   countOnlyProcessorTime();
   const { graph, lines } = await appWith(
     orders,

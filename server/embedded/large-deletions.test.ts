@@ -182,3 +182,69 @@ test('small deletions that together are too much for one commit are carried out,
   });
   expect(await countsIn(graph)).toEqual([0, 0]);
 });
+
+const shop = `
+type Person @entity(key: "name", plural: "people") @subject {
+  name: String!
+  saved: [Ticket!]! @association(type: "saved")
+}
+type Venue @entity { name: String, tickets: [Ticket!]! @association(type: "sells", inverse: "at") }
+type Ticket @entity { seat: Int, venue: Venue! @association(type: "at", inverse: "sells", onDelete: CASCADE) }
+type Claim @entity @access(read: []) { ticket: Ticket! @association(type: "claims", inverse: "claimedby") }
+extend type Mutation { savedSeats(first: Int!): JSON! }`;
+
+/** A venue with tickets. The job of each has `noiseBytes` that cannot be compressed. */
+async function venueWith(length: number, noiseBytes = 0) {
+  countOnlyProcessorTime();
+  const code = `
+    import { randomBytes } from 'node:crypto';
+    export const savedSeats = ({ first }, graph) => graph.person({ name: 'ada' }).saved.first(first).map(({ seat }) => seat);
+    export const Ticket = (ticket, before, graph) => {
+      const noise = randomBytes(${noiseBytes}).toString('base64');
+      if (ticket === null) graph.later(refund, [before.venue.name + before.seat, noise], { at: new Date('9000-01-01') });
+    };
+    export async function refund() {}`;
+  const { graph } = await appWith(shop, code, { memory: true, social: false });
+  const created = Array.from({ length }, (_, seat) => ({ createTicket: { seat, venue: '#0' } }));
+  const [venue = '', ...tickets] = await batch(graph, [{ createVenue: { name: 'hall' } }, ...created], true);
+  return { graph, venue, tickets, deletion: `{ deleteVenue(input: { id: "${venue}" }) { deletedId } }` };
+}
+
+test.each([
+  ['fit', 0],
+  ['do not fit', 6_000],
+])('each trigger sees its parent and gets one job, if the jobs %s into the first commit', async (_, noiseBytes) => {
+  const { graph, tickets, deletion } = await venueWith(400, noiseBytes);
+  await codeOf(change(graph, deletion));
+  await expect
+    .poll(() => graph.query('{ tickets { totalCount } jobs { totalCount } }'), { timeout: 120_000 })
+    .toEqual({ tickets: { totalCount: 0 }, jobs: { totalCount: 400 } });
+  const { jobs } = await graph.query<{ jobs: { nodes: { input: string[] }[] } }>(
+    '{ jobs(first: 400) { nodes { input } } }',
+  );
+  expect(new Set(jobs.nodes.map(({ input }) => input[0]))).toEqual(
+    new Set(tickets.keys().map((seat) => `hall${seat}`)),
+  );
+});
+
+test.each([1, 250])('RESTRICT names its field, but no entity that may be hidden, among %i tickets', async (count) => {
+  const { graph, venue, tickets, deletion } = await venueWith(count);
+  await batch(graph, [{ createPerson: { name: 'ada' } }, { createClaim: { ticket: tickets[0] } }]);
+  await expect(change(graph.as('ada'), deletion)).rejects.toThrow(
+    `Venue ${venue} cannot be deleted: Claim.ticket still leads to something that would be deleted with it`,
+  );
+});
+
+test('a function reads past the deleted entries of a list without an inverse', async () => {
+  const { graph, tickets } = await venueWith(250);
+  await batch(graph, [{ createPerson: { name: 'ada', saved: tickets } }], true);
+  await batch(
+    graph,
+    tickets.slice(7, -1).map((id) => ({ deleteEntity: { id } })),
+    true,
+  );
+  expect(await change(graph, '{ few: savedSeats(first: 3) all: savedSeats(first: 200) }')).toEqual({
+    few: [249, 6, 5],
+    all: [249, 6, 5, 4, 3, 2, 1, 0],
+  });
+});

@@ -120,7 +120,7 @@ export class EntityObjects {
   #first(list: ListName, length: number): Ends {
     const ends = new Ends();
     for (let offset: number | null = 0; offset !== null;) {
-      const page: Answers['ends'] = this.#ask({ kind: 'ends', ...list, length, offset });
+      const page: Answers['ends'] = this.#ask({ kind: 'ends', ...list, length: length - ends.length, offset });
       for (const entity of page.entities) ends.push(this.shown(entity));
       offset = page.next;
     }

@@ -138,7 +138,7 @@ export class FunctionsOfApp implements AppFunctions {
         this.#run(names, { kind: 'trigger', changes: sent, ...moment }, context);
       } catch (error) {
         // What the other parts lack is loaded together with this.
-        if (!(error instanceof KeysMissing) || error.keys.length === 0) throw error;
+        if (!(error instanceof KeysMissing) || error.isPause) throw error;
         missing.push(...error.keys);
         if (missing.length >= missingMax) break;
       }
@@ -168,7 +168,7 @@ export class FunctionsOfApp implements AppFunctions {
       throw new FunctionFailed('the leader cannot load the functions again: its log has the error');
     // A thread that has ended has the id -1.
     if (this.loading === null && this.#thread.worker.threadId === -1) this.#restart();
-    if (this.loading !== null) throw new KeysMissing([]);
+    if (this.loading !== null) throw KeysMissing.pause();
   }
 
   /** Sends the call, and answers the requests of the function until it ends. */
@@ -226,7 +226,7 @@ export class FunctionsOfApp implements AppFunctions {
     this.#lateRuns.set(name, runs);
     if (runs.add({ key, wasStarved, atMs: performance.now() }) === 'again') {
       this.#options.log.warn({ function: name }, 'a function of the app ran out of time, and is called again');
-      return new KeysMissing([]);
+      return KeysMissing.pause();
     }
     const late = `ran for more than ${functionMsMax} ms, and was ended`;
     this.#options.log.error({ function: name }, `a function of the app ${late}`);
@@ -304,7 +304,7 @@ class VoidedRun {
       const error = errorOfInput(thrown);
       if (error instanceof Refusal || error instanceof GraphError)
         return { kind: 'refused', code: error.code, message: error.message, details: refusalDetails(error.details) };
-      if (error instanceof KeysMissing && error.keys.length > 0) this.#missing.push(...error.keys);
+      if (error instanceof KeysMissing && !error.isPause) this.#missing.push(...error.keys);
       else this.#reason = { error };
       return { kind: 'unknown' };
     }

@@ -4,7 +4,7 @@ import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/r
 import type { ReadInput } from '#server/gateway/resolvers/resolver.ts';
 import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
-import { isDoomedByCommand } from '#server/graph/deletion/doomed.ts';
+import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { CallerRights, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
@@ -31,6 +31,8 @@ import type { Answers, AnswerValue, ListName, GraphRequest, SentEntity } from '.
 export const entitiesPerMessageMax = 100;
 /** The most entities that `first` returns. */
 const endsMax = 10_000;
+/** The most entries that it passes for them, including those whose entities are deleted. */
+const passedEndsMax = 2 * endsMax;
 /** The stored long texts that the functions of one command may read. */
 const loadedTextBytesMax = 16 * 1024 * 1024;
 
@@ -67,9 +69,9 @@ export function answerOf(request: GraphRequest, access: Access): AnswerValue {
 
 /** The answer to a read that the function may never make, so it leaves no trace. Undefined: the function has to ask. */
 export function earlyAnswerOf(request: GraphRequest, access: Access): AnswerValue | undefined {
-  const { draft, progress } = access.context.now;
+  const { draft } = access.context;
   // During a large deletion, a read can begin a walk or make the command wait.
-  if (draft.deletions.length > 0 || progress.leader?.isDeleting === true) return undefined;
+  if (draft.deletions.length > 0 || draft.isDeleting) return undefined;
   try {
     return findAnswer(request, access);
   } catch {
@@ -177,16 +179,24 @@ function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   const length = isLong ? Math.min(request.length, counted.count(from, type)) : request.length;
   if (length > endsMax)
     throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list, not ${length}`);
-  const edges = length === 0 ? [] : graph.list(from, type, length).edges.slice(0, length);
+  if (offset >= passedEndsMax)
+    throw new Refusal('TOO_LARGE', `first: too many of the newest ${passedEndsMax} entries of the list are deleted`);
+  if (length === 0) return { entities: [], next: null };
   const { draft } = whole;
+  const { inverse, single } = declaredAssociation(draft.declarations, request.association);
+  // An association without an inverse outlives its end. So such a list is read on until enough entities are found.
+  const mayHaveGaps = inverse === null && !single;
+  const rest = mayHaveGaps ? Math.max(length, entitiesPerMessageMax) : length;
+  const wanted = offset === 0 ? length : Math.min(offset + rest, whole.count(from, type));
+  const edges = graph.list(from, type, wanted).edges.slice(offset, wanted);
   if (offset === 0) draft.need(edges.map(({ to: id }) => ({ kind: 'entity', id })));
-  const end = offset + entitiesPerMessageMax;
-  // An association without an inverse outlives its end.
-  const found = readEach(edges.slice(offset, end), ({ to }) =>
-    isDoomedByCommand(draft, to) ? [] : (sentIfVisible(draft.entity(to), access) ?? []),
+  const page = edges.slice(0, entitiesPerMessageMax);
+  const found = readEach(page, ({ to }) =>
+    isDoomed(draft, to) ? [] : (sentIfVisible(draft.entity(to), access) ?? []),
   ).flat();
-  const entities = found.map((entity) => ({ ...entity, isBefore }));
-  return { entities, next: end < edges.length ? end : null };
+  const entities = found.slice(0, length).map((entity) => ({ ...entity, isBefore }));
+  const hasMore = page.length < edges.length || (mayHaveGaps && found.length < page.length);
+  return { entities, next: hasMore && found.length < length ? offset + page.length : null };
 }
 
 function namedList({ association, id, isBefore }: ListName, { context, caller }: Access) {
@@ -246,7 +256,7 @@ function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: A
   const results = (caller ?? context).carryOut(storedCommand({ operations }, declarations).operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;
-  const entity = id === undefined || isDoomedByCommand(draft, id) ? null : draft.entity(id);
+  const entity = id === undefined || isDoomed(draft, id) ? null : draft.entity(id);
   try {
     return entity && sentEntity(entity, declarations, caller);
   } catch (error) {

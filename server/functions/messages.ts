@@ -67,7 +67,7 @@ export interface ListName {
 export type GraphRequest =
   | { readonly kind: 'entity'; readonly type: string; readonly id: string }
   | { readonly kind: 'unique'; readonly type: string; readonly property: string; readonly value: string }
-  /** One page of the first `length` ends. It begins at `offset`. */
+  /** One page of the next `length` ends, after `offset` entries of the list. */
   | (ListName & { readonly kind: 'ends'; readonly length: number; readonly offset: number })
   | (ListName & { readonly kind: 'count' })
   | (ListName & { readonly kind: 'edge'; readonly to: string })

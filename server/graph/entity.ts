@@ -12,7 +12,7 @@ export interface Entity {
   readonly updatedAt: TimeMs;
   /** The index of the commit that last changed this entity. */
   readonly version: LogIndex;
-  /** The idempotency key of the large deletion under way, else null. Meanwhile the entity can be read, but commands do not find it. */
+  /** The idempotency key of the large deletion under way, else null. Meanwhile the entity and its dependents count as absent. */
   readonly deletingKey: string | null;
 }
 

@@ -31,6 +31,8 @@ export const smallDeletionEdgesMax = bound(200, { small: 3 });
 export const deletionStepEffectsMax = bound(1_000, { small: 64 });
 /** The edges that one check of such a deletion follows, in search of triggers or `RESTRICT`. Each takes memory. */
 export const checkedDeletionEdgesMax = 1_000_000;
+/** The compressed jobs that the first commit of such a deletion keeps for the later ones. */
+export const keptJobsBytesMax = 2 * 1024 * 1024;
 
 /** The years 1 to 9999, which every DateTime scalar and every database can write. */
 export const timeMsMin = -62_135_596_800_000;

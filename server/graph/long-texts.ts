@@ -14,7 +14,7 @@ import { longTextBytesMax, longTextsBytesMax, propertiesBytesMax, stringCharacte
 import { oncePer } from './once-per.ts';
 import { declaresProperty, propertyName } from './schema-names.ts';
 
-const textType = '__Text';
+export const textType = '__Text';
 /** A text of up to this length stays in its entity, since a reference would save little. */
 const inlineLengthMax = 200;
 

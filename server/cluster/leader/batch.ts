@@ -1,6 +1,8 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import type { CheckProgress } from '#server/graph/deletion/check-progress.ts';
+import { CheckProgress } from '#server/graph/deletion/check-progress.ts';
+import { remainingView } from '#server/graph/deletion/remaining-graph.ts';
+import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { withCheckedMatches } from '#server/graph/evaluation/changed-matches.ts';
 import { PayloadEncoder } from '#server/graph/payload/encode-payload.ts';
 import type { Effect, EffectHead, CommandRecord } from '#server/graph/payload/log-payload.ts';
@@ -140,17 +142,19 @@ export class Batch {
     const { index, date: now, declarations, functions } = this.#options;
     this.#end.applied = view;
     try {
-      const command = sent.matches === undefined ? sent : this.#checked(sent, sent.matches);
+      const command = sent.matches === undefined ? sent : this.#checked(sent, sent.matches, progress);
       return evaluate({ view: this.#overlay, command, key, now, index, nextId, declarations, functions, progress });
     } finally {
       this.#end.applied = null;
     }
   }
 
-  #checked(command: Command, matches: Matches): Command {
-    const { declarations } = this.#options;
+  #checked(command: Command, matches: Matches, progress = new CheckProgress()): Command {
+    const { declarations, index, date: now } = this.#options;
+    const view = this.#overlay;
+    const draft = new GraphDraft({ view, declarations, index, now, isDeleting: progress.leader?.isDeleting });
     const changes = this.changesAfter(matches.asOfIndex);
-    return withCheckedMatches(command, matches, { view: this.#overlay, declarations, changes });
+    return withCheckedMatches(command, matches, { view: remainingView({ draft, progress }), declarations, changes });
   }
 }
 

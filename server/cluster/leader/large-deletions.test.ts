@@ -127,7 +127,11 @@ class Bench {
       if (key.kind === 'count') pinned.pin(key, { kind: 'count', count: this.broken.has(key.from) ? 1 : 0 }, asOfIndex);
       if (key.kind === 'list') pinned.pin(key, { kind: 'list', prefix: { edges: [], complete: true } }, asOfIndex);
       if (key.kind === 'unique')
-        pinned.pin(key, { kind: 'unique', id: Number(key.key.slice(1)) as EntityId }, asOfIndex);
+        pinned.pin(
+          key,
+          { kind: 'unique', id: key.type === '__DeletionJobs' ? null : (Number(key.key.slice(1)) as EntityId) },
+          asOfIndex,
+        );
     }
     return asOfIndex;
   }

@@ -8,7 +8,7 @@ import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/iden
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
 import { entityOfKey } from '#server/graph/deletion/delete-entity.ts';
-import { deletionStep } from '#server/graph/deletion/large-deletion.ts';
+import { deletionStep, type Descent } from '#server/graph/deletion/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
@@ -35,7 +35,6 @@ interface LargeDeletionsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock
 /** What triggers need to know of the command that began a deletion. */
 interface Sender {
   readonly actor?: Command['actor'];
-  readonly skipsFunctions?: Command['skipsFunctions'];
 }
 
 interface Deletion {
@@ -46,6 +45,7 @@ interface Deletion {
   client: string | undefined;
   /** The log does not hold it, so it is empty at any other leader. */
   sender: Sender;
+  descent: Descent;
   pinned: PinnedValues;
   isLoading: boolean;
   /** How many edges of a list the next step removes at most. It adapts to the time that the functions of the app take. */
@@ -107,13 +107,15 @@ export class LargeDeletions implements OwnEntries {
   }
 
   /** Call it when the entry that marks the entity is applied. */
-  noteSender(id: EntityId, { actor, skipsFunctions }: Command): void {
+  noteSender(id: EntityId, { actor }: Command): void {
     const deletion = this.#deletions.get(id);
-    if (deletion !== undefined) deletion.sender = { actor, skipsFunctions };
+    if (deletion !== undefined) deletion.sender = { actor };
   }
 
   onLeadership(): void {
     this.#lastStep = null;
+    // A leader with another schema may have taken these dependents out of the deletion.
+    for (const deletion of this.#deletions.values()) deletion.descent = [];
     // If the tail reaches back to the first entry, this node has seen every mark.
     this.#mayBeMore ||= this.#options.cache.tail.horizon > 0;
     this.#expectAnnouncement();
@@ -201,6 +203,7 @@ export class LargeDeletions implements OwnEntries {
       hash: null,
       client: undefined,
       sender,
+      descent: [],
       pinned,
       isLoading: false,
       edgesMax: edgesPerStepMax,
@@ -209,7 +212,7 @@ export class LargeDeletions implements OwnEntries {
   }
 
   #step(deletion: Deletion, entry: EntryHead): CommandRecord | null {
-    const { background, keys, schema } = this.#options;
+    const { background, functions, keys, schema } = this.#options;
     const { id, pinned } = deletion;
     let key: string | null = null;
     try {
@@ -225,16 +228,18 @@ export class LargeDeletions implements OwnEntries {
       deletion.hash ??= keys.recorded(key)?.hash ?? null;
       deletion.client ??= keys.recorded(key)?.outcome.client;
       const { hash, client } = deletion;
-      if (hash === null) throw new KeysMissing([]);
-      const { effects, finished } = deletionStep({
+      if (hash === null) throw KeysMissing.pause();
+      const { descent, effects, finished } = deletionStep({
         view: pinned,
         id,
         declarations: schema.declarations,
         index: entry.index,
         now: entry.date,
         edgesMax: deletion.edgesMax,
-        onChanged: (draft) => this.#showToFunctions(deletion, draft),
+        descent: deletion.descent,
+        runTriggers: functions ? (draft) => this.#runTriggers(deletion, draft, functions) : undefined,
       });
+      deletion.descent = descent;
       const outcome: Outcome = finished
         ? { kind: 'done', results: [{ id: null, changed: true, type: null }] }
         : { kind: 'pending' };
@@ -254,11 +259,13 @@ export class LargeDeletions implements OwnEntries {
     }
   }
 
-  /** Shows a step to the functions of the app. Throws StepTooLarge, unless the step is as small as it can be. */
-  #showToFunctions(deletion: Deletion, draft: GraphDraft): void {
-    const { clock, functions = null, log } = this.#options;
-    const { actor, skipsFunctions } = deletion.sender;
-    if (functions === null || (actor === undefined && skipsFunctions === true)) return;
+  /**
+   * Runs the triggers for a step whose jobs the first commit has not kept: they were too many, or 0.5.0 was involved.
+   * Throws StepTooLarge, unless the step is as small as it can be.
+   */
+  #runTriggers(deletion: Deletion, draft: GraphDraft, functions: AppFunctions): void {
+    const { clock, log } = this.#options;
+    const { actor } = deletion.sender;
     const mayShrink = deletion.edgesMax > 1;
     const beganMs = clock.monotonicMs();
     let [ids, seen] = [0, 0];

@@ -12,6 +12,7 @@ import type { RaftStatus } from '#consensus/core/types.ts';
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
 import type { CommandRequest } from '#server/graph/evaluation/command.ts';
+import type { LeaderState } from '#server/graph/deletion/check-progress.ts';
 import { GraphError, assert, type ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
 import type { KeyedEntry, RecordedMutation } from '#server/graph/payload/log-payload.ts';
@@ -35,6 +36,7 @@ interface LeaderQueueOptions
   extends Pick<NodeCore, 'self' | 'raftStatus' | 'log' | 'ended'>, Omit<CommandPreparationOptions, 'isCurrent'> {
   readonly raft: Pick<RaftNode, 'status' | 'propose'>;
   readonly deletions: Pick<LargeDeletions, 'isUnderWay' | 'mayHave' | 'noteSender'>;
+  readonly hasFormerMember?: LeaderState['hasFormerMember'];
   readonly retention: LogRetention;
   readonly storeReads: StoreReads;
   readonly limits: {
@@ -289,12 +291,13 @@ export class LeaderQueue {
   }
 
   #add(pending: PendingCommand, batch: Batch): ReturnType<Batch['add']> {
-    const { cache, clock, deletions } = this.#options;
+    const { cache, clock, deletions, hasFormerMember } = this.#options;
     const { key, pinned, progress, request } = pending;
     progress.leader = leaderState(clock, {
       appliedIndex: cache.appliedIndex,
       isDeleting: deletions.isUnderWay || this.#begun.index > cache.appliedIndex,
       deletionsBegun: this.#begun.count,
+      hasFormerMember,
       changesAfter: batch.changesAfter,
     });
     const added = batch.add({ ...request, idempotencyKey: key.name }, pinned, progress);

@@ -1,6 +1,6 @@
 /**
  * A large deletion cannot be undone, so the leader checks all of it before its first commit. That may take seconds, and
- * the leader must not block. So a check pauses by throwing KeysMissing, and goes on when its command is evaluated again.
+ * the leader must not block. So a check pauses, and goes on when its command is evaluated again.
  */
 import type { ListPrefix, StoreQuery } from '../cache-key.ts';
 import { KeysMissing } from '../evaluation/graph-view.ts';
@@ -14,6 +14,8 @@ export interface LeaderState {
   readonly isDeleting: boolean;
   /** How many commands have begun a large deletion at this leader. */
   readonly deletionsBegun: number;
+  /** For mixed nodes of 0.5.0: whether a member runs it. As the next leader, it would run the triggers in the steps. */
+  readonly hasFormerMember?: (() => boolean) | undefined;
   /** The effects after an index, up to the end of the log. Undefined: they are not known. */
   readonly changesAfter: (index: LogIndex) => readonly EffectHead[] | undefined;
   /** Whether the checks have used the time of this evaluation, which counts from the first call. */
@@ -38,7 +40,7 @@ export class CheckProgress {
 
   pause(awaited: Awaited): never {
     this.awaited = awaited;
-    throw new KeysMissing([]);
+    throw KeysMissing.pause();
   }
 
   awaitPage({ from, type, after, length }: WantedPage, onLoaded: (page: ListPrefix) => void): never {

@@ -20,7 +20,7 @@ export function deleteEntity(operation: OperationOf<'delete-entity'>, context: E
   const { draft } = context;
   const entity = existingEntity(context, operation.id, operation.expectedType);
   refuseOtherVersion(draft, entity, operation.ifVersion);
-  const entities = smallDeletionOf(context, entity);
+  const entities = smallDeletionOf(draft, entity);
   const deletion = { id: entity.id, type: entity.type, isLarge: entities === null };
   draft.noteDeletion(deletion);
   if (entities !== null) removeWhole(draft, entities);
@@ -50,7 +50,7 @@ export function announceDeletion(draft: GraphDraft, { id }: Entity): void {
 
 /** Removes entities with all of their edges. All unknown values are requested together. */
 export function removeWhole(draft: GraphDraft, entities: readonly Entity[]): void {
-  // For a single entity, the values were loaded when the command was prepared.
+  // A command has loaded the values of a single entity when it was prepared.
   if (entities.length > 1) needForRemoval(draft, entities);
   for (const { id, type } of entities)
     for (const declaration of associationsFrom(draft.declarations, type)) {

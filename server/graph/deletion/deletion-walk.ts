@@ -100,15 +100,15 @@ export class DeletionWalk {
 
   /**
    * Walks to the end, or throws KeysMissing. `visit` gets each entity at the end of a wanted association, and gets it
-   * again if another command has changed it since.
+   * again if another command has changed it since. `isLeftOut` names dependents that the walk does not enter.
    */
-  finish(draft: GraphDraft, visit?: (id: EntityId) => void): void {
+  finish(draft: GraphDraft, visit?: (id: EntityId) => void, isLeftOut?: (id: EntityId) => boolean): void {
     for (;;) {
       if (visit === undefined) this.#unvisited.clear();
       if (this.#unvisited.size + this.#dependents.size + this.#lists.length === 0) return;
       this.#progress.pauseIfTimeIsUp();
       if (visit !== undefined && this.#unvisited.size > 0) this.#visitNext(draft, visit);
-      else if (this.#dependents.size > 0) this.#enterNext(draft);
+      else if (this.#dependents.size > 0) this.#enterNext(draft, isLeftOut);
       else this.#readNext(draft);
     }
   }
@@ -160,10 +160,11 @@ export class DeletionWalk {
   }
 
   #visitAgain(id: EntityId): void {
-    if (this.#isEnd(id)) this.#unvisited.add(id);
+    if (this.isEnd(id)) this.#unvisited.add(id);
   }
 
-  #isEnd(id: EntityId): boolean {
+  /** Whether a wanted association leads to this entity. */
+  isEnd(id: EntityId): boolean {
     for (const ends of this.#found.values()) if (ends.has(id)) return true;
     return false;
   }
@@ -174,21 +175,21 @@ export class DeletionWalk {
     readEach(ids, (id) => {
       // The first is always visited, so that each evaluation gets further.
       if (id !== ids[0]) this.#progress.pauseIfTimeIsUp();
-      if (this.#isEnd(id)) visit(id);
+      if (this.isEnd(id)) visit(id);
       this.#unvisited.delete(id);
       this.#progress.done += 1;
     });
   }
 
-  #enterNext(draft: GraphDraft): void {
+  #enterNext(draft: GraphDraft, isLeftOut?: (id: EntityId) => boolean): void {
     const next = this.#dependents.entries().take(loadedTogetherMax).toArray();
     draft.need(next.map(([id]) => ({ kind: 'entity', id })));
-    for (const [id, back] of next) {
-      const entity = draft.entity(id);
+    readEach(next, ([id, back]) => {
+      const entity = isLeftOut?.(id) ? null : draft.entity(id);
       if (entity !== null && constrains(back, entity.type)) this.#enter(entity);
       this.#dependents.delete(id);
-    }
-    this.#progress.done += next.length;
+      this.#progress.done += 1;
+    });
   }
 
   #enter(entity: { readonly id: EntityId; readonly type: EntityType }): void {
@@ -242,7 +243,7 @@ export class DeletionWalk {
     if (isNewDependent) this.#dependents.set(to, back);
     if (!isNewEdge) return;
     this.version += 1;
-    if (!this.#isEnd(to)) this.#unvisited.add(to);
+    if (!this.isEnd(to)) this.#unvisited.add(to);
     ends.set(to, typeof starts === 'number' ? new Set([starts, from]) : (starts?.add(from) ?? from));
   }
 

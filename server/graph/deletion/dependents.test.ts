@@ -86,7 +86,10 @@ describe('the deletion of an entity', () => {
     const photo = made(graph, create('Photo'));
     const frame = made(graph, create('Frame'), join({ created: 0 }, 'frames', photo));
     const { outcome } = graph.run(remove(photo));
-    expect(outcome).toMatchObject({ code: 'CONFLICT', message: expect.stringContaining('1 Frame needs it') });
+    expect(outcome).toMatchObject({
+      code: 'CONFLICT',
+      message: expect.stringContaining('1 Frame needs it, as Frame.frames'),
+    });
     expect(graph.codeOf(remove(frame), remove(photo))).toBeNull();
     expect(graph.replayed.entities.size).toBe(0);
   });
@@ -107,6 +110,20 @@ describe('the deletion of an entity', () => {
       expect(graph.deletionStep(marked.id, 300).effects.length).toBeLessThanOrEqual(300);
       checkGraph(graph.replayed, declarations);
     }
+  });
+
+  test.each([
+    ['a long chain of replies', scaled(10_000), () => true, 15],
+    ['many comments with two replies each', scaled(3_000), (nth: number) => nth % 3 > 0, 40],
+  ])('with %s takes few steps, of which the last removes it', (_, count, isReply, removedPerStep) => {
+    const graph = new SocialGraph(declarations);
+    const bare = { kind: 'create-entity', type: 'Comment', properties: {}, isIncomplete: true } as const;
+    const root = made(graph, bare);
+    for (let nth = 0, last = root; nth < count; nth++)
+      last = made(graph, bare, join({ created: 0 }, 'replyto', isReply(nth) ? last : root));
+    graph.run(remove(root));
+    for (let steps = 0; !graph.deletionStep(root).finished; steps++) expect(steps).toBeLessThan(count / removedPerStep);
+    expect(graph.replayed.entities.size).toBe(0);
   });
 
   test('leaves the entities whose type has left the association, also in several commits', () => {

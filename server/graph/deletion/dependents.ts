@@ -3,10 +3,11 @@ import { associationsFrom, dependentsOn, constrains, declaredInverse } from '../
 import type { AssociationDeclaration } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import { entityTypeName } from '../schema-names.ts';
+import { associationName, entityTypeName } from '../schema-names.ts';
 import type { CacheKey } from '../cache-key.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
 import type { Deletion, GraphDraft } from '../evaluation/graph-draft.ts';
+import { readEach } from '../evaluation/graph-view.ts';
 import { nameOf, Refusal } from '../evaluation/refusal.ts';
 import { walkOf } from './deletion-walk.ts';
 import { isDoomed, noteDoomed, type DeletionScope } from './doomed.ts';
@@ -18,37 +19,45 @@ const levelsMax = 3;
  * The entity and all that is deleted with it, if this commit can remove them. Null: it takes a large deletion. Throws
  * Refusal if the entity may not be deleted.
  */
-export function smallDeletionOf(scope: DeletionScope, entity: Entity): readonly Entity[] | null {
-  const { draft } = scope;
+export function smallDeletionOf(draft: GraphDraft, entity: Entity): readonly Entity[] | null {
   // Many small deletions may be too much for one commit too.
   const edgesMax = draft.isHalfFull ? 0 : smallDeletionEdgesMax;
   if (dependentsOn(draft.declarations, entity.type).length === 0)
     return edgesCount(draft, entity) <= edgesMax ? [entity] : null;
-  const found = new Map<EntityId, Entity>([[entity.id, entity]]);
+  const all = withDependents(draft, [entity], edgesMax);
+  if (all === null) return null;
+  // The triggers have seen what an earlier deletion dooms. So only steps may remove it, which run none.
+  if (draft.isDeleting && readEach(all, ({ id }) => isDoomed(draft, id)).includes(true)) return null;
+  const ids = new Set(all.map(({ id }) => id));
+  for (const id of readEach(all, (each) => idsOfDependents(draft, each, 'RESTRICT')).flat())
+    if (!ids.has(id)) refuseIfInNeed(draft, id, { root: entity, deleted: ids });
+  return all;
+}
+
+/** The entities and all that is deleted with them. Returns null if they have more edges, go too deep, or include a marked one. */
+export function withDependents(
+  draft: GraphDraft,
+  entities: readonly Entity[],
+  edgesMax: number,
+): readonly Entity[] | null {
+  const found = new Map<EntityId, Entity>();
   let edges = 0;
-  for (let level = [entity], depth = 1; level.length > 0; depth++) {
+  for (let level = entities, depth = 1; level.length > 0; depth++) {
+    if (level.some(({ deletingKey }) => deletingKey !== null)) return null;
+    for (const each of level) found.set(each.id, each);
     draft.need(level.flatMap((each) => countKeys(draft, each)));
     for (const each of level) edges += edgesCount(draft, each);
     if (edges > edgesMax || (depth > levelsMax && hasDependents(draft, level))) return null;
-    const ids = new Set(
-      level.flatMap((each) => idsOfDependents(draft, each, 'CASCADE')).filter((id) => !found.has(id)),
-    );
-    draft.need([...ids].map((id) => ({ kind: 'entity', id })));
-    level = [...ids].flatMap((id) => draft.entity(id) ?? []);
-    // Another large deletion is at work there.
-    if (level.some(({ deletingKey }) => deletingKey !== null)) return null;
-    for (const each of level) found.set(each.id, each);
-  }
-  for (const each of found.values()) {
-    const left = idsOfDependents(draft, each, 'RESTRICT').find((id) => !found.has(id) && !isDoomed(scope, id));
-    if (left !== undefined) throw refusalFor(draft, each);
+    const below = readEach(level, (each) => idsOfDependents(draft, each, 'CASCADE')).flat();
+    const ids = [...new Set(below)].filter((id) => !found.has(id));
+    draft.need(ids.map((id) => ({ kind: 'entity', id })));
+    level = ids.flatMap((id) => draft.entity(id) ?? []);
   }
   return [...found.values()];
 }
 
 /** Refuses a large deletion if an entity that stays needs one that it dooms (`RESTRICT`). Call it after the mark is put. */
-export function refuseRestricted(scope: DeletionScope, root: Deletion): void {
-  const { draft, progress } = scope;
+export function refuseRestricted({ draft, progress }: DeletionScope, root: Deletion): void {
   const { declarations } = draft;
   const walk = walkOf(draft, progress, {
     name: 'restrictions',
@@ -56,32 +65,39 @@ export function refuseRestricted(scope: DeletionScope, root: Deletion): void {
     isWanted: (association) => declaredInverse(declarations, association)?.onDelete === 'RESTRICT',
   });
   noteDoomed(draft, walk.doomed);
-  walk.finish(draft, (id) => {
-    const entity = draft.entity(id);
-    if (entity === null || isDoomed(scope, id)) return;
-    const neededId = associationsFrom(declarations, entity.type)
-      .filter((each) => each.onDelete === 'RESTRICT' && constrains(each, entity.type))
-      .flatMap(({ type }) => draft.ends(id, type))
-      .find((end) => walk.doomed.has(end));
-    const needed = neededId === undefined ? null : draft.entity(neededId);
-    if (needed !== null) throw refusalFor(draft, needed);
-  });
+  walk.finish(draft, (id) => refuseIfInNeed(draft, id, { root, deleted: walk.doomed }));
 }
 
-function refusalFor(draft: GraphDraft, entity: Entity): Refusal {
-  const restricting = dependentsOn(draft.declarations, entity.type).find(
-    ({ association, rule }) => rule === 'RESTRICT' && draft.count(entity.id, association.type) > 0,
-  );
-  const count = restricting === undefined ? 0 : draft.count(entity.id, restricting.association.type);
+/** Throws Refusal if the entity stays, and needs one of those that are deleted with `root`. */
+function refuseIfInNeed(
+  draft: GraphDraft,
+  id: EntityId,
+  { root, deleted }: { readonly root: Pick<Entity, 'id' | 'type'>; readonly deleted: ReadonlySet<EntityId> },
+): void {
   const { declarations } = draft;
-  const type = entityTypeName(declarations, restricting?.association.toType ?? '');
-  const who = `${count} ${type}${count === 1 ? ' needs' : ' entities need'}`;
-  const refused = `${nameOf(declarations, entity)} cannot be deleted`;
-  return new Refusal('CONFLICT', `${refused}: ${who} it`, `${refused}: others need it`);
+  const entity = draft.entity(id);
+  if (entity === null || isDoomed(draft, id)) return;
+  for (const association of associationsFrom(declarations, entity.type)) {
+    const { inverse, onDelete } = association;
+    if (onDelete !== 'RESTRICT' || inverse === null || !constrains(association, entity.type)) continue;
+    const end = draft.ends(id, association.type).find((each) => deleted.has(each));
+    const needed = end === undefined ? null : draft.entity(end);
+    if (needed === null) continue;
+    const [type, count] = [entityTypeName(declarations, entity.type), draft.count(needed.id, inverse)];
+    const field = `${type}.${associationName(association)}`;
+    const who = `${count} ${type}${count === 1 ? ' needs' : ' entities need'}`;
+    const what = needed.id === root.id ? 'it' : 'something that would be deleted with it';
+    throw new Refusal(
+      'CONFLICT',
+      `${nameOf(declarations, needed)} cannot be deleted: ${who} it, as ${field}`,
+      // The client may be unable to read these entities, so it learns neither their ids nor their number.
+      `${nameOf(declarations, root)} cannot be deleted: ${field} still leads to ${what}`,
+    );
+  }
 }
 
 /** Whether other entities would be deleted with one of these. */
-export function hasDependents(draft: GraphDraft, entities: readonly Entity[]): boolean {
+function hasDependents(draft: GraphDraft, entities: readonly Entity[]): boolean {
   return entities.some(({ id, type }) =>
     dependentsOn(draft.declarations, type).some(
       ({ association, rule }) => rule === 'CASCADE' && draft.count(id, association.type) > 0,

@@ -18,8 +18,8 @@ export function isDoomedByCommand(draft: GraphDraft, id: EntityId): boolean {
 }
 
 /** Whether a deletion of this command, or of an earlier one, dooms the entity. Throws KeysMissing. */
-export function isDoomed({ draft, progress }: DeletionScope, id: EntityId): boolean {
-  return isDoomedByCommand(draft, id) || (progress.leader?.isDeleting === true && searchesOf(draft).all.isDoomed(id));
+export function isDoomed(draft: GraphDraft, id: EntityId): boolean {
+  return isDoomedByCommand(draft, id) || (draft.isDeleting && searchesOf(draft).all.isDoomed(id));
 }
 
 /** Whether a deletion of this command can doom entities of these types. */

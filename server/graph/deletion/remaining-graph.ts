@@ -9,6 +9,7 @@ import type { Accumulator } from '../computed/accumulator.ts';
 import { declaredAssociation, inverseTypes, type Computation } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
+import { GraphOverlay } from '../evaluation/graph-overlay.ts';
 import { readEach, type GraphView } from '../evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import type { CheckProgress } from './check-progress.ts';
@@ -26,6 +27,12 @@ export const checkedEntriesMax = 100;
 
 const none: ReadonlySet<EntityId> = new Set();
 
+/** The remaining graph. While nothing is being deleted, that is the faster view of the draft. */
+export function remainingView(scope: DeletionScope): GraphOverlay {
+  const { deletions, isDeleting, view } = scope.draft;
+  return isDeleting || deletions.length > 0 ? new GraphOverlay(new RemainingGraph(scope)) : view;
+}
+
 /** Every read throws KeysMissing if it lacks a value, or has to pause. */
 export class RemainingGraph implements GraphView, DeletionScope {
   readonly draft: GraphDraft;
@@ -38,32 +45,32 @@ export class RemainingGraph implements GraphView, DeletionScope {
 
   entity(id: EntityId): Entity | null {
     const entity = this.draft.entity(id);
-    return entity?.deletingKey !== null || isDoomed(this, id) ? null : entity;
+    return entity?.deletingKey !== null || isDoomed(this.draft, id) ? null : entity;
   }
 
   unique(type: EntityType, key: string): EntityId | null {
     const id = this.draft.unique(type, key);
-    return id === null || isDoomed(this, id) ? null : id;
+    return id === null || isDoomed(this.draft, id) ? null : id;
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null {
     const edge = this.draft.association(from, type, to);
-    if (edge === null || isDoomedByCommand(this.draft, from)) return null;
-    return this.#mayShrink(from, type) && isDoomed(this, to) ? null : edge;
+    if (edge === null || isDoomed(this.draft, from)) return null;
+    return this.#mayShrink(type) && isDoomed(this.draft, to) ? null : edge;
   }
 
   count(from: EntityId, type: AssociationType): number {
-    return isDoomedByCommand(this.draft, from) ? 0 : this.draft.count(from, type) - this.#lost(from, type).size;
+    return isDoomed(this.draft, from) ? 0 : this.draft.count(from, type) - this.#lost(from, type).size;
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix {
-    if (isDoomedByCommand(this.draft, from)) return { edges: [], complete: true };
-    if (!this.#mayShrink(from, type)) return this.draft.list(from, type, length);
+    if (isDoomed(this.draft, from)) return { edges: [], complete: true };
+    if (!this.#mayShrink(type)) return this.draft.list(from, type, length);
     for (const skipped of [0, checkedEntriesMax]) {
       const head = this.#headAfterCommand(from, type, length + skipped);
-      if (!this.#isDeleting) return head;
+      if (!this.draft.isDeleting) return head;
       const read = head.edges.slice(0, length + skipped);
-      const edges = readEach(read, (edge) => (isDoomed(this, edge.to) ? [] : edge)).flat();
+      const edges = readEach(read, (edge) => (isDoomed(this.draft, edge.to) ? [] : edge)).flat();
       const complete = head.complete && read.length === head.edges.length;
       if (complete || edges.length >= length) return { edges, complete };
     }
@@ -72,7 +79,7 @@ export class RemainingGraph implements GraphView, DeletionScope {
 
   /** The entity with the accumulator that is left of a computed property. */
   withComputed(id: EntityId, computation: Computation): Entity | null {
-    const owner = isDoomedByCommand(this.draft, id) ? null : this.draft.entity(id);
+    const owner = isDoomed(this.draft, id) ? null : this.draft.entity(id);
     return owner && (withAccumulator(owner, computation, this.#accumulatorOf(owner, computation)) ?? owner);
   }
 
@@ -97,27 +104,20 @@ export class RemainingGraph implements GraphView, DeletionScope {
     return { edges: edges.filter(({ to }) => !lost.has(to)), complete: read === count };
   }
 
-  get #isDeleting(): boolean {
-    return this.progress.leader?.isDeleting === true;
-  }
-
-  /**
-   * Whether a list may have entries to leave out. An association without an inverse outlives its end. And an entity that an
-   * earlier command has doomed keeps its lists, since its trigger still sees its changes.
-   */
-  #mayShrink(from: EntityId, type: AssociationType): boolean {
-    if (!this.#isDeleting && this.draft.deletions.length === 0) return false;
+  /** Whether a list may have entries to leave out. An association without an inverse outlives its end. */
+  #mayShrink(type: AssociationType): boolean {
+    if (!this.draft.isDeleting && this.draft.deletions.length === 0) return false;
     const declaration = this.draft.declarations.associations.get(type);
     if (declaration === undefined || inverseTypes(declaration).length === 0) return false;
-    return this.#isDeleting ? !isDoomed(this, from) : mayDoom(this.draft, declaration.toType);
+    return this.draft.isDeleting || mayDoom(this.draft, declaration.toType);
   }
 
   /** The doomed entries of a list. */
   #lost(from: EntityId, type: AssociationType): ReadonlySet<EntityId> {
-    if (!this.#mayShrink(from, type)) return none;
-    if (!this.#isDeleting) return this.#lostByCommand(from, type);
+    if (!this.#mayShrink(type)) return none;
+    if (!this.draft.isDeleting) return this.#lostByCommand(from, type);
     const count = this.draft.count(from, type);
-    if (count <= checkedEntriesMax) return this.#entriesWith(from, type, (id) => isDoomed(this, id));
+    if (count <= checkedEntriesMax) return this.#entriesWith(from, type, (id) => isDoomed(this.draft, id));
     const lost = this.#lostByCommand(from, type);
     // A list that will be empty never counts as filled.
     if (lost.size < count && this.list(from, type, 1).edges.length === 0) this.progress.pause({ kind: 'deletions' });

@@ -4,12 +4,14 @@
  */
 import { followComputed } from '../computed/follow-changes.ts';
 import { inverseTypes, typesIn, type Declarations } from '../declarations.ts';
-import { walkOf } from '../deletion/deletion-walk.ts';
-import { isDoomed, isDoomedByCommand, noteDoomed } from '../deletion/doomed.ts';
+import { walkOf, type DeletionWalk } from '../deletion/deletion-walk.ts';
+import { isDoomed, noteDoomed } from '../deletion/doomed.ts';
+import { AskedJobs, keepJobs, type Job } from '../deletion/kept-jobs.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity } from '../entity.ts';
-import { GraphError } from '../errors.ts';
+import { assert, GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
+import { mergeProperties } from '../json.ts';
 import { oncePer } from '../once-per.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
@@ -107,12 +109,12 @@ export class CalledFunctions {
   constructor(options: CalledFunctionsOptions) {
     const { command, context, view } = options;
     const { draft, progress } = context;
-    const { declarations, index, now } = draft;
+    const { declarations, index, isDeleting, now } = draft;
     this.#options = options;
     this.#functionContext = {
       draft,
       now: new RemainingGraph(context),
-      before: new RemainingGraph({ draft: new GraphDraft({ view, declarations, index, now }), progress }),
+      before: new RemainingGraph({ draft: new GraphDraft({ view, declarations, index, isDeleting, now }), progress }),
       actor: command.actor,
       key: context.key,
       carryOut: (operations) => this.#carryOut({ operations }),
@@ -140,11 +142,14 @@ export class CalledFunctions {
   runTriggers(incomplete: ReadonlySet<EntityId>): void {
     const changes = this.#changes(incomplete);
     if (changes.length > 0) this.#options.functions.runTriggers(changes, this.#functionContext);
-    if (this.#functionContext.draft.deletions.length > 0) this.#checkLargeDeletions();
+    if (this.#functionContext.draft.deletions.length > 0) this.#triggerLargeDeletions(changes);
   }
 
-  /** Lets the trigger of each entity that the later commits will change or delete refuse the result of them all. */
-  #checkLargeDeletions(): void {
+  /**
+   * Runs the trigger of each entity that the later commits will change or delete, on the result of them all, and keeps
+   * their jobs. `changes`: those of the command itself, whose jobs are created already.
+   */
+  #triggerLargeDeletions(changes: readonly EntityChange[]): void {
     const { context, functions } = this.#options;
     const { draft, progress } = context;
     const walk = walkOf(draft, progress, {
@@ -154,18 +159,37 @@ export class CalledFunctions {
         inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
     });
     noteDoomed(draft, walk.doomed);
-    walk.finish(draft, (id) => {
-      const isDeleted = isDoomedByCommand(draft, id);
-      // Its trigger has already allowed its deletion.
-      if (present(draft.entity(id)) === null || (!isDeleted && isDoomed(context, id))) return;
-      const change = this.#changeOf(id, isDeleted ? null : draft.entity(id));
-      // A new context has its own time limit. It drops the jobs, which the steps of the deletion ask for again.
-      if (change !== null) functions.runTriggers([change], { ...this.#functionContext, carryOut: () => [] });
-    });
+    const asked = askedJobs(walk);
+    const { before } = this.#functionContext;
+    // The triggers have already seen the loss of what an earlier deletion dooms.
+    const wasDoomed = (id: EntityId): boolean => !draft.view.hasCreated(id) && isDoomed(before.draft, id);
+    walk.finish(draft, (id) => asked.set(id, this.#jobsFor(id)), wasDoomed);
     // Earlier triggers did not know of a deletion that has begun since. Its steps make the walk visit their entities again.
     const { leader } = progress;
     if (leader?.isDeleting && leader.deletionsBegun !== walk.deletionsBegun && walk.hasFoundAny)
       progress.pause({ kind: 'deletions' });
+    const changed = new Set(changes.map((change) => (change.now ?? change.before)?.id));
+    const texts = asked.texts((id) => walk.isEnd(id) && !changed.has(id));
+    if (texts !== null && leader?.hasFormerMember?.() !== true) keepJobs(context, texts);
+  }
+
+  /** Runs the trigger of an entity that the walk has found, and returns the jobs for which it asks. */
+  #jobsFor(id: EntityId): readonly Job[] {
+    const { draft } = this.#functionContext;
+    if (present(draft.entity(id)) === null || draft.view.hasCreated(id)) return [];
+    const change = this.#changeOf(id, isDoomed(draft, id) ? null : draft.entity(id));
+    const jobs: Job[] = [];
+    const carryOut: FunctionContext['carryOut'] = (operations) => {
+      validateCommand({ operations }, draft.declarations);
+      for (const operation of operations) {
+        assert(operation.kind === 'create-entity', `a trigger can only create jobs, and not ${operation.kind}`);
+        jobs.push({ type: operation.type, properties: mergeProperties({}, operation.properties) });
+      }
+      return [];
+    };
+    // A new context has its own time limit.
+    if (change !== null) this.#options.functions.runTriggers([change], { ...this.#functionContext, carryOut });
+    return jobs;
   }
 
   /** Runs the triggers for changes that can no longer be refused. */
@@ -198,7 +222,7 @@ export class CalledFunctions {
     return readEach([...ids], (id) => {
       const now = present(draft.entity(id));
       // A later commit deletes it.
-      if (now !== null && isDoomedByCommand(draft, id)) return [];
+      if (now !== null && isDoomed(draft, id)) return [];
       const change = this.#changeOf(id, now);
       return change === null ? [] : { ...change, isIncomplete: incomplete.has(id) };
     }).flat();
@@ -207,7 +231,7 @@ export class CalledFunctions {
   /** Null: no trigger sees it. */
   #changeOf(id: EntityId, now: Entity | null): EntityChange | null {
     const { before, draft } = this.#functionContext;
-    const old = draft.view.hasCreated(id) ? null : present(before.draft.entity(id));
+    const old = draft.view.hasCreated(id) ? null : before.entity(id);
     const type = (now ?? old)?.type;
     if (type === undefined || !this.#options.functions.hasTrigger(type)) return null;
     return { now, before: old, isIncomplete: false };
@@ -256,6 +280,8 @@ export class CalledFunctions {
     return results;
   }
 }
+
+const askedJobs = oncePer<DeletionWalk, AskedJobs>(() => new AskedJobs());
 
 /** The association types that can begin at an entity with a trigger. */
 const triggeringAssociations = oncePer((functions: AppFunctions) =>

@@ -14,7 +14,7 @@ import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName, valueIn } from '../schema-names.ts';
 import { jsonEqual } from '../json.ts';
-import { isDoomed, isDoomedByCommand, type DeletionScope } from '../deletion/doomed.ts';
+import type { DeletionScope } from '../deletion/doomed.ts';
 import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
@@ -282,19 +282,10 @@ export class CommandAuthorization {
   /** The entity, if the subject can read it. New entities are authorized at the end of the command. */
   #see(reference: EntityReference): Entity | null {
     const entity = typeof reference === 'number' ? this.#view.entity(reference) : null;
-    if (entity === null && typeof reference === 'number' && this.#isLeftOut(reference)) this.hidden.add(reference);
     if (!entity) return null;
     const isVisible = this.#may('read', entity);
     if (isVisible === false) this.hidden.add(entity.id);
     return isVisible === true ? entity : null;
-  }
-
-  /**
-   * After a function has begun a large deletion, the rules no longer see what earlier deletions will remove. The evaluation
-   * still does, and would change it unchecked.
-   */
-  #isLeftOut(id: EntityId): boolean {
-    return isDoomed(this.#scope, id) && !isDoomedByCommand(this.#draft, id);
   }
 
   /** `association`: the type of the association that changes the entity; absent: the client has named the entity itself. */

@@ -15,6 +15,7 @@ import { leafConditions } from '../rules/logic.ts';
 import { CheckedGraph } from './checked-graph.ts';
 import type { Command, Matches } from './command.ts';
 import type { GraphOverlay } from './graph-overlay.ts';
+import { readEach } from './graph-view.ts';
 
 /** The most values and edges that one check reads, which takes some 10 ms. With more, the entities are looked for again. */
 const readsMax = 20_000;
@@ -22,7 +23,7 @@ const readsMax = 20_000;
 const referrersMax = 1_000;
 
 interface Check {
-  /** The graph at the end of the log. */
+  /** The graph at the end of the log, without doomed entities. */
   readonly view: GraphOverlay;
   readonly declarations: Declarations;
   /** All effects after the index at which the entities were found. Undefined: they are not known, or too many. */
@@ -39,7 +40,8 @@ export function withCheckedMatches(
   matches: Matches,
   { view, declarations, changes }: Check,
 ): Command {
-  if (changes === undefined) throw outdated();
+  // A large deletion takes an entity without changing it.
+  if (changes === undefined || readEach(matches.ids, (id) => view.entity(id)).includes(null)) throw outdated();
   const graph = new CheckedGraph(view, declarations, { readsMax, exceeded: outdated });
   const where = withRules(matches, command, graph);
   const found = new Set(matches.ids);

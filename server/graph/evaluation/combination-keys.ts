@@ -4,7 +4,7 @@
  */
 import { combinationsOf, combinedKey, fieldsText } from '../combinations.ts';
 import { isOneOf, type Combination, type Declarations } from '../declarations.ts';
-import { isDoomedByCommand } from '../deletion/doomed.ts';
+import { isDoomed } from '../deletion/doomed.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
@@ -37,7 +37,7 @@ export function followCombinations(draft: GraphDraft, view: GraphView): readonly
   }).flat();
   for (const { combination, id, old } of changes) removeHeldKey(draft, id, combination.space, old);
   return readEach(changes, ({ key, ...entity }) => {
-    if (key === null || isDoomedByCommand(draft, entity.id)) return [];
+    if (key === null || isDoomed(draft, entity.id)) return [];
     if (isTaken(draft, entity, key)) return entity;
     draft.putKey(entity.combination.space, key, entity.id);
     return [];
@@ -83,9 +83,9 @@ function isTaken(draft: GraphDraft, { combination, id }: CombinedEntity, key: st
   if (holder === null || holder === id) return false;
   // For stored data of 0.4.0: its leaders changed entities and left these keys behind.
   if (combinationKey(draft, { combination, id: holder }) !== key) return false;
-  // A large deletion frees the combination for its own command, as a small one does.
+  // A large deletion frees the combination at once, as a small one does.
   const involved = [holder, ...endsOf(draft, { combination, id })];
-  return !involved.some((each) => each !== null && isDoomedByCommand(draft, each));
+  return !involved.some((each) => each !== null && isDoomed(draft, each));
 }
 
 /** It names no values, since the client may not be allowed to read them all. */

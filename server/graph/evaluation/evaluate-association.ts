@@ -1,5 +1,5 @@
 import { declaredAssociation, declaredInverse, isOneOf, type AssociationDeclaration } from '../declarations.ts';
-import { isDoomed, isDoomedByCommand } from '../deletion/doomed.ts';
+import { isDoomed } from '../deletion/doomed.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import type { EntityId, TimeMs, AssociationType } from '../identifiers.ts';
 import { effectsPerCommandMax } from '../limits.ts';
@@ -52,8 +52,10 @@ export function setAssociation(operation: OperationOf<'set-association'>, contex
     );
   const present = count === 0 ? [] : draft.list(from, declaration.type, count).edges.map((edge) => edge.to);
   const others = present.filter((other) => other !== to);
+  // A large deletion has taken such an association already, although its rows are still there.
+  if (to === null && others.every((other) => declaration.inverse !== null && isDoomed(draft, other))) return unchanged;
   draft.removeEdges(from, declaration, others);
-  if (to === null) return others.length === 0 ? unchanged : changed;
+  if (to === null) return changed;
   const edge = { from, declaration, to };
   const kept = others.length < present.length ? draft.association(from, declaration.type, to) : null;
   if (kept !== null) {
@@ -97,9 +99,6 @@ function putNew(
 ): void {
   const { draft } = context;
   const { from, declaration, to } = edge;
-  // The deletion was checked without this association.
-  for (const id of [from, to])
-    if (isDoomed(context, id)) throw new Refusal('NOT_FOUND', `${nameOfEnd(draft, id, '')} is being deleted`);
   // Validation refuses ids that are the same, but `put-entity` may turn out to stand for the other end.
   if (from === to && declaration.inverse === declaration.type)
     throw new Refusal('BAD_INPUT', `${associationName(declaration)} cannot join an entity with itself`);
@@ -139,7 +138,7 @@ function presentEdge(context: EvaluationContext, operation: OperationOf<'remove-
 
 function isDangling(draft: GraphDraft, type: AssociationType, to: EntityId): boolean {
   if (draft.entity(to) === null) return true;
-  return declaredAssociation(draft.declarations, type).inverse === null && isDoomedByCommand(draft, to);
+  return declaredAssociation(draft.declarations, type).inverse === null && isDoomed(draft, to);
 }
 
 /** Refuses ids of types that the association has never had. The gateway leaves this to the leader, which knows the former types. */
@@ -202,7 +201,7 @@ function refuseSecondOf(draft: GraphDraft, declaration: AssociationDeclaration, 
   if (!declaration.single || draft.count(from, declaration.type) === 0) return;
   const [present] = draft.list(from, declaration.type, 1).edges;
   // The edge leads to a deleted entity. It had no inverse, or the deletion takes several commits.
-  if (present !== undefined && (draft.entity(present.to) === null || isDoomedByCommand(draft, present.to))) {
+  if (present !== undefined && (draft.entity(present.to) === null || isDoomed(draft, present.to))) {
     draft.removeEdge({ from, declaration, to: present.to });
     return;
   }

@@ -12,7 +12,9 @@ import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from '../deletion/delete-entity.ts';
 import { undoDoomedWrites } from '../deletion/undo-doomed-writes.ts';
 import { CheckProgress } from '../deletion/check-progress.ts';
-import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
+import { isDoomed } from '../deletion/doomed.ts';
+import { keepJobs } from '../deletion/kept-jobs.ts';
+import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
 import { purgeProperty } from './evaluate-purge.ts';
@@ -25,7 +27,7 @@ import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts'
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
 
-interface EvaluateOptions extends DraftOptions {
+interface EvaluateOptions extends Omit<DraftOptions, 'isDeleting'> {
   /** Validated before (`validateCommand`). */
   readonly command: Command;
   /** The idempotency key. A large deletion marks the entity with it. */
@@ -54,10 +56,13 @@ const nothing: ReadonlySet<EntityId> = new Set();
  * value, and UNAUTHENTICATED if the session of the command has ended. A refusal by the graph is an outcome, not an exception.
  */
 export function evaluate(options: EvaluateOptions): Evaluation {
-  const { view, declarations } = options;
+  const { view, declarations, progress } = options;
   let { command } = options;
   try {
-    const settled = settle(beforeCommand(command, view, declarations), view, declarations);
+    const remaining = progress?.leader?.isDeleting
+      ? new RemainingGraph({ draft: new GraphDraft({ ...options, isDeleting: true }), progress })
+      : view;
+    const settled = settle(beforeCommand(command, remaining, declarations), remaining, declarations);
     command = settled.command;
     return evaluateKnown(options, settled);
   } catch (error) {
@@ -70,7 +75,7 @@ export function evaluate(options: EvaluateOptions): Evaluation {
 
 function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCommand): Evaluation {
   const { view, declarations, functions = null, index, now, key, nextId, progress = new CheckProgress() } = options;
-  const draft = new GraphDraft({ view, declarations, index, now });
+  const draft = new GraphDraft({ view, declarations, index, now, isDeleting: progress.leader?.isDeleting });
   const results: OperationResult[] = [];
   const alone = command.operations.length === 1;
   const { rules } = declarations;
@@ -99,7 +104,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
       draft.refuseTooMany();
     }
     position = null;
-    refuseIncomplete(context, command, results);
+    refuseIncomplete(draft, command, results);
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
     authorization?.authorizeAfter(results);
     refuseDuplicates(context, command, view);
@@ -107,6 +112,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);
     else if (command.skipsFunctions !== true) app?.runTriggers(incompleteOf(command, results));
+    else if (app !== null) keepJobs(context, []);
     afterCommand(draft, view, command);
     draft.refuseTooMany();
   } catch (error) {
@@ -144,8 +150,8 @@ function noFunctions({ name }: OperationOf<'call'>): never {
 }
 
 /**
- * Shows the step of a large deletion to the functions of the types whose entities it changes. They have allowed
- * the deletion as a whole, and now ask for their jobs. `onFailure` gets their errors.
+ * Runs the triggers for a step of a large deletion whose jobs are not kept (`kept-jobs.ts`). They have allowed the
+ * deletion as a whole, and now ask for their jobs. `onFailure` gets their errors.
  */
 export function triggerDeletionStep(
   draft: GraphDraft,
@@ -194,8 +200,7 @@ export function evaluateOperation(operation: Operation, context: EvaluationConte
  * Refuses a command that creates an entity without an association that its type requires, or takes that association away. Checked at the end:
  * the operations in between may leave it out.
  */
-function refuseIncomplete(scope: DeletionScope, command: Command, results: readonly OperationResult[]): void {
-  const { draft } = scope;
+function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly OperationResult[]): void {
   const { declarations } = draft;
   if (!requiresAny(declarations)) return;
   // A node whose schema has no `@subject` yet passes on that a person claims to import.
@@ -208,7 +213,7 @@ function refuseIncomplete(scope: DeletionScope, command: Command, results: reado
       const missing = associationsFrom(declarations, entity.type).find(
         (each) => each.required === true && constrains(each, entity.type) && draft.count(entity.id, each.type) === 0,
       );
-      if (missing !== undefined && !isDoomed(scope, entity.id)) {
+      if (missing !== undefined && !isDoomed(draft, entity.id)) {
         const needed = `${associationName(missing)} is required: a ${entityName(entity.type)} needs a ${entityName(missing.toType)}`;
         const position = results.findIndex(({ id }) => id === entity.id);
         const error = new GraphError('BAD_INPUT', needed, { field: associationName(missing) });
@@ -220,7 +225,7 @@ function refuseIncomplete(scope: DeletionScope, command: Command, results: reado
     if (association?.required !== true) continue;
     const entity = draft.entity(effect.from);
     if (entity === null || entity.deletingKey !== null || draft.count(effect.from, effect.type) > 0) continue;
-    if (!constrains(association, entity.type) || isDoomed(scope, entity.id)) continue;
+    if (!constrains(association, entity.type) || isDoomed(draft, entity.id)) continue;
     throw new Refusal(
       'CONFLICT',
       `${nameOf(declarations, entity)} cannot be without its ${associationName(association)}: replace it, or delete the ${entityName(entity.type)}`,

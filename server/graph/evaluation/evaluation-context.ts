@@ -4,7 +4,7 @@ import type { OperationResult } from '../payload/log-payload.ts';
 import { isOneOf } from '../declarations.ts';
 import { assert } from '../errors.ts';
 import type { EntityReference } from './command.ts';
-import { isDoomedByCommand, type DeletionScope } from '../deletion/doomed.ts';
+import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
 import { nameOf, Refusal } from './refusal.ts';
 import { explained } from '../rules/access-rules.ts';
 
@@ -28,8 +28,8 @@ export function existingEntity(
   expectedType: string | null,
 ): Entity {
   const id = resolveReference(context, reference);
-  const entity = context.hidden.has(id) || isDoomedByCommand(context.draft, id) ? null : context.draft.entity(id);
-  if (entity === null || (expectedType !== null && !isOneOf(expectedType, entity.type))) {
+  const entity = context.hidden.has(id) || isDoomed(context.draft, id) ? null : context.draft.entity(id);
+  if (entity?.deletingKey !== null || (expectedType !== null && !isOneOf(expectedType, entity.type))) {
     const missing =
       expectedType === null ? 'such entity any more' : nameOf(context.draft.declarations, { type: expectedType, id });
     // The reason depends only on the type that the client has named, so it does not show whether the entity exists.
@@ -37,8 +37,6 @@ export function existingEntity(
     const reason = read?.missing === undefined ? '' : explained(read);
     throw new Refusal('NOT_FOUND', `there is no ${missing}`, `there is no ${missing}${reason}`);
   }
-  if (entity.deletingKey !== null)
-    throw new Refusal('NOT_FOUND', `${nameOf(context.draft.declarations, entity)} is being deleted`);
   return entity;
 }
 

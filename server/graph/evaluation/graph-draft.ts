@@ -30,6 +30,8 @@ export interface DraftOptions {
   /** Index and log time of the entry that will hold the effects. */
   readonly index: LogIndex;
   readonly now: TimeMs;
+  /** Whether the large deletion of an earlier command may be under way. What it dooms then counts as absent. */
+  readonly isDeleting?: boolean | undefined;
 }
 
 /**
@@ -40,6 +42,7 @@ export class GraphDraft {
   readonly declarations: Declarations;
   readonly index: LogIndex;
   readonly now: TimeMs;
+  readonly isDeleting: boolean;
   readonly #base: GraphView;
   /** The graph with the effects so far. Unlike the draft, it answers undefined for what is not known. */
   readonly view: GraphOverlay;
@@ -59,6 +62,7 @@ export class GraphDraft {
     this.declarations = options.declarations;
     this.index = options.index;
     this.now = options.now;
+    this.isDeleting = options.isDeleting ?? false;
   }
 
   /** The long texts that the command has written, by their hashes. A function may still read one that was replaced since. */
@@ -144,8 +148,8 @@ export class GraphDraft {
 
   /** Lets `change` work on a draft on top of this one, and then takes over its effects. If it throws, this draft is as before. */
   allOrNothing<Result>(change: (step: GraphDraft) => Result): Result {
-    const { declarations, index, now, view } = this;
-    const step = new GraphDraft({ view, declarations, index, now });
+    const { declarations, index, isDeleting, now, view } = this;
+    const step = new GraphDraft({ view, declarations, index, isDeleting, now });
     step.#below = this;
     step.#writtenTexts = this.writtenTexts;
     step.#deletions = this.#deletions;

@@ -36,6 +36,15 @@ export class KeysMissing extends Error {
     super(`${keys.length} keys are not in the view`);
     this.keys = keys;
   }
+
+  /** Ends an evaluation that lacks no value, but has to wait. The leader evaluates the command again later. */
+  static pause(): KeysMissing {
+    return new KeysMissing([]);
+  }
+
+  get isPause(): boolean {
+    return this.keys.length === 0;
+  }
 }
 
 /** Calls `read` for all items, so that all values that it lacks are loaded together. */
@@ -48,8 +57,7 @@ export function readEach<Item, Value>(items: readonly Item[], read: (item: Item)
     } catch (error) {
       if (!(error instanceof KeysMissing)) throw error;
       missing.push(error.keys);
-      // Without keys, the error asks for a pause.
-      if (error.keys.length === 0) break;
+      if (error.isPause) break;
     }
   if (missing.length > 0) throw new KeysMissing(missing.flat());
   return values;

@@ -1,5 +1,5 @@
 import type { DeletionScope } from '../deletion/doomed.ts';
-import { RemainingGraph } from '../deletion/remaining-graph.ts';
+import { remainingView } from '../deletion/remaining-graph.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { clientParameter } from '../query/id-parameters.ts';
 import type { Conditions } from '../query/indexed-query.ts';
@@ -13,7 +13,6 @@ import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
 import { GraphDraft } from './graph-draft.ts';
-import { GraphOverlay } from './graph-overlay.ts';
 import { Refusal } from './refusal.ts';
 
 /** As many look-ups as a query may make. */
@@ -33,14 +32,9 @@ export function graphForRules(scope: DeletionScope): CheckedGraph {
 
 /** The same without the effects of the draft. */
 export function formerGraphForRules({ draft, progress }: DeletionScope): CheckedGraph {
-  const { declarations, index, now } = draft;
-  const before = new GraphDraft({ view: draft.viewBefore(), declarations, index, now });
+  const { declarations, index, isDeleting, now } = draft;
+  const before = new GraphDraft({ view: draft.viewBefore(), declarations, index, isDeleting, now });
   return new CheckedGraph(remainingView({ draft: before, progress }), declarations, budget, draft);
-}
-
-function remainingView(scope: DeletionScope): GraphOverlay {
-  const isDeleting = scope.draft.deletions.length > 0 || scope.progress.leader?.isDeleting === true;
-  return isDeleting ? new GraphOverlay(new RemainingGraph(scope)) : scope.draft.view;
 }
 
 /** Decides rules at the leader, for one client and one state of the graph. */

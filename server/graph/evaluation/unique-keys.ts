@@ -1,7 +1,7 @@
 /** The keys under which entities are found: the values of their unique properties. */
 import type { CacheKey } from '../cache-key.ts';
 import { keySpaces, type EntityDeclaration, type KeySpace } from '../declarations.ts';
-import { isDoomedByCommand } from '../deletion/doomed.ts';
+import { isDoomed } from '../deletion/doomed.ts';
 import type { Entity, Properties } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import { spellingsOf, storedKey } from '../key-text.ts';
@@ -53,7 +53,7 @@ export function refuseTakenKeys(draft: GraphDraft, wanted: EntityKeys<EntityId |
     if (key === null || before?.[property] === key) continue;
     for (const spelling of spellingsOf(key)) {
       const holder = draft.unique(space, spelling);
-      if (holder === null || holder === id || isDoomedByCommand(draft, holder)) continue;
+      if (holder === null || holder === id || isDoomed(draft, holder)) continue;
       throw takenKey(declaration, property, key);
     }
   }

@@ -3,7 +3,7 @@ import type { Declarations } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import { evaluate, type Evaluation } from '../evaluation/evaluate.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
-import { deletionStep } from '../deletion/large-deletion.ts';
+import { deletionStep, type Descent } from '../deletion/large-deletion.ts';
 import { validateCommand } from '../evaluation/validate.ts';
 import { ReplayedGraph } from './replayed-graph.ts';
 import { socialDeclarations } from './social-declarations.ts';
@@ -12,6 +12,7 @@ import { socialDeclarations } from './social-declarations.ts';
 export class SocialGraph {
   readonly replayed = new ReplayedGraph();
   readonly #declarations: Declarations;
+  readonly #descents = new Map<EntityId, Descent>();
   #index = 0;
 
   constructor(declarations: Declarations = socialDeclarations) {
@@ -48,10 +49,11 @@ export class SocialGraph {
 
   deletionStep(id: EntityId, effectsMax?: number): ReturnType<typeof deletionStep> {
     this.#index += 1;
-    const entry = { index: this.index, now: this.#index * 1000 };
+    const entry = { index: this.index, now: this.#index * 1000, descent: this.#descents.get(id) };
     const options = { view: this.replayed, id, declarations: this.#declarations, ...entry };
     const step = deletionStep(effectsMax === undefined ? options : { ...options, effectsMax });
     this.replayed.apply(step.effects);
+    this.#descents.set(id, step.descent);
     return step;
   }
 

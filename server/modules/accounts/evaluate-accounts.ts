@@ -1,5 +1,5 @@
 /** Checks the session of a command, changes accounts, and keeps their names apart. */
-import { isDoomedByCommand } from '#server/graph/deletion/doomed.ts';
+import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
 import { checkProperties } from '#server/graph/evaluation/validate-properties.ts';
@@ -148,7 +148,12 @@ function followIdentity(draft: GraphDraft, id: EntityId, former: string | null):
   if (former !== null && draft.unique(identities, former) === id) draft.removeKey(identities, former);
   if (identity === null) return;
   const holder = draft.unique(identities, identity);
-  if (holder !== null && holder !== id && accountOf(draft.entity(holder))?.identity === identity)
+  if (
+    holder !== null &&
+    holder !== id &&
+    !isDoomed(draft, holder) &&
+    accountOf(draft.entity(holder))?.identity === identity
+  )
     throw new Refusal('CONFLICT', 'this identity already signs in to another account');
   draft.putKey(identities, identity, id);
 }
@@ -160,7 +165,7 @@ function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string):
     { kind: 'unique', type: foldedNames, key: foldedKey(name) },
   ]);
   const holders = [draft.unique(space, foldedName(name)), foldedHolder(draft, name)?.id ?? null];
-  if (holders.every((holder) => holder === null || holder === id || isDoomedByCommand(draft, holder))) return;
+  if (holders.every((holder) => holder === null || holder === id || isDoomed(draft, holder))) return;
   const declaration = draft.declarations.entities.get(type);
   assert(declaration !== undefined, `the entity type ${type} is not declared`);
   const { details, message } = takenKey(declaration, property, name);
@@ -176,7 +181,7 @@ function putFoldedKey(draft: GraphDraft, person: Entity): void {
 /** The person to whom the folded key of a name leads, if they still have such a name. */
 function foldedHolder(draft: GraphDraft, name: string): Entity | null {
   const id = draft.unique(foldedNames, foldedKey(name));
-  const holder = id === null ? null : draft.entity(id);
+  const holder = id === null || isDoomed(draft, id) ? null : draft.entity(id);
   const held = nameOfPerson(holder, subjectOf(draft));
   return held !== null && foldedName(held) === foldedName(name) ? holder : null;
 }

@@ -2,6 +2,7 @@ import * as is from '#consensus/collections/checks.ts';
 import type { Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import { addAssociation } from '#server/graph/evaluation/evaluate-association.ts';
 import { existingEntity, type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
@@ -89,12 +90,12 @@ function additionsOf(edges: readonly Edge[], { draft }: EvaluationContext) {
 
 function addNeeded(edges: readonly Edge[], context: EvaluationContext): void {
   const { draft } = context;
-  const exists = (id: EntityId): boolean => draft.entity(id)?.deletingKey === null;
+  const exists = (id: EntityId): boolean => draft.entity(id)?.deletingKey === null && !isDoomed(draft, id);
   // An entity that was not deleted may have got another single association since. Rules follow that one.
   const isSet = ({ from, type }: Edge): boolean =>
     draft.declarations.associations.get(type)?.single === true &&
     draft.count(from, type) > 0 &&
-    draft.list(from, type, 1).edges.some(({ to }) => draft.entity(to) !== null);
+    draft.list(from, type, 1).edges.some(({ to }) => exists(to));
   for (const operation of additionsOf(edges, context))
     if (exists(operation.from) && exists(operation.to) && !isSet(operation)) addAssociation(operation, context);
 }
