@@ -310,7 +310,10 @@ const ofBackup = {
 
 const ofPictures = {
   decoder: ['instaface_picture_decoder_available', '1 while this node can decode pictures; absent if the app has none'],
-  store: ['instaface_picture_store_writable', '1 while this node can store large pictures; absent if it need not'],
+  store: [
+    'instaface_picture_store_writable',
+    '1 while this node can store and read large pictures; absent if it need not',
+  ],
 } as const satisfies MetricTable;
 
 export type DiskStats = StatsOf<typeof ofDisk>;

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { readConfig } from '#server/config/read-config.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
@@ -21,13 +22,25 @@ test.each([
   for (const { run } of checks.slice(1)) expect(await run()).toContain('Note.photo');
 });
 
-test('the check of a bucket names the cause of a failure, and removes what it writes', async () => {
+test.each([
+  ['PUT', 's3://photos/: Access Denied'],
+  ['GET', 's3://photos/: Access Denied'],
+  ['DELETE', 's3://photos/: Access Denied'],
+  ['LIST', 's3://photos/: a missing object must give 404, which needs the right to list: Access Denied'],
+])('the check of a bucket notices that %s is denied, and removes what it writes', async (denied, cause) => {
   let isDenied = true;
-  const objects = new Map<string, string | undefined>();
+  const objects = new Map<string, string>();
   await using bucket = createServer((request, response) => {
-    objects.set(request.url?.split('?')[0] ?? '', request.method);
+    const name = request.url?.split('?')[0] ?? '';
+    const right = request.method === 'GET' && !objects.has(name) ? 'LIST' : request.method;
     const denial = '<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>';
-    request.resume().on('end', () => response.writeHead(isDenied ? 403 : 200).end(isDenied ? denial : ''));
+    void text(request).then((body) => {
+      if (isDenied && right === denied) return response.writeHead(403).end(denial);
+      if (right === 'LIST') return response.writeHead(404).end('<Error><Code>NoSuchKey</Code></Error>');
+      if (right === 'PUT') objects.set(name, body);
+      if (right === 'DELETE') objects.delete(name);
+      return response.end(right === 'GET' ? objects.get(name) : '');
+    });
   }).listen(0, '127.0.0.1');
   await once(bucket, 'listening');
   const env = {
@@ -36,8 +49,8 @@ test('the check of a bucket names the cause of a failure, and removes what it wr
     AWS_SECRET_ACCESS_KEY: 'key',
   };
   const [, check] = pictureChecks(readConfig({ flags, env }), readNodeSchema().declarations);
-  expect(await check?.run()).toBe('s3://photos/: Access Denied');
+  expect(await check?.run()).toBe(cause);
   isDenied = false;
   expect(await check?.run()).toBeNull();
-  expect([...objects.values()]).toEqual(['DELETE']);
+  expect([...objects.values()]).toEqual([]);
 });

@@ -1,5 +1,6 @@
 /** Checks whether a node can take pictures, for `doctor` and for the health of a running node. */
 import { randomUUID } from 'node:crypto';
+import { text } from 'node:stream/consumers';
 import type { Config, PictureStoreAddress } from '#server/config/config.ts';
 import { describePictureStore } from '#server/config/picture-settings.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -54,7 +55,7 @@ function storeCheck(address: PictureStoreAddress): PictureCheck {
   const tryStore = address.kind === 'folder' ? () => tryFolder(address.path) : bucketProbe(address);
   return {
     part: 'store',
-    message: 'the store of large pictures cannot be written',
+    message: 'the store of large pictures cannot be written or read',
     advice: 'check INSTAFACE_PICTURE_STORE, its rights and its free space',
     run: () =>
       tryStore().then(
@@ -64,7 +65,7 @@ function storeCheck(address: PictureStoreAddress): PictureCheck {
   };
 }
 
-/** Returns a function that writes and removes an object. The name stays, so failed removals leave only one. */
+/** Returns a function that writes, reads and removes an object. The name stays, so failed removals leave only one. */
 function bucketProbe(address: PictureStoreAddress): () => Promise<void> {
   const name = `.probe-${randomUUID()}`;
   const store = openObjectStore(address, (cause) => {
@@ -72,7 +73,17 @@ function bucketProbe(address: PictureStoreAddress): () => Promise<void> {
   });
   return async () => {
     await store.put(name, Buffer.from(name));
-    await store.remove(name);
+    try {
+      const found = await store.get(name);
+      if (found === null || (await text(found.body)) !== name) throw new Error('it does not return what was written');
+      // A node looks for each copy of a picture before it makes one.
+      const missing = await store.get(`${name}.missing`).catch((cause: unknown) => {
+        throw new Error(`a missing object must give 404, which needs the right to list: ${messageOf(cause)}`);
+      });
+      missing?.body.destroy();
+    } finally {
+      await store.remove(name);
+    }
   };
 }
 
