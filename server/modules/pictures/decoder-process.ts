@@ -2,7 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import type { Metadata, Sharp } from 'sharp';
 import type { ErrorCode } from '#server/graph/errors.ts';
-import { picturePixelsMax, scaledTo, type CopySize, type Dimensions } from './picture-sizes.ts';
+import { picturePixelsMax, scaledTo, type CopySize, type Dimensions, type PictureSize } from './picture-sizes.ts';
+import { stripMetadata, withOrientation, withPngColours } from './strip-metadata.ts';
 
 export interface DecoderTask {
   /** The bytes, or the path of a file. */
@@ -17,6 +18,9 @@ export interface Decoded {
 }
 
 export type DecoderAnswer = Decoded | { readonly code: ErrorCode; readonly message: string };
+
+/** To turn a picture, all its pixels must be in memory. A larger JPEG file leaves that to its viewer. */
+const turnedPixelsMax = 16_000_000;
 
 const loading = import('sharp').then(
   ({ default: sharp }) => {
@@ -59,26 +63,40 @@ async function decode(input: Buffer, size: DecoderTask['size']): Promise<Decoder
   const original = { width, height };
   if (size === null) return { original, copy: Buffer.alloc(0) };
   // sharp writes no metadata unless it is asked to.
-  if (size === 'full') {
-    const whole = sharp(input, { ...options, animated: keepsFrames(metadata) });
-    return { original, copy: await encodedLike(whole, metadata).toBuffer() };
+  const resize = (to: PictureSize) =>
+    image
+      .resize({ ...scaledTo(to, original), fit: 'fill' })
+      .webp({ effort: 2 })
+      .toBuffer();
+  if (size !== 'full') return { original, copy: await resize(size) };
+  const copy = losslessCopy(input, metadata);
+  if (copy === null) {
+    const whole = sharp(input, { ...options, ignoreIcc: metadata.format === 'png' });
+    return { original, copy: await encodeAgain(whole, input, metadata) };
   }
-  const smaller = image.resize({ ...scaledTo(size, original), fit: 'fill' }).webp({ effort: 2 });
-  return { original, copy: await smaller.toBuffer() };
+  // Only decoding shows whether a file is damaged.
+  await resize('tiny');
+  return { original, copy };
 }
 
-/** sharp cannot turn an animation. The further pages of other formats are separate pictures. */
-function keepsFrames({ format, width, height, pages = 1, orientation = 1 }: Metadata): boolean {
-  return (format === 'gif' || format === 'webp') && orientation === 1 && width * height * pages <= picturePixelsMax;
+/** The file without its metadata. Null: it must be encoded again. */
+function losslessCopy(file: Buffer, { format, space, width, height, orientation = 1 }: Metadata): Buffer | null {
+  const isLargeJpeg = format === 'jpeg' && width * height > turnedPixelsMax;
+  // Browsers differ in how they show CMYK, and in whether they turn other formats than JPEG.
+  if ((space === 'cmyk' || orientation !== 1) && !isLargeJpeg) return null;
+  const copy = stripMetadata(file, format);
+  return copy && orientation !== 1 ? withOrientation(copy, orientation) : copy;
 }
 
-/** Keeps the format, except that AVIF takes too long to encode and becomes WebP. */
-function encodedLike(image: Sharp, { format, space, isPalette }: Metadata): Sharp {
+/** Makes an upright, still picture in the same format, except that AVIF takes too long to encode and becomes WebP. */
+async function encodeAgain(image: Sharp, original: Buffer, { format, space }: Metadata): Promise<Buffer> {
+  if (format === 'png')
+    return withPngColours(await image.toColourspace(space).png({ adaptiveFiltering: true }).toBuffer(), { original });
   // Other colour spaces, such as CMYK, are converted to sRGB.
   if (space === 'srgb' || space === 'rgb16') image.keepIccProfile();
-  if (format === 'jpeg') return image.jpeg({ quality: 90 });
-  if (format === 'png') return image.png({ palette: isPalette, adaptiveFiltering: !isPalette });
-  return format === 'gif' ? image.gif({ effort: 1 }) : image.webp({ quality: 90, effort: 2 });
+  // Optimised coding would hold the whole picture in memory once more.
+  if (format === 'jpeg') return image.jpeg({ quality: 90, optimiseCoding: false }).toBuffer();
+  return (format === 'gif' ? image.gif({ effort: 1 }) : image.webp({ quality: 90, effort: 2 })).toBuffer();
 }
 
 process.on('message', (task: DecoderTask) => {
