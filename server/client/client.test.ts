@@ -201,6 +201,37 @@ test('the page of a proxy is reported with its status', async () => {
   await expect(request).rejects.toThrow('the answer (status 502) is not a GraphQL answer');
 });
 
+test.each([
+  [400, 'BAD_INPUT'],
+  [401, 'UNAUTHENTICATED'],
+  [403, 'FORBIDDEN'],
+  [413, 'TOO_LARGE'],
+  [431, 'BAD_INPUT'],
+])('what a proxy refuses with %i is not sent again', async (status, code) => {
+  const proxy = await scriptedNode('n1', { replies: [{ status, body: '<html>No</html>' }] });
+  const client = connect([proxy.url], options);
+  const refusal = { code, reason: 'PROXY_REFUSED', isFinal: true };
+  await expect(client.sendPicture(new Blob(['GIF89a']))).rejects.toMatchObject(refusal);
+  await expect(client.mutate(post)).rejects.toMatchObject(refusal);
+  expect(proxy.requests).toHaveLength(2);
+});
+
+test.each([404, 408, 429, 504])('after the status %i of a proxy, the request is sent again', async (status) => {
+  const proxy = await scriptedNode('n1', { replies: [{ status, body: '' }, done] });
+  await expect(connect([proxy.url], options).mutate(post)).resolves.toEqual({ done: true });
+});
+
+test('if a proxy refuses a retry, the outcome of the mutation is unknown', async () => {
+  const proxy = await scriptedNode('n1', { replies: ['hang up', { status: 403, body: '' }] });
+  await expect(connect([proxy.url], options).mutate(post)).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
+});
+
+test('an error has the rest of the answer', async () => {
+  const [data, errors] = [{ a: 1, b: null }, [{ message: 'no', extensions: { code: 'NOT_FOUND' } }]];
+  const node = await scriptedNode('n1', { replies: [{ body: { data, errors } }] });
+  await expect(connect([node.url], options).query('{ a b }')).rejects.toMatchObject({ code: 'NOT_FOUND', data });
+});
+
 test('an operation can have its own timeout', async () => {
   const node = await scriptedNode('n1', { replies: ['hang'] });
   const client = connect([node.url], { timeoutMs: 3_600_000, patienceMs: 0 });

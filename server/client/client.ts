@@ -303,10 +303,11 @@ export class Client implements Operations {
     const unanswered: Unanswered = {};
     const result = await this.#retry(body, options, unanswered);
     const [error] = result.errors ?? [];
-    // A refused token says nothing about an earlier attempt, which may itself have ended the session.
-    const isTokenRefused =
-      error?.extensions.code === 'UNAUTHENTICATED' && (!error.path || this.#hasLostSession(options));
-    if (!options.isMutation || unanswered.key === undefined || !isTokenRefused) return result;
+    // A refusal by a proxy or of the token says nothing about an earlier attempt, which may itself have ended the session.
+    const isTurnedAway =
+      error?.extensions['reason'] === 'PROXY_REFUSED' ||
+      (error?.extensions.code === 'UNAUTHENTICATED' && (!error.path || this.#hasLostSession(options)));
+    if (!options.isMutation || unanswered.key === undefined || !isTurnedAway) return result;
     const message = `it is unknown whether this took effect: its answer was lost, and the retry was refused (${error.message})`;
     const extensions = { code: 'OUTCOME_UNKNOWN', ...(unanswered.key !== null && { idempotencyKey: unanswered.key }) };
     return { errors: [{ message, extensions }] };
@@ -442,9 +443,7 @@ export class Client implements Operations {
         signal: stopped.signal,
       });
       const result = resultIn(await response.text());
-      // A proxy whose nodes do not answer sends a page in HTML.
-      if (!result?.data && !result?.errors)
-        return { errors: [failure(`the answer (status ${response.status}) is not a GraphQL answer`)] };
+      if (!result?.data && !result?.errors?.[0]) return { errors: [proxyError(response.status)] };
       if (result.errors) return { ...result, errors: result.errors.map(coded) };
       this.connection.see(reportOf(result).index);
       return result;
@@ -552,6 +551,17 @@ function resultIn(text: string): GraphResult | null {
   } catch {
     return null;
   }
+}
+
+/** Statuses that a retry cannot change. 404 is not one, since some proxies answer it while their nodes restart. */
+const finalStatus = /^4(0[0-35-7]|1.|22|31|51)/;
+const proxyCodes: Readonly<Record<number, string>> = { 401: 'UNAUTHENTICATED', 403: 'FORBIDDEN', 413: 'TOO_LARGE' };
+
+/** The error for an answer that no node has written, such as a proxy's page in HTML. */
+function proxyError(status: number): GraphResultError {
+  if (!finalStatus.test(`${status}`)) return failure(`the answer (status ${status}) is not a GraphQL answer`);
+  const extensions = { code: proxyCodes[status] ?? 'BAD_INPUT', reason: 'PROXY_REFUSED' };
+  return { message: `a proxy has refused the request (status ${status})`, extensions };
 }
 
 /** A gateway in front of the nodes may answer with errors of its own, without a code. */

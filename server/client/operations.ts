@@ -76,8 +76,10 @@ export class GraphError extends Error {
   /** False: no node has given a final answer in time. A mutation may still take effect, once at most. */
   readonly isFinal: boolean;
   readonly errors: readonly GraphResultError[];
+  /** The rest of the answer, with null in place of what has failed. Null if the operation has failed as a whole. */
+  readonly data: unknown;
 
-  constructor(errors: readonly GraphResultError[]) {
+  constructor(errors: readonly GraphResultError[], data: unknown = null) {
     const [first = failure('the answer is empty')] = errors;
     super(first.message);
     this.code = first.extensions.code;
@@ -87,6 +89,7 @@ export class GraphError extends Error {
     this.reason = typeof reason === 'string' ? reason : undefined;
     this.isFinal = !isPassing(first);
     this.errors = errors;
+    this.data = data;
   }
 }
 
@@ -118,6 +121,6 @@ export function isPassing({ extensions }: GraphResultError): boolean {
  * const data: { users: { totalCount: number } } = dataOf(await graph.ask({ query: '{ users { totalCount } }' }));
  */
 export function dataOf({ data, errors }: GraphResult): never {
-  if (errors) throw new GraphError(errors);
+  if (errors) throw new GraphError(errors, data);
   return data as never;
 }

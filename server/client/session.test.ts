@@ -22,6 +22,14 @@ test('a token is renewed once shortly before its end, and an outage does not end
   expect(renew).toHaveBeenCalledTimes(3);
 });
 
+test('a proxy that refuses a renewal does not end the session', async () => {
+  const errors = [{ message: 'no', extensions: { code: 'UNAUTHENTICATED', reason: 'PROXY_REFUSED' } }];
+  const keeper = new SessionKeeper(undefined, async () => ({ errors }));
+  await keeper.begin(async () => answer('first'));
+  await expect(keeper.token(true)).rejects.toThrow('no');
+  expect(keeper.current?.token).toBe('first');
+});
+
 test('an answer that arrives after signing out signs nobody in', async () => {
   const late = async (): Promise<GraphResult> => {
     keeper.end();

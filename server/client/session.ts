@@ -83,7 +83,8 @@ export class SessionKeeper {
     const isReplaced = (): boolean => this.#load()?.token !== token;
     if (isReplaced()) return;
     const result = await this.#askRenewal(renewal);
-    const hasEnded = result.errors?.[0]?.extensions.code === 'UNAUTHENTICATED';
+    const refusal = result.errors?.[0]?.extensions;
+    const hasEnded = refusal?.code === 'UNAUTHENTICATED' && refusal['reason'] !== 'PROXY_REFUSED';
     if (!isReplaced()) this.#keep(hasEnded ? null : sessionIn(result));
   }
 
