@@ -63,6 +63,29 @@ test('a route gets the raw request, and is closed to visitors unless it is opene
     expect((await ask(path, init)).status, JSON.stringify(init)).toBe(status);
 });
 
+test('an operation that does not fit the schema is a bug of the route, and the log has the cause', async () => {
+  const { graph, lines } = await appWith(schema, functions, { memory: true, port: 0 });
+  const run = (body: string) => fetch(`${graph.url}/api/run`, { method: 'PUT', body });
+  const create = '"mutation ($input: CreatePaymentInput!) { createPayment(input: $input) { __typename } }"';
+  for (const [status, operation, cause] of [
+    [500, '"{ refunds }"', 'refunds'],
+    [500, '"{"', 'Syntax Error'],
+    [500, `${create}, { input: { words: "a" } }`, 'words'],
+    [400, `${create}, { input: { text: 5 } }`, 'non string value'],
+  ] as const) {
+    const answer = await run(`client.execute(${operation})`);
+    expect([answer.status, (await answer.text()).includes(cause)]).toEqual([status, status === 400]);
+    expect(lines.join()).toContain(cause);
+  }
+  const caught = async (query: string) =>
+    (await run(`client.execute('${query}').catch(({ code, data }) => Response.json([code, data]))`)).json();
+  expect(await caught('{ refunds }')).toEqual(['BAD_INPUT', null]);
+  expect(await caught('{ payments { totalCount } node(id: "?") { id } }')).toEqual([
+    'BAD_INPUT',
+    { payments: { totalCount: 0 }, node: null },
+  ]);
+});
+
 test('a route follows the rules of HTTP for HEAD, caches, redirects and connections', async () => {
   const { graph } = await appWith(schema, functions, { memory: true, port: 0 });
   const ask = async (path: string, init: RequestInit = {}) => {

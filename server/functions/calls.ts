@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { impossible } from '#consensus/core/assert.ts';
 import type { AsyncCall, AsyncFunctions } from '#server/gateway/context/async-functions.ts';
 import type { Caller } from '#server/gateway/context/caller.ts';
-import { errorCodes, GraphError } from '#server/graph/errors.ts';
+import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { ExecuteOperation, RunningCall } from './function-operations.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
@@ -10,6 +10,9 @@ import type { JobError, SendOperation, SentByJob } from './job-client.ts';
 import type { JobCall } from './job-process.ts';
 import { JobRunner } from './job-runner.ts';
 import { withTimes } from './times.ts';
+
+/** A changed schema can cause these errors too. Nobody reads the answer to a webhook, so routes log them. */
+const doubtfulCodes: ReadonlySet<ErrorCode> = new Set(['BAD_INPUT', 'LIMIT_EXCEEDED', 'SCHEMA_DIFFERS']);
 
 export interface CallsOptions {
   readonly functions: Pick<FunctionsOfApp, 'file' | 'outline'>;
@@ -86,12 +89,13 @@ export class Calls {
       throw new GraphError('OVERLOADED', 'this node cannot run another function for this client now: try again');
   }
 
-  #failure({ caller, function: name }: AsyncCall, error: JobError): GraphError {
+  #failure(call: AsyncCall, error: JobError): GraphError {
+    const { caller, function: name } = call;
+    const { log } = this.#options;
     const code = errorCodes.find((known) => known === error.code);
-    if (code === undefined || code === 'FUNCTION_FAILED') {
-      const fields = { function: name, requestId: caller.requestId, stack: error.stack ?? error.message };
-      this.#options.log.error(fields, 'a function of the app has failed');
-    }
+    const fields = { function: name, requestId: caller.requestId, stack: error.stack ?? error.message };
+    if (code === undefined || code === 'FUNCTION_FAILED') log.error(fields, 'a function of the app has failed');
+    else if ('request' in call && doubtfulCodes.has(code)) log.warn(fields, 'an operation of a route was refused');
     if (code !== undefined) return new GraphError(code, error.message, error.details);
     return new GraphError('FUNCTION_FAILED', `the function ${name} has failed: the log of this node has the error`);
   }

@@ -1,4 +1,4 @@
-import { OperationTypeNode } from 'graphql';
+import { OperationTypeNode, type GraphQLError } from 'graphql';
 import * as is from '#consensus/collections/checks.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { Caller, CallerCheck } from '#server/gateway/context/caller.ts';
@@ -78,15 +78,24 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
       receipts: Object.fromEntries(added),
       index: isReport(report) ? (Number(report.index) as LogIndex) : none,
     };
-    const [error] = result.errors ?? [];
-    if (error === undefined) return { ...made, data: JSON.parse(JSON.stringify(result.data)) as unknown, error: null };
+    const errors = result.errors ?? [];
+    const [error] = errors;
+    const data: unknown = JSON.parse(JSON.stringify(result.data ?? null));
+    if (error === undefined) return { ...made, data, error: null };
     const { code, field, reason } = error.extensions;
-    return {
-      ...made,
-      data: null,
-      error: { message: error.message, code: String(code), details: refusalDetails({ field, reason }) },
-    };
+    const details = refusalDetails({ field, reason });
+    const isBug =
+      'errors' in request || request.operation.type === OperationTypeNode.SUBSCRIPTION || errors.some(isUnknownInput);
+    return { ...made, data, error: { message: error.message, code: String(code), details, ...(isBug && { isBug }) } };
   };
+}
+
+/**
+ * Whether a variable has a field that its type lacks. A function chooses the names, while the values may be its
+ * caller's. graphql-js tells these errors apart only by their messages.
+ */
+function isUnknownInput({ message, path }: GraphQLError): boolean {
+  return path === undefined && /; Field "\w+" is not defined by type "/.test(message);
 }
 
 function refused(code: ErrorCode, message: string): OperationAnswer {

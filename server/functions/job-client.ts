@@ -10,6 +10,8 @@ export interface JobError {
   /** Absent: the error is a bug, and only for the log. */
   readonly code?: string;
   readonly details?: RefusalDetails;
+  /** The operation does not fit the schema. The function gets the code, but its caller is not to blame. */
+  readonly isBug?: boolean;
 }
 
 export interface SentByJob {
@@ -25,14 +27,23 @@ export type SendOperation = (
   operation: SentByJob,
 ) => Promise<{ readonly data: unknown; readonly error: JobError | null }>;
 
-/** The first error of an operation. If the function lets it pass, its caller gets it. */
+/** The first error of an operation. If the function lets it pass, its caller gets it, unless it is a bug. */
 class OperationFailed extends Error {
   readonly code: string | undefined;
+  readonly isBug: boolean;
+  readonly #data: unknown;
 
-  constructor({ code, details, message }: JobError) {
+  constructor({ code, details, isBug = false, message }: JobError, data: unknown) {
     super(message);
     this.code = code;
+    this.isBug = isBug;
+    this.#data = data;
     Object.assign(this, details);
+  }
+
+  /** The rest of the answer. It is a getter, so that logging the error does not log the data. */
+  get data(): unknown {
+    return this.#data;
   }
 }
 
@@ -48,7 +59,7 @@ export function executeWith(key: string, send: SendOperation) {
     const json = JSON.parse(JSON.stringify(variables)) as Properties;
     const { data, error } = await send({ query, variables: json, idempotencyKey: `${key}-${digest}-${count}` });
     if (error === null) return data;
-    throw new OperationFailed(error);
+    throw new OperationFailed(error, data);
   };
 }
 
@@ -59,6 +70,6 @@ function isSyntaxTree(document: unknown): document is Parameters<typeof print>[0
 /** What the caller learns of a thrown error. Authors refuse with a plain Error. Those of Node, such as ECONNREFUSED, are plain too, but have a code. */
 export function refusalIn(error: Error & RefusalDetails): Pick<JobError, 'code' | 'details'> {
   const isPlain = Object.getPrototypeOf(error) === Error.prototype && !('code' in error);
-  const code = error instanceof OperationFailed ? error.code : isPlain && 'REFUSED';
+  const code = error instanceof OperationFailed ? !error.isBug && error.code : isPlain && 'REFUSED';
   return typeof code === 'string' ? { code, details: refusalDetails(error) } : {};
 }

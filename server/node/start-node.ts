@@ -119,7 +119,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const warnings = (): readonly string[] => [...pictures.warnings(), ...(threads?.warnings() ?? [])];
   for (const warning of schema.warnings) log.warn({ code: 'SCHEMA_WARNING' }, warning);
   const appDigests = appDigestsOf(config.schema, schema.ownDefinitions);
-  const appLog = functionLog(log);
+  const appLog = functionLog(log, options.say);
   const functions = await openAppFunctions(config.schema, schema, appLog);
   opened.add(() => functions?.close());
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
