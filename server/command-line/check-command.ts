@@ -9,6 +9,7 @@ import type { OwnSchema } from '#server/config/config.ts';
 import { leftOutOf, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { readDatabaseUrl, defaultDatabase } from '#server/config/service-url.ts';
 import { compareSchema } from '#server/node/comparison/compare-schema.ts';
+import { ruleOutline } from '#server/node/comparison/rule-outline.ts';
 import { describeFinding } from '#server/node/comparison/schema-finding.ts';
 import { describeRules } from './describe-rules.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
@@ -63,7 +64,7 @@ export async function checkCommand(
       return `${location}: ${subject}: ${message}\n  → ${advice}`;
     });
   const usable = errors.length === 0;
-  if (json) return { text: JSON.stringify({ usable, errors, warnings, findings }), usable };
+  if (json) return { text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(read) }), usable };
   const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
   if (!usable) return { text: [...errors, refusal].join('\n'), usable };
   const name = schema.path === null ? 'The built-in schema' : relative(schema.workingFolder, schema.path);

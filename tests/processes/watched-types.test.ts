@@ -121,3 +121,30 @@ export const buy: Functions['buy'] = ({ name }, graph) => graph.createTool({ nam
   expect(await said('nodes cannot use it')).toMatch(/instaface\.functions\.ts changed[^]*instaface\.functions\.ts:\d+/);
   expect(await priceOf('plane')).toEqual({ buy: { price: 2 } });
 });
+
+test(
+  'the terminal shows the errors of functions, and a rule that has become wider',
+  { timeout: 4 * boundMs },
+  async () => {
+    const schema = (readers: string) => `${tool('@subject')} extend type Tool @access(read: ["${readers}"])
+    extend type Mutation { redeem: Boolean queue: Boolean large: String @async }`;
+    const functions = `export const routes = { hook: { method: 'GET', path: '/api/hook' } };
+    export const redeem = () => null.coupon;
+    export const queue = (_, graph) => void graph.later(mail, {});
+    export const mail = async () => null.address;
+    export const large = async () => 'x'.repeat(2 ** 20);
+    export const hook = async (_, client) => client.execute('{ meters }');`;
+    const files = { 'instaface.graphql': schema('self'), 'instaface.functions.ts': functions };
+    const { app, said, urls } = await up(files, '--nodes', '1');
+    const [url = ''] = urls;
+    await said('no rule says');
+    await fetch(`${url}/api/hook`);
+    expect(await said('"meters"')).toContain('Function hook');
+    for (const [field, cause] of Object.entries({ redeem: 'coupon', large: '1048576 bytes', queue: 'address' })) {
+      await ask(url, `mutation { ${field} }`);
+      await said(cause);
+    }
+    writeFileSync(join(app, 'instaface.graphql'), schema('everybody'));
+    expect(await said(done)).toContain('the right to read Tool may be wider than before');
+  },
+);

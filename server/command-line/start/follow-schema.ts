@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
@@ -7,6 +7,7 @@ import type { OwnSchema } from '#server/config/config.ts';
 import { functionFiles, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { addWithImports } from '#server/node/comparison/app-digests.ts';
+import { widerRights, type RuleOutline } from '#server/node/comparison/rule-outline.ts';
 import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
 import { hasWrittenSchema, updateWrittenSchema } from '../written-schema.ts';
 import { schemaVariables } from './cluster-plan.ts';
@@ -71,7 +72,24 @@ export class SchemaFollower {
   /** The nodes log these warnings too, but into their files. */
   async #warn(signal: AbortSignal): Promise<void> {
     if (this.#files.size === 0) return;
-    for (const warning of (await this.#check([], signal)).warnings) this.#options.say(`Warning: ${warning}`);
+    const { warnings, rules } = await this.#check([], signal);
+    for (const warning of warnings) this.#options.say(`Warning: ${warning}`);
+    this.#warnOfWider(rules);
+  }
+
+  /** Compares the rules with the last ones. A file keeps these, since the schema can also change between two runs. */
+  #warnOfWider(after: RuleOutline | undefined): void {
+    const { say, supervisor } = this.#options;
+    const [node] = supervisor.nodes;
+    if (after === undefined || node === undefined) return;
+    const file = join(node.folder, 'last-rules.json');
+    try {
+      const last = existsSync(file) ? readFileSync(file, 'utf8') : '{}';
+      writeFileSync(file, JSON.stringify(after));
+      for (const line of widerRights({ before: JSON.parse(last) as RuleOutline, after })) say(`Warning: ${line}`);
+    } catch (error) {
+      say(`Warning: the rules cannot be compared with the last ones: ${String(error)}`);
+    }
   }
 
   /** A node that is being restarted still starts. */
@@ -109,7 +127,7 @@ export class SchemaFollower {
     // Also if the functions have errors: their author needs the types to correct them.
     await this.#writeTypes(signal);
     const urls = supervisor.nodes.map(({ url }) => url).join(',');
-    const { errors, warnings, findings } = await this.#check(['--url', urls], signal);
+    const { errors, warnings, findings, rules } = await this.#check(['--url', urls], signal);
     if (errors.length > 0) {
       const kept = `${names} changed, but nodes cannot use it. They go on with what they have.`;
       return say([kept, ...errors].join('\n'));
@@ -119,6 +137,7 @@ export class SchemaFollower {
         '\n',
       ),
     );
+    this.#warnOfWider(rules);
     await this.#updateSchema(signal);
     this.#used = null;
     this.#isRestarting = true;
@@ -161,6 +180,8 @@ export class SchemaFollower {
       readonly errors: readonly string[];
       readonly warnings: readonly string[];
       readonly findings: readonly SchemaFinding[];
+      /** Absent if the schema cannot be read. */
+      readonly rules?: RuleOutline;
     };
   }
 
