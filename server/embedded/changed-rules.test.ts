@@ -60,6 +60,28 @@ test('check names a list of which earlier releases followed only a part', async 
   expect(await app.check(schemaWith('teams(isActive: true).members'))).toEqual([]);
 });
 
+test('numbers that have become Booleans are filtered, grouped and denied as they are read', async () => {
+  const app = storedApp();
+  const schema = (type: string, rule = '') => `${person()} type Run @entity ${rule} { secret: ${type} @index }`;
+  await batch(await app.restart(schema('Int')), ...[0, 1, 7, -1].map((secret) => ({ createRun: { secret } })));
+  const graph = await app.restart(schema('Boolean', '@deny(read: ["everybody"], where: { secret: { eq: true } })'));
+  const query = `{ runs(where: { secret: { eq: true } }) { nodes { secret } }
+    runsAggregate { groups(by: [secret]) { keys { secret } count } } }`;
+  const [secret, open] = [{ secret: true }, { secret: false }];
+  await expect
+    .poll(() => graph.query(query), { timeout: 30_000 })
+    .toEqual({
+      runs: { nodes: [secret, secret, secret] },
+      runsAggregate: {
+        groups: [
+          { keys: secret, count: 3 },
+          { keys: open, count: 1 },
+        ],
+      },
+    });
+  expect(await graph.as('eve').query('{ runs { nodes { secret } } }')).toEqual({ runs: { nodes: [open] } });
+});
+
 test('removed properties stay protected over restarts, until they are declared again', async () => {
   const app = storedApp();
   const fields = 'mobile: String @was(name: "phone") @access(read: ["self"]) rank: Int @access(write: []) city: String';

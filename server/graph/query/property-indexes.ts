@@ -196,7 +196,8 @@ export function indexValue({ kind, defaultValue }: PropertyDeclaration, value: J
   if (stored === null) return absentValue;
   switch (kind) {
     case 'Boolean':
-      return stored === true ? trueValue : falseValue;
+      // A number from before the property was a Boolean is read as true, unless it is 0.
+      return stored === true || (typeof stored === 'number' && stored !== 0) ? trueValue : falseValue;
     case 'Int':
     case 'Float':
       return numberValue(Number(stored));
