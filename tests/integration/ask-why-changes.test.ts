@@ -66,7 +66,7 @@ test('an association is explained by its own rule, or by the right to update its
   const { why, eve, project: id } = await startProject();
   const question = { subject: 'ada', right: 'add', id, target: eve } as const;
   expect(await why({ ...question, association: 'fans' })).toMatchInlineSnapshot(`
-    "Person "ada" may not add the fans from Project "atlas" to Person "eve". The mutation fails with FORBIDDEN: you may not add the fans from Project ID to Person ID (the schema allows it to: target).
+    "Person "ada" may not add the fans from Project "atlas" to Person "eve". The mutation fails with FORBIDDEN: you may not add Person ID to the fans of Project ID (the schema allows it to: target).
       They may not add the fans from Project "atlas" to Person "eve". No grant holds.
         grant fails: target (schema:7)
           the target is not Person "ada""

@@ -25,6 +25,17 @@ test.each([
   expect(await codeOf('{ __typename }', { value: make(most + 1) })).toBe(code);
 });
 
+test('the error for a string that is too long names its field', async () => {
+  const long = 'x'.repeat(inputTextLengthMax + 1);
+  for (const { errors } of [
+    await gateway.execute(`{ user(handle: "${long}") { id } }`),
+    await gateway.execute('{ __typename }', { input: { name: 'a', handle: [long] } }),
+  ]) {
+    expect(errors?.[0]?.message).toContain('The value of handle is too long');
+    expect(errors?.[0]?.extensions['field']).toBe('handle');
+  }
+});
+
 test('a variable counts as often as one field uses it', async () => {
   const variables = { ids: Array.from({ length: inputValuesMax }, () => 'x') };
   const once = 'users(where: { id: { in: $ids } }) { totalCount }';

@@ -2,7 +2,7 @@
  * Limits on the values that a client sends. They are checked before any other work on these values, such as parsing their JSON or describing what
  * is wrong with them. Apart from the number of values, no input that the graph accepts comes near them.
  */
-import { Kind, visit, type DocumentNode, type GraphQLError } from 'graphql';
+import { Kind, visit, type DocumentNode, type GraphQLError, type NameNode } from 'graphql';
 import { longTextBytesMax } from '#server/graph/limits.ts';
 import { requestError } from '../execution/client-errors.ts';
 
@@ -20,7 +20,15 @@ const tooMany = () =>
   );
 const tooWide = () => requestError('TOO_LARGE', `An object may have ${objectMembersMax} members.`);
 const tooDeep = () => requestError('BAD_INPUT', `A value may be nested ${inputDepthMax} deep.`);
-const tooLong = () => requestError('BAD_INPUT', `A string or a name may have ${inputTextLengthMax} characters.`);
+
+/** `field`: the innermost field, argument or variable that holds the string. It is empty for a name. */
+function tooLong(field: string): GraphQLError {
+  const isNamed = /^\w{1,100}$/.test(field);
+  const limit = `A string or a name may have ${inputTextLengthMax} characters.`;
+  const error = requestError('BAD_INPUT', isNamed ? `The value of ${field} is too long. ${limit}` : limit);
+  if (isNamed) error.extensions['field'] = field;
+  return error;
+}
 
 const [quote, backslash, comma, openList, openObject] = Array.from('"\\,[{', (character) => character.charCodeAt(0));
 
@@ -49,13 +57,13 @@ export function checkVariables(
   uses: ReadonlyMap<string, number>,
 ): number {
   let [values, characters, weight] = [0, 0, 1];
-  const check = (value: unknown, depth: number, share = 1): void => {
+  const check = (value: unknown, field: string, depth: number, share = 1): void => {
     if ((values += weight * share) > inputValuesMax) throw tooMany();
-    if (typeof value === 'string') characters += checkedLength(value);
+    if (typeof value === 'string') characters += checkedLength(value, field);
     if (typeof value !== 'object' || value === null) return;
     if (depth > inputDepthMax) throw tooDeep();
     if (Array.isArray(value)) {
-      for (const item of value) check(item, depth + 1, typeof item === 'object' ? 1 : 0.5);
+      for (const item of value) check(item, field, depth + 1, typeof item === 'object' ? 1 : 0.5);
       return;
     }
     const names = Object.keys(value);
@@ -63,15 +71,15 @@ export function checkVariables(
     for (const name of names) {
       if (depth === 0) weight = uses.get(name) ?? 1;
       characters += checkedLength(name);
-      check(Reflect.get(value, name), depth + 1);
+      check(Reflect.get(value, name), name, depth + 1);
     }
   };
-  check(variables, 0);
+  check(variables, '', 0);
   return values + characters;
 }
 
-function checkedLength({ length }: string): number {
-  if (length > inputTextLengthMax) throw tooLong();
+function checkedLength({ length }: string, field = ''): number {
+  if (length > inputTextLengthMax) throw tooLong(field);
   return length;
 }
 
@@ -96,8 +104,13 @@ export function repeatedVariables(document: DocumentNode): ReadonlyMap<string, n
 export function literalLimitErrors(document: DocumentNode): readonly GraphQLError[] {
   let error: GraphQLError | null = null;
   let depth = 0;
+  const fields: string[] = [];
   const text = ({ value }: { readonly value: string }): void => {
-    if (value.length > inputTextLengthMax) error ??= tooLong();
+    if (value.length > inputTextLengthMax) error ??= tooLong(fields.at(-1) ?? '');
+  };
+  const named = {
+    enter: ({ name }: { readonly name: NameNode }): void => void fields.push(name.value),
+    leave: (): void => void fields.pop(),
   };
   const nested = {
     enter: (): void => {
@@ -106,6 +119,6 @@ export function literalLimitErrors(document: DocumentNode): readonly GraphQLErro
     leave: (): void => void (depth -= 1),
   };
   const texts = { Name: text, StringValue: text, EnumValue: text, IntValue: text, FloatValue: text };
-  visit(document, { ...texts, ListValue: nested, ObjectValue: nested });
+  visit(document, { ...texts, Argument: named, ObjectField: named, ListValue: nested, ObjectValue: nested });
   return error === null ? [] : [error];
 }

@@ -448,7 +448,9 @@ export class CommandAuthorization {
       typeof end === 'number'
         ? this.#nameOf({ type: this.#view.entity(end)?.type ?? ofType, id: end })
         : `the new ${entityTypeName(declarations, ofType)}`;
-    this.#refuse(`${act} the ${association} from ${name(from, fromType)} to ${name(to, toType)}${remark}`, allowed);
+    const preposition = declaration.single ? 'as' : act === 'add' ? 'to' : 'from';
+    const place = `${preposition} the ${association} of ${name(from, fromType)}`;
+    this.#refuse(`${act} ${name(to, toType)} ${place}${remark}`, allowed);
   }
 
   #refuse(what: string, rule = noRule): void {

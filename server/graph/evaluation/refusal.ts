@@ -24,12 +24,15 @@ export class Refusal extends Error {
   }
 }
 
+const namedTypesMax = 3;
+
 /** The name of an entity as clients know it, for the messages of refusals. `type`: one of several if it is not known. */
 export function nameOf(
   declarations: Declarations,
   { type, id }: { readonly type: string; readonly id: EntityId },
 ): string {
   const [first = type, ...others] = typesIn(type);
+  if (others.length >= namedTypesMax) return 'entity with this id';
   return others.length === 0
     ? `${entityTypeName(declarations, type)} ${encodeGlobalId(first, id)}`
     : `${entityTypeName(declarations, type)} with this id`;

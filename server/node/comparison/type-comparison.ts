@@ -80,7 +80,7 @@ export class TypeComparison {
   #adviceOn(property: string): string {
     const isEnum = this.#declaration.properties.get(property)?.values !== undefined;
     const renamed = isEnum ? 'state @was at its new name if it was renamed, ' : '';
-    return `${renamed}allow the value, or change it before the restart`;
+    return `${renamed}allow the value, or change it in these entities, which also works under the new schema`;
   }
 
   /** What becomes of a property for those that have no value for it. Null: nothing. */
@@ -98,7 +98,7 @@ export class TypeComparison {
     return {
       code: 'DEFAULT_CHANGED',
       message: `${count} stored have no value of their own, and will read as ${shown(defaultValue ?? null)}${before === null ? '' : ` instead of ${shown(before)}`}`,
-      advice: 'if they should not, write their value before the restart',
+      advice: 'if they should not, restore the former default, write their value, and then change the default',
     };
   }
 
