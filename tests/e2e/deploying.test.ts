@@ -32,8 +32,8 @@ const password = 'correct horse battery';
 const nextPassword = 'a second password';
 /** A value that only means the same everywhere if quotes do. */
 const webhookSecret = 'an $example # secret';
-/** The limits of the containers. They leave 224 MiB of the manual's server to its system. */
-const memoryMiB = { n1: 400, n2: 400, n3: 400, mysql: 400, 'daily-backup': 160, proxy: 64 };
+/** The limits of the containers. They leave 256 MiB of the manual's 3 GB to the system. */
+const memoryMiB = { n1: 680, n2: 680, n3: 680, mysql: 520, 'daily-backup': 192, proxy: 64 };
 const proxy = 'https://graph.example.org:8443';
 const mysql = 'docker compose exec -T -e MYSQL_PWD=$(cat secrets/database-password) mysql mysql -u instaface';
 const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
