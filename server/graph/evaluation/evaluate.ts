@@ -26,6 +26,7 @@ import { CommandAuthorization } from './authorization.ts';
 import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
+import { followSingleAssociations } from './single-associations.ts';
 
 interface EvaluateOptions extends Omit<DraftOptions, 'isDeleting'> {
   /** Validated before (`validateCommand`). */
@@ -108,6 +109,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
     authorization?.authorizeAfter(results);
     refuseDuplicates(context, command, view);
+    // `undelete` restores entities with their times, and their associations in later commits.
+    if (command.operations[0]?.kind !== 'module') followSingleAssociations(context);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);

@@ -72,6 +72,8 @@ class KeyCollector {
     if (typeof from !== 'number') return;
     this.#addCount(from, type);
     this.#addEdgesOf(from, [type]);
+    // `followSingleAssociations` reads the former association and its end.
+    for (const edge of this.#view?.list(from, type, 1)?.edges.slice(0, 1) ?? []) this.#addEdge(edge, type);
   }
 
   #addUpdate(operation: OperationOf<'update-entity'>): void {

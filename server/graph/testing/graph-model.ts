@@ -47,6 +47,7 @@ export class GraphModel {
         if (result === 'pending') return { kind: 'pending' };
         results.push(result);
       }
+      this.#followSingles(before.edges, commit);
       return { kind: 'done', results };
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
@@ -54,6 +55,21 @@ export class GraphModel {
       this.edges = before.edges;
       return { kind: 'refused', code: error.code };
     }
+  }
+
+  #followSingles(before: readonly Association[], { index, now }: Commit): void {
+    const remaining = new Set(this.entities.filter(({ deletingKey }) => deletingKey === null).map(({ id }) => id));
+    const singles = (edges: readonly Association[], id: EntityId): string =>
+      edges
+        .filter(({ from, type, to }) => from === id && this.#declared(type).single && remaining.has(to))
+        .map(({ type, to, properties }) => `${type} ${to} ${sorted(properties)}`)
+        .sort()
+        .join();
+    this.entities = this.entities.map((entity) =>
+      remaining.has(entity.id) && singles(before, entity.id) !== singles(this.edges, entity.id)
+        ? { ...entity, updatedAt: now, version: index }
+        : entity,
+    );
   }
 
   /** Does all steps of a large deletion at once. */
