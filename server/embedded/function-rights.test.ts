@@ -102,6 +102,14 @@ test('graph.operator, its objects and triggers have all rights', async () => {
   await expect(eve(`graph.createReport({ text: 'tell' })`)).rejects.toThrow('ada@chess');
 });
 
+test('an update with a copy keeps the properties that are hidden from the caller', async () => {
+  const { eve } = await chessClub();
+  expect(await eve('[ada.email === null, "email" in { ...ada }, "email" in { ...me }]')).toEqual([true, false, true]);
+  expect(await eve('operator.updatePerson({ ...ada, credit: 9 }).email')).toBe('ada@');
+  expect(await eve('operator.updatePerson(Object.assign({}, ada)).credit')).toBe(9);
+  expect(await eve('operator.updatePerson({ ...ada, email: null }).email')).toBeNull();
+});
+
 test('without @strict, graph has all rights too', async () => {
   const { eve } = await chessClub('');
   expect(await eve('[graph, operator].map((each) => each.updatePerson({ id: ada, credit: 9 }).email)')).toEqual([

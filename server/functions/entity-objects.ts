@@ -37,12 +37,12 @@ export class EntityObjects {
   }
 
   shown(entity: SentEntity): Shown {
-    const { id, type, createdAt, updatedAt } = entity;
+    const { id, type, createdAt, updatedAt, hidden } = entity;
     const object = { id, createdAt: new Date(createdAt), updatedAt: new Date(updatedAt) };
     this.#entities.set(object, entity);
     const { prototype = null, own = { type: { enumerable: true, value: type } } } = this.#shapes.get(type) ?? {};
     Reflect.setPrototypeOf(object, prototype);
-    return Object.defineProperties(object, own);
+    return Object.defineProperties(object, typeof hidden === 'object' ? withoutCopying(own, hidden) : own);
   }
 
   shownOrNull(entity: SentEntity | null): Shown | null {
@@ -126,6 +126,14 @@ export class EntityObjects {
     }
     return ends;
   }
+}
+
+/** A hidden property reads as null. A copy must leave it out, or an update with that copy would erase its value. */
+function withoutCopying(own: PropertyDescriptorMap, hidden: readonly string[]): PropertyDescriptorMap {
+  if (hidden.length === 0) return own;
+  return Object.fromEntries(
+    Object.entries(own).map(([name, getter]) => [name, { ...getter, enumerable: !hidden.includes(name) }]),
+  );
 }
 
 function notReadable(what: string): GraphRefusal {
