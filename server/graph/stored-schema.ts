@@ -391,3 +391,6 @@ function associationsInForce(own: Declarations, stored: StoredSchema): ReadonlyM
   }
   return associations;
 }
+
+/** How many conflicts of one key space the record names. */
+export const conflictsMax = 100;

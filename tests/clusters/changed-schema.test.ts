@@ -164,6 +164,22 @@ test('a combination is built page by page, and holds under the next leader', asy
   for (const name of ['a0', 'b299', 'new']) await expect(create([name])).rejects.toMatchObject({ code: 'CONFLICT' });
 });
 
+test('a duplicate gets the key of its deleted twin, also if there are too many to list', async () => {
+  const changing = await ChangingCluster.start(withPhotos(null));
+  const photos = Array.from(
+    { length: 150 },
+    (_, nth) => ({ kind: 'create-entity', type: 'Photo', properties: { url: `u${nth}`, code: 'c' } }) as const,
+  );
+  const id = idOf(await mutate(await changing.cluster.leader(), photos));
+  await mutate(await changing.cluster.leader(), photos);
+  const leader = await changing.restartWith(withPhotos('url'));
+  const checks = () => changing.cluster.messages.filter((text) => text.includes('KEY_CONFLICTS')).length;
+  await waitFor('the duplicates to be logged', () => checks() === 1, boundMs);
+  await mutate(leader, [{ kind: 'delete-entity', id, expectedType: null, ifVersion: null }]);
+  await waitFor('the next check', () => checks() === 2, 10_000 + boundMs);
+  await expect(mutate(leader, photos.slice(0, 1))).rejects.toMatchObject({ code: 'CONFLICT' });
+});
+
 test('an index for stored entities is built during a rolling upgrade', async () => {
   const before = withPhotos(null);
   const photo = before.entities.get('Photo');

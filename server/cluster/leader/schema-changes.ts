@@ -13,6 +13,7 @@ import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import {
   backfillsOf,
   type Backfill,
+  conflictsMax,
   recordDefaults,
   recordTypes,
   schemaEntityId,
@@ -35,7 +36,6 @@ interface SchemaChangesOptions
   readonly isUpgraded: () => boolean;
 }
 
-const conflictsMax = 100;
 /** How long a new leader waits at most for the others to report their schema. */
 const reportsMsMax = 2_000;
 /** The least time between two checks of all entities of a type, if the second is needed only because a few of them changed. */

@@ -21,6 +21,7 @@ import {
   schemaEntityId,
   storedSchemaOf,
   type StoredSchema,
+  conflictsMax,
 } from '#server/graph/stored-schema.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
 import { retryMs } from '../leader/background-work.ts';
@@ -192,7 +193,10 @@ export class SchemaWatch {
     for (const [space, ids] of this.#conflicting) {
       const parts = combinationsOf(this.#declarations).get(space) ?? { type: typeOfSpace(space), associations: [] };
       const id = changedBy(effect, parts);
-      if (id === null || !ids.has(id)) continue;
+      // If the list of conflicts is cut, any key that becomes free may be that of a duplicate.
+      const isCut = this.#stored?.keys.get(space)?.conflicts.length === conflictsMax;
+      const mayBeWanted = isCut && effect.kind === 'key-removed' && effect.type === space;
+      if (!mayBeWanted && (id === null || !ids.has(id))) continue;
       this.#touched.add(space);
       this.#options.onRecord();
     }
