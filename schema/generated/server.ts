@@ -806,6 +806,8 @@ export type DeclaredEntityType = {
   readonly aggregate: Scalars['String']['output'];
   /** The fields that are associations. */
   readonly associations: ReadonlyArray<DeclaredAssociation>;
+  /** The fields of each unique combination. */
+  readonly combinations: ReadonlyArray<ReadonlyArray<Scalars['String']['output']>>;
   /** The mutation that creates an entity. `batch` has the same, as for the other two. */
   readonly create: Scalars['String']['output'];
   /** The mutation that deletes an entity. */
@@ -965,9 +967,9 @@ export type Entity = {
   readonly id: Scalars['ID']['output'];
   /** All key-value properties, including those that have a field of their own. */
   readonly properties: Scalars['JSONObject']['output'];
-  /** The time of the commit that last changed this entity. */
+  /** The time of the commit that last changed a property or a single association of this entity. */
   readonly updatedAt: Scalars['DateTime']['output'];
-  /** The log index of the commit that last changed this entity. */
+  /** The log index of the commit that last changed a property or a single association of this entity. */
   readonly version: Scalars['LogIndex']['output'];
 };
 
@@ -1046,7 +1048,7 @@ export type EntityThroughConnection = {
   readonly nodes: ReadonlyArray<Maybe<Entity>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The number of entries that meet `where`, `since` and `until`. Null if there are more than 1,000, or if too many would have to be checked. */
+  /** The number of entries that meet `where`, `since` and `until`. Null if more than 1,000 would have to be counted one by one, or too many checked. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 
@@ -2266,9 +2268,9 @@ export type Status = Entity & Node & {
   readonly replies: Maybe<StatusConnection>;
   /** The text, which is not blank. */
   readonly text: Scalars['String']['output'];
-  /** The time of the commit that last changed this entity. */
+  /** The time of the commit that last changed a property or a single association of this entity. */
   readonly updatedAt: Scalars['DateTime']['output'];
-  /** The log index of the commit that last changed this entity. */
+  /** The log index of the commit that last changed a property or a single association of this entity. */
   readonly version: Scalars['LogIndex']['output'];
 };
 
@@ -2830,9 +2832,9 @@ export type User = Entity & Node & {
   readonly statuses: Maybe<StatusConnection>;
   /** The statuses that this user posted or liked, newest first. */
   readonly timeline: Maybe<TimelineConnection>;
-  /** The time of the commit that last changed this entity. */
+  /** The time of the commit that last changed a property or a single association of this entity. */
   readonly updatedAt: Scalars['DateTime']['output'];
-  /** The log index of the commit that last changed this entity. */
+  /** The log index of the commit that last changed a property or a single association of this entity. */
   readonly version: Scalars['LogIndex']['output'];
 };
 

@@ -7,7 +7,7 @@ import type { Engine } from './engine.ts';
 import { loadDriver, MysqlSession } from './mysql/mysql-session.ts';
 import { MysqlEngine } from './mysql/mysql-engine.ts';
 import {
-  formerSearchMigration,
+  formerSearchMigrations,
   indexMigration,
   partsMigration,
   searchMigration,
@@ -44,7 +44,7 @@ export function openStore(url: string, options: OpenStoreOptions): GraphStore {
     ...(options.migrations ?? []),
     ...searched.map(searchMigration),
     ...storedIndexes(indexes).map(indexMigration),
-    ...searched.map(formerSearchMigration),
+    ...searched.flatMap(formerSearchMigrations),
     ...unranked.map(partsMigration),
     ...unranked.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
   ];

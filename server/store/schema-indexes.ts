@@ -145,7 +145,7 @@ export class EntitySearch {
 
   /** False while the words of entities that were there before are still written. */
   isComplete(type: string): boolean {
-    return this.#isDone(type, searchName) || this.#isDone(type, formerSearchName);
+    return [searchName, ...formerSearchNames].some((nameOf) => this.#isDone(type, nameOf));
   }
 
   /** The same for the parts of compound words. */
@@ -313,9 +313,12 @@ async function edgesAfter(
 }
 
 /** The name of the migration. It changes with everything that determines the words, so that they are then written again. */
-function searchName(searched: SearchedType): string {
-  return formerSearchName(searched).replace('search', `words ${wordsVersion}`);
+function searchName(searched: SearchedType, version = wordsVersion): string {
+  return formerSearchName(searched).replace('search', `words ${version}`);
 }
+
+/** For stored data of 0.4.0, which lacks other forms of words, and of 0.5.0, which has only 500 words of an entity. */
+const formerSearchNames = [formerSearchName, (searched: SearchedType) => searchName(searched, 2)];
 
 function formerSearchName({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
   const texts = properties.map((property) => {
@@ -397,9 +400,10 @@ export function searchMigration(searched: SearchedType): Migration {
   };
 }
 
-/** For stored data of 0.4.0: its words are searched while `searchMigration` adds their other forms, entity by entity. */
-export function formerSearchMigration(searched: SearchedType): Migration {
-  return { ...searchMigration(searched), name: formerSearchName(searched), successor: searchName(searched) };
+/** The words of earlier releases are searched while `searchMigration` adds those that they lack, entity by entity. */
+export function formerSearchMigrations(searched: SearchedType): readonly Migration[] {
+  const successor = searchName(searched);
+  return formerSearchNames.map((nameOf) => ({ ...searchMigration(searched), name: nameOf(searched), successor }));
 }
 
 const entitiesPerStep = 500;

@@ -7,7 +7,7 @@ import { formerSortForm, indexedProperties, sortForm } from '#server/graph/query
 import { textOrder } from '#server/graph/query/sorted-text.ts';
 import type { Migration } from '#server/store/migrations.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
-import { formerSearchMigration, indexMigration } from '#server/store/schema-indexes.ts';
+import { formerSearchMigrations, indexMigration } from '#server/store/schema-indexes.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -52,7 +52,7 @@ await describeEveryStore('the indexes of texts', (databases) => {
     const searched = { type, properties: [name], isRanked };
     await (await write(url, 1, ['Катерина ٢٠٢٤'], {})).store.close();
     const former = [
-      formerSearchMigration(searched),
+      ...formerSearchMigrations(searched).slice(0, 1),
       indexMigration({ type, property: name, form: formerSortForm(name) }),
     ];
     const built = new Set<unknown>();
@@ -75,6 +75,33 @@ await describeEveryStore('the indexes of texts', (databases) => {
       [1, 3],
       [3, 1],
     ]);
+  });
+
+  it('of words of 0.5.0 serve during the rebuild, which adds the words that they lack', async () => {
+    const url = databases.freshUrl();
+    const searched = { type, properties: [name] };
+    const migrations = formerSearchMigrations(searched)
+      .slice(1)
+      .map(({ name, tables, backfill }) => ({ name, tables, backfill }));
+    expect(migrations[0]?.name).toMatch(/^words 2 /);
+    await (await write(url, 1, ['Ada ٢٠٢٤'], { migrations })).store.close();
+
+    let position: number | null = 1;
+    const first: Migration = { name: 'first', tables: {}, backfill: () => Promise.resolve({ rows: [], position }) };
+    const { store, ask } = await write(url, 2, ['Bob ٢٠٢٤'], { searched: [searched], migrations: [first] });
+    expect(await ask(year)).toEqual([[2]]);
+    position = null;
+    await waitFor('the rebuild', () => store.isReplacingIndexes === false);
+    expect(await ask(year)).toEqual([[1, 2]]);
+  });
+
+  it.each([false, true])('find by the most words that a search can have (ranked: %s)', async (isRanked) => {
+    const words = Array.from('abcdefghijklmno', (letter) => `${letter}uchstaben`).join(' ');
+    const searched = [{ type, properties: [name], isRanked }];
+    const { ask } = await write(databases.freshUrl(), 1, [`${words} 38`, `${words} 42`], { searched });
+    const exact = { ...year, text: `${words} 42`, hasParts: true };
+    expect(await ask(exact, { ...exact, text: exact.text.replace('guch', 'gxch'), isNear: true })).toEqual([[2], [2]]);
+    if (isRanked) expect(await ask({ kind: 'rank', type, text: exact.text, after: null, length: 9 })).toEqual([[2]]);
   });
 
   it('have only the present order in a new database, where no letter is taken for another', async () => {

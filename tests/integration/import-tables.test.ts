@@ -156,9 +156,9 @@ describe('a foreign key', () => {
     });
   });
 
-  test('is refused for a type without a key, and a column for a list is named', async () => {
+  test('is refused if no entity without a key has that id, and a column for a list is named', async () => {
     const { dryRun, put } = await newGraph();
-    await expect(put('id,note\n71,3\n', { type: 'Post' })).rejects.toThrow(/note is an association that does not lead/);
+    await expect(put('id,note\n71,3\n', { type: 'Post' })).rejects.toThrow(/note: there is no Note 3/);
     expect((await dryRun('id,likes\nada,71\n', { type: 'Person' })).doubts).toEqual([
       expect.stringContaining('with --edge likes'),
     ]);

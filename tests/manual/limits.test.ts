@@ -236,12 +236,6 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
   ],
   ['limits', 'a string | # characters', (n) => write([{ createNote: { words: 'x'.repeat(n) } }]), 'must have at most'],
   ['limits', '`@unique` | # characters', (n) => write([{ createNote: { code: 'x'.repeat(n) } }]), '512'],
-  [
-    'types',
-    'the first # words',
-    (n) => finds(`${times(n - 1, (nth) => `w${nth}`).join(' ')} last`, 'last'),
-    'not found',
-  ],
   ['limits', 'only the # longest words', missesShortestOf, 'resolved'],
   ['queries', 'words have at least # letters', (n) => finds(letters(n), letters(n).slice(-3)), 'not found', -1],
   ['queries', 'and their parts #', (n) => finds(letters(9), letters(9).slice(-n)), 'not found', -1],

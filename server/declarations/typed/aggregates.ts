@@ -117,9 +117,13 @@ export function aggregateText(
              groups(
                "One or two properties."
                by: [${key}!]!
-               "The most groups: 20 by default, at most 1,000."
+               "The most groups: 20 by default, at most 1,000. If the default leaves some out, \`extensions.instaface.partial\` contains \`groups\`."
                first: Int
-             ): [${group}!]`
+               "How many groups to skip. With \`first\`, it can reach the 10,000th."
+               skip: Int
+             ): [${group}!]
+             "How many groups there are. Null if there are more than 10,000."
+             groupCount("One or two properties." by: [${key}!]!): Int`
           : ''
       }
     }

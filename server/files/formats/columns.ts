@@ -96,6 +96,10 @@ export function columnsNamedBy(titles: readonly string[], options: FormatOptions
   if (wantsTitles(options) && [options.from, options.to].some((name) => columnIndexOf(titles, name) >= 0))
     return namedEdges(titles, options);
   if (options.id !== undefined) return null;
+  if (options.isKeyOptional === true) {
+    const of = { holds: 'nodes', titles, declared: options, isTable: true } as const;
+    return titles.some((title) => declaredForm(title, of) !== null) ? nodes(titles.map(() => null)) : null;
+  }
   const ofTypes = endsNamedAfterTypes(names, options);
   if (ofTypes !== null)
     return edges(ofTypes.map((end, index) => end ?? (roleOf(titles[index] ?? '') === 'time' ? 'time' : null)));

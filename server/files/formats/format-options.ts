@@ -11,6 +11,8 @@ export interface FormatOptions {
   readonly columns?: readonly string[] | undefined;
   /** The property by which nodes are found. A table with a column of this name holds nodes, and the column their names. */
   readonly key?: string | undefined;
+  /** Whether a table of nodes may lack the column `key`. Its rows are then named by their lines. */
+  readonly isKeyOptional?: boolean | undefined;
   /** Whether records hold their text. */
   readonly keepsText?: boolean | undefined;
   /** The kinds of the declared properties of nodes. The kinds of other properties follow from their values. */

@@ -60,3 +60,8 @@ export function orUnread<Read>({ line, text }: Origin, read: () => Read): Read |
     return { kind: 'unread', line, text, cause: error.message };
   }
 }
+
+/** The name of a node whose row has no column that names it. */
+export function nameOfLine(line: number): string {
+  return `(line ${line})`;
+}

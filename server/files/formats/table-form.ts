@@ -129,7 +129,7 @@ function splittingOfHeader(text: string, stated: Separator | undefined, options:
   if (widest === undefined) return null;
   const { separator, header } = widest;
   const titles = cellsOf(header);
-  if (titles.length < 2 && titles[0] !== (options.id ?? options.key)) return null;
+  if (titles.length < 2 && titles[0] !== (options.id ?? options.key) && options.isKeyOptional !== true) return null;
   const named = orUnread(header, () => columnsNamedBy(titles, options));
   if (named === null || 'cause' in named || arrowIn([text]) !== null) return null;
   return { separator, arrow: null, table: shapeOf(header, named) };
@@ -266,7 +266,10 @@ function namesFor(
   const byName = titles.some(isWholeNumber) ? null : columnsNamedBy(titles, options);
   const isHeader = byName !== null || isAboveNumbers(titles, others);
   if (options.columns !== undefined) {
-    const given = columnsNamedBy(options.columns, { key: options.key }) ?? namedEdges(options.columns, options);
+    const { key, isKeyOptional } = options;
+    const given =
+      columnsNamedBy(options.columns, isKeyOptional === true ? options : { key }) ??
+      namedEdges(options.columns, options);
     return { ...given, isInFirstRow: isHeader };
   }
   const hasEnds = options.id === undefined && (options.from !== undefined || options.to !== undefined);
@@ -300,9 +303,10 @@ function namesFor(
 }
 
 /** What the user has to say about a table whose columns have no known names. */
-function question(titles: readonly string[], { id, key }: FormatOptions): string {
+function question(titles: readonly string[], { id, key, isKeyOptional }: FormatOptions): string {
   const shown = `The first row is ${titles.join(', ')}`;
   if (id !== undefined) return `there is no column ${id}. ${shown}`;
+  if (isKeyOptional === true) return `no column has the name of a field. ${shown}: name all columns with --columns`;
   if (titles.length < 2)
     return 'each line has one value only, and an edge needs two: add --columns id if each is the name of an entity';
   if (key !== undefined) return `which column is ${key}? ${shown}: name it with --id, or all columns with --columns`;

@@ -2,7 +2,7 @@ import { withoutApostrophe, type Column, type Writing } from './column.ts';
 import { nameIn } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
 import type { TableColumn } from './columns.ts';
-import type { Fields, PlainEdge, PlainNode } from './graph-record.ts';
+import { nameOfLine, type Fields, type PlainEdge, type PlainNode } from './graph-record.ts';
 import type { FileValues } from './file-values.ts';
 import { hasNeedlessQuotes, isAmbiguous, LiteralText, RecordCells, type Cell } from './quoted-cells.ts';
 
@@ -236,8 +236,10 @@ export class RowRecords {
 
   /** `cells`: texts, or values of JSON. Throws FormatError. */
   recordOf(cells: readonly unknown[], origin: Origin): PlainEdge | PlainNode {
-    if (this.#form.holds === 'nodes')
-      return { kind: 'node', ...origin, name: this.#name(cells, this.#id), fields: this.#fieldsOfNode(cells) };
+    if (this.#form.holds === 'nodes') {
+      const name = this.#id < 0 ? nameOfLine(origin.line) : this.#name(cells, this.#id);
+      return { kind: 'node', ...origin, name, fields: this.#fieldsOfNode(cells) };
+    }
     const hasValues = this.#valueIndexes.some((index) => !isEmpty(cells[index]));
     return {
       kind: 'edge',

@@ -27,6 +27,20 @@ export async function askForDeclaredTypes(client: Client): Promise<readonly Decl
   return declared.entityTypes;
 }
 
+/** The fields of the unique combinations, by type. */
+export async function askForCombinations(client: Client): Promise<ReadonlyMap<string, DeclaredType['combinations']>> {
+  try {
+    const { declared } = await client.query<{
+      readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'combinations'>[] };
+    }>('query Combinations { declared { entityTypes { type combinations } } }');
+    return new Map(declared.entityTypes.map(({ type, combinations }) => [type, combinations]));
+  } catch (error) {
+    // For mixed nodes of 0.5.0: they lack the field. A repeated combination is then refused with CONFLICT.
+    if (error instanceof GraphError && error.code === 'BAD_INPUT') return new Map();
+    throw error;
+  }
+}
+
 export async function maySetCreatedAt(client: Client): Promise<boolean> {
   const { declared } = await client.query<{ readonly declared: { readonly maySetCreatedAt: boolean } }>(
     'query MaySetCreatedAt { declared { maySetCreatedAt } }',

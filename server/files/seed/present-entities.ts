@@ -1,22 +1,27 @@
 /** Finds the entities of a seed that the graph has already, so that a seed that runs twice writes nothing twice. */
 import type { Client } from '#server/client/client.ts';
 import { matchEqual, type Neighbours } from './equal-entities.ts';
-import { isObject } from '#server/files/formats/json-values.ts';
 import { SeedError } from './seed-forms.ts';
 import type { SeedEntity, SeedLink } from './seed-entities.ts';
-import type { SeedProperty, SeedType } from './seed-types.ts';
-import { chunks, fittingPage, lookUp, readLists, type Found, type UniqueValue } from './look-up.ts';
+import type { SeedType } from './seed-types.ts';
+import { chunks, lookUp, readLists, type UniqueValue } from './look-up.ts';
+import {
+  endsOf,
+  identitiesOf,
+  looks,
+  presentOf,
+  singlesOf,
+  storedEntities,
+  type StoredEntity,
+} from './stored-entities.ts';
 
-/** An entity of the graph. */
-export interface PresentEntity {
-  readonly id: string;
-  /** The ids at the other ends of its single associations, by field. */
-  readonly ends: ReadonlyMap<string, string | null>;
+/** The entity of the graph that one of the file stands for. */
+export interface PresentEntity extends Pick<StoredEntity, 'id' | 'ends'> {
+  /** It was found by a unique value or combination, so its other values may differ from those of the file. */
+  readonly isIdentified?: true;
 }
 
 const lookUpsPerRequest = 200;
-/** An entity may have 16 KiB, beside its long texts. */
-const entitiesPerPage = 100;
 /** How many entities without a key may have the values of the seed. They are in memory. */
 const candidatesMax = 200_000;
 /** So much of a list tells equal entities apart. */
@@ -25,8 +30,9 @@ const listLengthMax = 100;
 const replacedMax = 200;
 
 /**
- * An entity with a unique value is found by it. Any other one is there if an entity has the same values and the same single associations, and no
- * further ones. `entities`: each after those to which its single associations lead.
+ * An entity with a unique value or combination is found by it. Any other one is there if an entity has the same values
+ * and single associations, no further ones, and the `createdAt` that the file may state.
+ * `entities`: each after those to which its single associations lead.
  */
 export async function findPresent(
   client: Client,
@@ -36,7 +42,8 @@ export async function findPresent(
   for (const entity of entities) if (entity.existing) present.set(entity, { id: entity.existing.id, ends: new Map() });
   const keyed = entities.filter((entity) => uniqueOf(entity) !== null);
   const found = await lookUp(client, keyed.map(uniqueValueOf), { perRequest: lookUpsPerRequest });
-  for (const [nth, entity] of keyed.entries()) if (found[nth]) present.set(entity, presentOf(found[nth], entity.type));
+  for (const [nth, entity] of keyed.entries())
+    if (found[nth]) present.set(entity, { ...presentOf(found[nth], entity.type), isIdentified: true });
   const others = entities.filter((entity) => uniqueOf(entity) === null && !entity.existing);
   const finder = new KeylessFinder(client, entities, present);
   await finder.readCandidates(others);
@@ -107,11 +114,6 @@ function levelsOf(entities: readonly SeedEntity[]): readonly (readonly SeedEntit
   return levels;
 }
 
-interface Page {
-  readonly nodes: readonly (Found | null)[];
-  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
-}
-
 /** Finds entities without a unique value. */
 class KeylessFinder {
   readonly #client: Client;
@@ -119,7 +121,7 @@ class KeylessFinder {
   /** For each entity of the file, its associations by type, whichever end the file states them at. */
   readonly #ends = new Map<SeedEntity, Map<string, SeedEntity[]>>();
   /** The entities of the graph that have the values of one in the file and are not taken yet, by these values, oldest first. */
-  readonly #candidates = new Map<string, PresentEntity[]>();
+  readonly #candidates = new Map<string, Candidate[]>();
   /** The values of the candidates, by id. */
   readonly #looksById = new Map<string, string>();
   /** Entities of the file that have been looked for. */
@@ -146,38 +148,57 @@ class KeylessFinder {
   /** Reads all entities of their types, and keeps those that have the values of one of them. */
   async readCandidates(entities: readonly SeedEntity[]): Promise<void> {
     for (const entity of entities) this.#candidates.set(looksOf(entity), []);
-    for (const type of new Set(entities.map((entity) => entity.type))) {
-      const fields = `id properties ${endsOf(singlesOf(type).map(({ field }) => field))}`;
-      const document = `query Alike($first: Int!, $after: String) {
-        page: ${type.plural}(first: $first, after: $after) { nodes { ${fields} } pageInfo { hasNextPage endCursor } } }`;
-      for (let after: string | null = null, isLast = false; !isLast;) {
-        const { page }: { readonly page: Page } = await fittingPage(entitiesPerPage, (first) =>
-          this.#client.query<{ page: Page }>(document, { first, after }),
-        );
-        for (const node of page.nodes) if (node !== null) this.#addCandidate(node, type);
-        after = page.pageInfo.endCursor;
-        isLast = !page.pageInfo.hasNextPage;
-      }
-    }
+    for (const type of new Set(entities.map((entity) => entity.type)))
+      for await (const page of storedEntities(this.#client, type))
+        for (const stored of page) this.#addCandidate(stored, type);
     for (const candidates of this.#candidates.values()) candidates.reverse();
   }
 
-  #addCandidate(node: Found, type: SeedType): void {
-    const { properties } = node;
-    const values = looks(type, Object.entries(isObject(properties) ? properties : {}));
+  #addCandidate({ properties, ...candidate }: StoredEntity, type: SeedType): void {
+    const values = looks(type, [...properties]);
     const candidates = this.#candidates.get(values);
     if (candidates === undefined) return;
-    candidates.push(presentOf(node, type));
-    this.#looksById.set(node.id, values);
+    candidates.push(candidate);
+    this.#looksById.set(candidate.id, values);
     if (this.#looksById.size > candidatesMax)
       throw new SeedError(
         `More than ${candidatesMax} ${type.type} look like those of the file: give ${type.type} a key.`,
       );
   }
 
-  /** Two equal entities of the file are two of the graph. */
   async find(level: readonly SeedEntity[]): Promise<void> {
-    const groups = [...Map.groupBy(level, looksOf)].flatMap(([values, alike]) => this.#withSameEnds(values, alike));
+    const combined = new Set(level.filter((entity) => this.#identitiesOf(entity).length > 0));
+    for (const [type, some] of Map.groupBy(combined, (entity) => entity.type))
+      await this.#findByCombination(type, some);
+    await this.#findByValues(level.filter((entity) => !combined.has(entity)));
+    for (const entity of level) this.#settled.add(entity);
+  }
+
+  #identitiesOf(entity: SeedEntity): readonly string[] {
+    const ends = singlesOf(entity.type).map(({ field, type }) => {
+      const end = this.#ends.get(entity)?.get(type)?.[0];
+      return [field, (end && this.#present.get(end)?.id) ?? null] as const;
+    });
+    return identitiesOf(entity.type, { properties: entity.properties, ends: new Map(ends) });
+  }
+
+  /** If the file repeats a combination, only its first entity is found. The cluster then refuses the second. */
+  async #findByCombination(type: SeedType, entities: readonly SeedEntity[]): Promise<void> {
+    const wanted = new Map(
+      entities.toReversed().flatMap((entity) => this.#identitiesOf(entity).map((each) => [each, entity] as const)),
+    );
+    for await (const page of storedEntities(this.#client, type))
+      for (const stored of page) {
+        const [entity] = identitiesOf(type, stored).flatMap((each) => wanted.get(each) ?? []);
+        if (entity !== undefined) this.#present.set(entity, { id: stored.id, ends: stored.ends, isIdentified: true });
+      }
+  }
+
+  /** Two equal entities of the file are two of the graph. */
+  async #findByValues(level: readonly SeedEntity[]): Promise<void> {
+    const groups = [...Map.groupBy(level, looksOf)]
+      .flatMap(([values, alike]) => this.#withSameEnds(values, alike))
+      .flatMap(splitByTime);
     // Lists matter only where there is a choice.
     const open = groups.filter(({ entities, candidates }) => candidates.length * entities.length > 1);
     const lists = await this.#readLists(open);
@@ -197,7 +218,6 @@ class KeylessFinder {
     }
     for (const values of new Set(level.map(looksOf)))
       this.#candidates.set(values, this.#candidates.get(values)?.filter((each) => !taken.has(each)) ?? []);
-    for (const entity of level) this.#settled.add(entity);
   }
 
   /** Groups entities of the same values by their single associations, each group with the candidates that have the same ones. */
@@ -251,24 +271,17 @@ class KeylessFinder {
 /** Entities of the file and of the graph that have the same values and the same single associations. */
 interface Group {
   readonly entities: readonly SeedEntity[];
-  readonly candidates: readonly PresentEntity[];
+  readonly candidates: readonly Candidate[];
 }
 
-function singlesOf({ associations }: SeedType) {
-  return [...associations.values()].filter(({ isList }) => !isList);
-}
+type Candidate = Omit<StoredEntity, 'properties'>;
 
-/** The selection of these single associations. */
-function endsOf(fields: readonly string[]): string {
-  return [...new Set(fields)].map((field) => `${field} { ... on Node { id } }`).join(' ');
-}
-
-function presentOf(node: Found, { associations }: SeedType): PresentEntity {
-  const ends = [...associations.keys()].map((field) => {
-    const end = node[field];
-    return [field, isObject(end) ? String(end['id']) : null] as const;
-  });
-  return { id: node.id, ends: new Map(ends) };
+/** Entities with a `createdAt` match only the candidates of that time. They come first, since the others match any. */
+function splitByTime({ entities, candidates }: Group): readonly Group[] {
+  const byTime = Map.groupBy(candidates, ({ createdAtMs }) => createdAtMs);
+  return [...Map.groupBy(entities, ({ createdAt }) => (createdAt === undefined ? null : Date.parse(createdAt)))]
+    .toSorted(([one], [other]) => Number(one === null) - Number(other === null))
+    .map(([time, some]) => ({ entities: some, candidates: time === null ? candidates : (byTime.get(time) ?? []) }));
 }
 
 const knownLooks = new WeakMap<SeedEntity, string>();
@@ -277,21 +290,4 @@ function looksOf(entity: SeedEntity): string {
   const found = knownLooks.get(entity) ?? looks(entity.type, [...entity.properties, ...entity.further]);
   knownLooks.set(entity, found);
   return found;
-}
-
-/** Equal for entities with the same values, whichever order and form they have. A missing value is the default. */
-function looks(type: SeedType, given: readonly (readonly [name: string, value: unknown])[]): string {
-  const defaults = [...type.properties.values()].map(({ name, defaultValue }) => [name, defaultValue] as const);
-  const values = new Map([...defaults, ...given].filter(([name, value]) => value !== null && !type.computed.has(name)));
-  const compared = [...values].map(([name, value]) => [name, comparable(value, type.properties.get(name))] as const);
-  return JSON.stringify([type.type, ...compared.toSorted(([left], [right]) => (left < right ? -1 : 1))]);
-}
-
-function comparable(value: unknown, property: SeedProperty | undefined): unknown {
-  if (value === null || value === undefined) return null;
-  if (Array.isArray(value)) return value.map((item) => comparable(item, property));
-  if (property?.kind === 'time' && typeof value === 'string') return Date.parse(value);
-  if (!isObject(value)) return value;
-  const members = Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1));
-  return members.map(([name, member]) => [name, comparable(member, undefined)]);
 }

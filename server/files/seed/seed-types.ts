@@ -2,7 +2,7 @@
 import type { Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/files/formats/column.ts';
 import { plain } from '#server/files/formats/columns.ts';
-import { askForDeclaredTypes, kindOfValue, type DeclaredType } from './declared-entities.ts';
+import { askForCombinations, askForDeclaredTypes, kindOfValue, type DeclaredType } from './declared-entities.ts';
 
 export interface SeedProperty {
   readonly name: string;
@@ -30,6 +30,8 @@ export interface SeedType {
   readonly plural: string;
   /** The properties by which an entity is found, the key first. */
   readonly unique: readonly string[];
+  /** The fields of each unique combination. */
+  readonly combinations: readonly (readonly string[])[];
   readonly properties: ReadonlyMap<string, SeedProperty>;
   readonly associations: ReadonlyMap<string, SeedAssociation>;
   /** The computed properties. A file that was saved from a query has them. */
@@ -38,15 +40,20 @@ export interface SeedType {
 
 /** The entity types that the nodes declare, by their names. */
 export async function askForSeedTypes(client: Client): Promise<ReadonlyMap<string, SeedType>> {
-  return new Map((await askForDeclaredTypes(client)).map((each) => [each.type, seedTypeOf(each)]));
+  const [types, combinations] = await Promise.all([askForDeclaredTypes(client), askForCombinations(client)]);
+  return new Map(types.map((each) => [each.type, seedTypeOf(each, combinations.get(each.type) ?? [])]));
 }
 
-function seedTypeOf({ type, key, singular, plural, properties, associations }: DeclaredType): SeedType {
+function seedTypeOf(
+  { type, key, singular, plural, properties, associations }: DeclaredType,
+  combinations: SeedType['combinations'],
+): SeedType {
   const others = properties.filter(({ name, isUnique }) => isUnique && name !== key).map(({ name }) => name);
   return {
     type,
     singular,
     plural,
+    combinations,
     unique: [...(key === null ? [] : [key]), ...others],
     properties: propertiesOf(properties),
     computed: new Set(properties.filter(({ isComputed }) => isComputed).map(({ name }) => name)),

@@ -115,7 +115,9 @@ export async function sendLines(client: Client, batch: LineBatch, sending: Sendi
     const column = error.field === undefined ? undefined : sending.columnTitle?.(error.field);
     const cause = column === undefined ? problem : `${problem} (column ${JSON.stringify(column)})`;
     const refused = lines[lines.length === 1 ? 0 : (operation ?? -1)];
-    if (onRefused === null || !refusalsOfLines.has(error.code))
+    // A single association rewrites its entity, whose size the sender does not know. Halves of the batch may fit.
+    const mayFitInHalves = error.code === 'TOO_LARGE' && refused === undefined && batch.isComplete !== true;
+    if ((onRefused === null && !mayFitInHalves) || !refusalsOfLines.has(error.code))
       throw new GraphError([
         {
           message: `${file}, ${locationOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`,
@@ -123,7 +125,7 @@ export async function sendLines(client: Client, batch: LineBatch, sending: Sendi
         },
       ]);
     if (batch.isAtomic === true) throw new BatchRefused(error, cause, refused);
-    if (refused !== undefined) onRefused(refused, cause);
+    if (refused !== undefined) onRefused?.(refused, cause);
     const middle = refused === undefined ? lines.length >> 1 : lines.indexOf(refused);
     const rest = lines.slice(refused === undefined ? middle : middle + 1);
     const before = await sendLines(client, { ...batch, lines: lines.slice(0, middle) }, sending);

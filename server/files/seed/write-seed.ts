@@ -130,8 +130,8 @@ class SeedWriter {
       this.#ids.set(entity, `#${this.#lines.length}`);
       this.#add(entity, { createEntity: { type: type.type, properties: Object.fromEntries(given), createdAt } });
       this.created += 1;
-    } else if (!isMentioned && uniqueOf(entity) !== null)
-      // Without a unique value, it was found by having these properties.
+    } else if (!isMentioned && this.#present.get(entity)?.isIdentified)
+      // Any other one was found by having these properties.
       this.#add(entity, { updateEntity: { id, properties: Object.fromEntries(properties), createdAt } });
   }
 
@@ -154,7 +154,8 @@ class SeedWriter {
    */
   #timeOf(entity: SeedEntity, { association, to }: SeedLink): string | undefined {
     const isNew = (end: SeedEntity): boolean => !this.#present.has(end);
-    if (!association.isList) return isNew(entity) || uniqueOf(entity) !== null ? entity.createdAt : undefined;
+    if (!association.isList)
+      return isNew(entity) || this.#present.get(entity)?.isIdentified ? entity.createdAt : undefined;
     return [entity, to].some(isNew)
       ? oldestFirst([entity, to].filter(({ createdAt }) => createdAt)).at(-1)?.createdAt
       : undefined;

@@ -17,6 +17,8 @@ export interface NamedKind {
   readonly key: string;
   /** The query that finds an entity by its key. */
   readonly singular: string;
+  /** The type has no key. If a file names its entities, the undeclared property `id` keeps these names. */
+  readonly isKeyless?: true;
 }
 
 /** A single association whose other end a column can name. */
@@ -123,7 +125,7 @@ function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): Import
   const kind = namedKind(owner);
   const foreignKeys = owner.associations.flatMap(({ field, input, type, isList, to, properties }) => {
     const target = to.length === 1 ? types.find((each) => each.type === to[0]) : undefined;
-    if (isList || !target?.key) return [];
+    if (isList || target === undefined) return [];
     const operation = (from: string, id: string): object => ({
       [owner.update]: { id: from, [input]: properties.length === 0 ? id : { id } },
     });
@@ -184,9 +186,9 @@ function requiredOf({ type: owner, associations }: DeclaredType) {
 }
 
 function namedKind(of: DeclaredType | undefined): NamedKind {
-  if (!of?.key)
-    throw new UsageError(`${of?.type ?? 'The type'} has no key, by which an import could find its entities.`);
-  return { type: of.type, key: of.key, singular: of.singular };
+  if (of === undefined)
+    throw new UsageError('The association leads to several types, so an import cannot find its ends.');
+  return { type: of.type, key: of.key ?? 'id', singular: of.singular, ...(of.key === null && { isKeyless: true }) };
 }
 
 /** The `plain` titles under which tables have the key of an entity of this kind: `Person`, `person_id`, `Person.handle`. */

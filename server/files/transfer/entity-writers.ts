@@ -12,8 +12,10 @@ import {
 import { batchesOf, eachInFlight, EntityWriter, keyOfContent } from './import-batches.ts';
 import type { FindEnds, ImportTarget, RecordOperation } from './import-batches.ts';
 import type { DiskMap } from './disk-map.ts';
+import { keyWithoutSpaces, newKeyOf, type EntityNames, type Name } from './entity-names.ts';
+import { nameOfLine } from '#server/files/formats/graph-record.ts';
 import { adviceOnConflict } from './export-fit.ts';
-import { chunks, lookUp, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
+import { chunks, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
 import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import { sendPictures } from './send-pictures.ts';
 
@@ -23,7 +25,7 @@ interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' 
   readonly name: string;
   /** Unlike the name, it is unique among the entities of both types. */
   readonly key: string;
-  /** A foreign key names it, so it is not created. */
+  /** A foreign key names it, or an edge if it has no key. So it is not created. */
   readonly mustExist: boolean;
 }
 
@@ -36,12 +38,14 @@ const namesMax = 500_000;
 export class NamedEntities extends EntityWriter {
   readonly #kinds: ImportKinds;
   readonly #sending: Sending<ImportTarget>;
+  readonly #names: EntityNames;
   readonly #run = randomUUID();
   /** With `max` instead of a size, even a small import would allocate all entries. */
   readonly #ids = new LRUCache<string, string>({ maxSize: namesMax, sizeCalculation: () => 1 });
 
-  constructor(kinds: ImportKinds, sending: Sending<ImportTarget>) {
+  constructor(kinds: ImportKinds, sending: Sending<ImportTarget>, names: EntityNames) {
     super();
+    this.#names = names;
     this.#kinds = kinds;
     this.#sending = sending;
     this.commitIndex = sending.target.startIndex;
@@ -85,12 +89,10 @@ export class NamedEntities extends EntityWriter {
     return ids;
   }
 
-  operationOf({ type, name, properties, createdAt }: EntityRecord, id: string | undefined): object | null {
-    if (id === undefined)
-      return {
-        createEntity: { type, properties: propertiesOf({ kind: this.#kinds.from, name, properties }), createdAt },
-      };
-    return hasValues({ properties, createdAt }) ? { updateEntity: { id, properties, createdAt } } : null;
+  operationOf(record: EntityRecord, id: string | undefined): object | null {
+    const entity = { ...record, kind: this.#kinds.from };
+    if (id === undefined) return creationOf(entity);
+    return hasValues(entity) ? updateOf(entity, id) : null;
   }
 
   async commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer> {
@@ -98,7 +100,10 @@ export class NamedEntities extends EntityWriter {
     for (const [nth, { record, operation }] of lines.entries()) {
       if (record.kind === 'edge') continue;
       const id = answer.ids[nth];
-      if (id) this.#remember(this.keyOf(record), id);
+      if (id) {
+        this.#remember(this.keyOf(record), id);
+        this.#names.note({ kind: this.#kinds.from, name: record.name }, id);
+      }
       if ('createEntity' in operation) this.created += 1;
       else this.changed += 1;
     }
@@ -131,7 +136,7 @@ export class NamedEntities extends EntityWriter {
       if (known !== undefined && given === null) return;
       const properties = given === null ? null : { ...known?.properties, ...given };
       const { line, text } = record;
-      const mustExist = record.kind === 'edge' && record.foreignKey !== undefined;
+      const mustExist = record.kind === 'edge' && (record.foreignKey !== undefined || kind.isKeyless === true);
       const createdAt = (record.kind === 'node' ? record.createdAt : undefined) ?? known?.createdAt;
       wanted.set(key, { line, text, kind, name, key, properties, createdAt, mustExist });
     };
@@ -156,9 +161,9 @@ export class NamedEntities extends EntityWriter {
     const clients = latest === undefined ? this.#sending.target.clients : [latest];
     await eachInFlight(clients, chunks(entities, lookUpsPerRequest), async (chunk, client) => {
       client.connection.see(this.commitIndex);
-      const found = await lookUpNames(client, chunk, { isLatest: latest !== undefined });
+      const found = await this.#names.lookUp(client, chunk, { isLatest: latest !== undefined });
       for (const [nth, { key }] of chunk.entries()) {
-        const id = found[nth]?.id;
+        const id = found[nth];
         if (id) ids.set(key, id);
       }
     });
@@ -167,13 +172,7 @@ export class NamedEntities extends EntityWriter {
   /** Returns those that another client created since they were looked up. */
   async #create(entities: readonly NamedEntity[], ids: Map<string, string>): Promise<readonly NamedEntity[]> {
     const byOthers: NamedEntity[] = [];
-    const all = entities.map((entity) => ({
-      ...entity,
-      entity,
-      operation: {
-        createEntity: { type: entity.kind.type, properties: propertiesOf(entity), createdAt: entity.createdAt },
-      },
-    }));
+    const all = entities.map((entity) => ({ ...entity, entity, operation: creationOf(entity) }));
     await eachInFlight(this.#sending.target.clients, batchesOf(all, this.#sending.target), async (batch, client) => {
       let lines = batch;
       for (let attempt = 1; lines.length > 0; attempt += 1) {
@@ -198,13 +197,14 @@ export class NamedEntities extends EntityWriter {
   ): Promise<void> {
     // An import that runs at the same time may send the same lines. It gets a conflict, and does not count them as created by itself.
     const made = await this.#send(client, lines, { throwsConflicts, again: `:${this.#run}` });
-    for (const [nth, { key }] of lines.entries()) {
+    for (const [nth, { key, kind, name }] of lines.entries()) {
       const id = made.ids[nth];
       if (!id) {
         this.refused += 1;
         continue;
       }
       ids.set(key, id);
+      this.#names.note({ kind, name }, id);
       this.created += 1;
     }
   }
@@ -213,9 +213,7 @@ export class NamedEntities extends EntityWriter {
     const { clients, startIndex } = this.#sending.target;
     const changes = entities.filter(hasValues).map((entity) => ({
       ...entity,
-      operation: {
-        updateEntity: { id: ids.get(entity.key), properties: entity.properties, createdAt: entity.createdAt },
-      },
+      operation: updateOf(entity, ids.get(entity.key)),
     }));
     await eachInFlight(clients, batchesOf(changes, this.#sending.target), async (lines, client) => {
       // An earlier import may have sent the same changes, and others may have been made since. So the key is new for each import.
@@ -229,7 +227,9 @@ export class NamedEntities extends EntityWriter {
     lines: readonly LineOperation[],
     { again, ...options }: { readonly again: string } & Pick<LineBatch, 'throwsConflicts' | 'isAtomic'>,
   ): Promise<BatchAnswer> {
-    const keyOfLines = (sent: readonly LineOperation[]): string => `${keyOfContent(sent)}${again}`;
+    // Without a key, equal rows are different entities.
+    const keyOfLines = (sent: readonly LineOperation[]): string =>
+      `${keyOfContent(sent)}${again}${this.#kinds.from.isKeyless ? `:${sent[0]?.line}` : ''}`;
     const answer = await sendLines(client, { ...options, lines, keyOf: keyOfLines }, this.#sending);
     this.commitIndex = Math.max(this.commitIndex, answer.index);
     return answer;
@@ -240,37 +240,24 @@ function hasValues({ properties, createdAt }: Pick<EntityRecord, 'properties' | 
   return createdAt !== undefined || Object.keys(properties ?? {}).length > 0;
 }
 
-/** The name as a key without spaces. In one file, `Ada Lovelace` and `Ada.Lovelace` are names of the same entity. */
-export function keyWithoutSpaces(name: string): string {
-  return /\s/.test(name) ? name.replaceAll(/\s+/g, '.') : name;
-}
+type Row = Name & Pick<NamedEntity, 'line' | 'properties' | 'createdAt'>;
 
-type Name = Pick<NamedEntity, 'kind' | 'name'>;
-
-/** The handle of a user cannot have spaces. */
-function newKeyOf({ kind, name }: Name): string {
-  return kind.type === 'User' ? keyWithoutSpaces(name) : name.trim().replaceAll(/\s+/g, ' ');
-}
-
-/** Finds the entities with these names. Earlier releases imported every key with dots in place of its spaces, so that form is tried too. */
-export async function lookUpNames(client: Client, names: readonly Name[], options = { isLatest: false }) {
-  const by = (key: (each: Name) => string) => {
-    const values = names.map((each) => ({ singular: each.kind.singular, property: each.kind.key, value: key(each) }));
-    return lookUp(client, values, options);
-  };
-  const found = await by(newKeyOf);
-  if (names.every((each, nth) => found[nth] !== null || newKeyOf(each) === keyWithoutSpaces(each.name))) return found;
-  return (await by(({ name }) => keyWithoutSpaces(name))).map((dotted, nth) => found[nth] ?? dotted);
-}
-
-function propertiesOf({
-  kind,
-  name,
-  properties,
-}: Name & Pick<NamedEntity, 'properties'>): Readonly<Record<string, unknown>> {
+function creationOf(row: Row): object {
+  const { kind, name, properties, createdAt } = row;
   // A user needs a name to be shown.
-  const shown = kind.type === 'User' ? { name: /^\d+$/.test(name) ? `Person ${name}` : name } : {};
-  return { ...shown, ...properties, [kind.key]: newKeyOf({ kind, name }) };
+  const shown = kind.type === 'User' && !kind.isKeyless ? { name: /^\d+$/.test(name) ? `Person ${name}` : name } : {};
+  return { createEntity: { type: kind.type, properties: { ...shown, ...properties, ...storedName(row) }, createdAt } };
+}
+
+/** An entity that was found by its combination gets the name of its row, by which later files refer to it. */
+function updateOf(row: Row, id: string | undefined): object {
+  const { kind, name, createdAt } = row;
+  const properties = kind.isKeyless && name !== id ? { ...row.properties, ...storedName(row) } : row.properties;
+  return { updateEntity: { id, properties, createdAt } };
+}
+
+function storedName(row: Row): Readonly<Record<string, string>> {
+  return row.name === nameOfLine(row.line) ? {} : { [row.kind.key]: newKeyOf(row) };
 }
 
 type Begun = Readonly<Record<'digest', string>>;

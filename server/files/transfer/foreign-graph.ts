@@ -114,10 +114,13 @@ function checkContent(survey: GraphSurvey, values: FileValues, options: EdgeImpo
     throw new FormatError(
       'it seems to hold entities, not edges: name the two ends with --from and --to, or leave out --edge to import entities',
     );
+  const { id = 'id' } = options;
+  if (kinds.from.isKeyless && !ofEveryEntity.has(id) && kinds.properties.has(id))
+    throw new FormatError(`${id} is a property of ${kinds.from.type}, which would get no value: leave out --id`);
   for (const { field, isList } of kinds.associationFields)
     if (!isList && !kinds.foreignKeys.has(field) && values.hasOfNodes(field))
       throw new FormatError(
-        `${field} is an association that does not lead to one type with a key, so a column cannot name its other end: leave it out with --columns`,
+        `${field} is an association that does not lead to one type, so a column cannot name its other end: leave it out with --columns`,
       );
 }
 
@@ -171,6 +174,7 @@ export async function recogniseForeign(
     ...options,
     values,
     key: kinds.association === null ? kinds.from.key : undefined,
+    isKeyOptional: kinds.association === null && kinds.from.isKeyless,
     keepsText: skipErrors,
     kinds: kinds.properties,
     edgeKinds: kinds.edgeProperties,
@@ -199,7 +203,8 @@ async function* recordsToSend(
       if (record.kind === 'node') return survey.sumRows.leftOut.has(record.line) ? null : entityOf(record, kinds);
       if (record.kind === 'unread') return record;
       // An edge from an entity to itself is not sent, but its entity is.
-      if (survey.isLoop(record)) return { ...record, kind: 'node', type, name: record.from, properties: null };
+      if (survey.isLoop(record))
+        return kinds.from.isKeyless ? null : { ...record, kind: 'node', type, name: record.from, properties: null };
       edges += 1;
       return survey.isWanted(edges - 1, record) ? { ...record, type: association } : null;
     });

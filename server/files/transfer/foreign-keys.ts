@@ -3,14 +3,14 @@ import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ImportKinds } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
-import { keyWithoutSpaces, lookUpNames } from './entity-writers.ts';
+import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
 import { inRequests } from '#server/files/seed/look-up.ts';
 
 /** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
 export function splitForeignKeys(
   record: EntityRecord,
-  { foreignKeys }: ImportKinds,
+  { foreignKeys, from: { isKeyless } }: ImportKinds,
 ): { readonly entity: EntityRecord; readonly associations: readonly AssociationRecord[] } {
   const { line, text, name: from, properties, createdAt: time = null } = record;
   const all = Object.entries(properties ?? {});
@@ -22,11 +22,16 @@ export function splitForeignKeys(
   });
   if (associations.length === 0) return { entity: record, associations };
   const own = Object.fromEntries(all.filter(([name]) => !foreignKeys.has(name)));
-  return { entity: { ...record, properties: own }, associations };
+  const endNames =
+    isKeyless && Object.fromEntries(associations.map(({ foreignKey, to }) => [foreignKey?.field ?? '', to]));
+  return { entity: { ...record, properties: own, ...(endNames && { endNames }) }, associations };
 }
 
 /** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
-export async function checkForeignKeys(graph: CheckedGraph, client: Client, file: string): Promise<void> {
+export async function checkForeignKeys(
+  graph: CheckedGraph,
+  { client, file, known }: { readonly client: Client; readonly file: string; readonly known: EntityNames },
+): Promise<void> {
   const inFile = new DiskMap('');
   /** The entities come before the associations. */
   const toOthers = async function* (): AsyncGenerator<readonly AssociationRecord[]> {
@@ -45,7 +50,7 @@ export async function checkForeignKeys(graph: CheckedGraph, client: Client, file
   try {
     for await (const some of inRequests(toOthers())) {
       const names = some.flatMap(({ foreignKey, to }) => (foreignKey ? [{ kind: foreignKey.to, name: to }] : []));
-      const missing = some[(await lookUpNames(client, names)).indexOf(null)];
+      const missing = some[(await known.lookUp(client, names)).indexOf(null)];
       if (missing === undefined) continue;
       throw new UsageError(
         `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,
@@ -62,7 +67,7 @@ function isAssociation(record: ImportRecord): record is AssociationRecord {
 
 /** Why an association cannot be sent although its line was read. */
 export function missingEnd({ foreignKey, to }: Pick<AssociationRecord, 'foreignKey' | 'to'>): string {
-  if (foreignKey === undefined) return 'one of its ends was refused';
+  if (foreignKey === undefined) return 'one of its ends was refused, or does not exist';
   return `${foreignKey.field}: there is no ${foreignKey.to.type} ${to}`;
 }
 

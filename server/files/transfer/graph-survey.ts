@@ -3,7 +3,7 @@ import type { FileValues } from '#server/files/formats/file-values.ts';
 import { type Habits } from '#server/files/formats/column.ts';
 import { SumRows } from '#server/files/formats/sum-rows.ts';
 import { type ImportKinds } from './declared-types.ts';
-import { keyWithoutSpaces } from './entity-writers.ts';
+import { keyWithoutSpaces } from './entity-names.ts';
 import { RepeatedItems } from './repeated-items.ts';
 
 interface SurveyOptions {

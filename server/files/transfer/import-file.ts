@@ -9,6 +9,8 @@ import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
 import { checkForeignKeys } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
+import { EntityNames } from './entity-names.ts';
+import { findKeyless } from './keyless-entities.ts';
 import { GraphSender } from './send-graph.ts';
 import { sendPictures } from './send-pictures.ts';
 
@@ -58,21 +60,24 @@ export async function importFile(options: FileImportOptions): Promise<ImportSumm
 async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSummary> {
   const { source, options, target, kinds } = of;
   const graph = await check(source, options, kinds);
+  const [client] = target.clients;
+  const known = new EntityNames();
   try {
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
     if (graph.hasCreatedAt && !target.maySetCreatedAt)
       options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
+    if (kinds !== null) await findKeyless(graph, { client, kinds, known });
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
-      await checkForeignKeys(graph, target.clients[0], options.file);
-    for await (const line of graph.largePictures?.() ?? []) await sendPictures(target.clients[0], options.file, line);
-    const sender = new GraphSender(graph, of);
+      await checkForeignKeys(graph, { client, file: options.file, known });
+    for await (const line of graph.largePictures?.() ?? []) await sendPictures(client, options.file, line);
+    const sender = new GraphSender(graph, of, known);
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
       throw error;
     });
     const acknowledgedSeconds = (performance.now() - startedAt) / 1000;
-    await untilMaterialized(target.clients[0], sender.commitIndex);
+    await untilMaterialized(client, sender.commitIndex);
     const materializedSeconds = (performance.now() - startedAt) / 1000;
     if (sender.entities.created > 0)
       for (const { owner, field, association } of (kinds?.lacking ?? []).filter(
@@ -83,6 +88,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
         );
     return summaryOf(graph.found, sender, { isExport: kinds === null, acknowledgedSeconds, materializedSeconds });
   } finally {
+    known.close();
     graph.close();
   }
 }

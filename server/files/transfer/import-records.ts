@@ -11,6 +11,8 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   readonly properties: Properties;
   /** ISO 8601. */
   readonly createdAt?: string | undefined;
+  /** For a type without a key: the names that its foreign keys hold, by field. They help to recognise it. */
+  readonly endNames?: Readonly<Record<string, string>>;
   /** Files that the cluster must have before the entity (`EntityLine`). */
   readonly pictures?: Readonly<Record<string, string>>;
 }

@@ -4,6 +4,7 @@ import type { AssociationRecord, CheckedGraph, SentRecord } from './import-recor
 import { LeftOutLines } from './left-out-lines.ts';
 import { untilDatabaseFollows } from './wait-for-cluster.ts';
 import { CopiedEntities, NamedEntities } from './entity-writers.ts';
+import type { EntityNames } from './entity-names.ts';
 import { checkExportFits } from './export-fit.ts';
 import { associationOperation, missingEnd } from './foreign-keys.ts';
 import { hidingPathsOf, type HidingPaths } from './groups/hiding-paths.ts';
@@ -52,7 +53,7 @@ export class GraphSender {
   /** Associations in batches that were imported before. */
   replayed = 0;
 
-  constructor(graph: CheckedGraph, of: GraphImport) {
+  constructor(graph: CheckedGraph, of: GraphImport, names: EntityNames) {
     const { source, options, target, notes, kinds } = of;
     this.#graph = graph;
     this.#of = of;
@@ -75,7 +76,7 @@ export class GraphSender {
     this.entities =
       kinds === null
         ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, checkFit })
-        : new NamedEntities(kinds, this.#sending);
+        : new NamedEntities(kinds, this.#sending, names);
   }
 
   /** Records that an earlier import had done before it was interrupted. */

@@ -4,6 +4,7 @@ import {
   getNamedType,
   getNullableType,
   GraphQLError,
+  isEnumType,
   isInputObjectType,
   Kind,
   OverlappingFieldsCanBeMergedRule,
@@ -30,10 +31,22 @@ export function unknownPropertyMessage(name: string, type: GraphQLInputObjectTyp
   return `Field "${name}" is not defined by type "${type.name}". Lists are filtered and sorted by properties with @index, and by createdAt and updatedAt.`;
 }
 
+/** Says what can be grouped. Null: the type is not that of `by` in an aggregate, or it has this value. */
+export function unknownGroupingMessage(name: string, type: unknown): string | null {
+  if (!isEnumType(type) || !/\wAggregate_*Key$/.test(type.name) || type.getValue(name)) return null;
+  const names = type.getValues().map((each) => each.name);
+  return `Value "${name}" does not exist in "${type.name}" enum. Entities are grouped by properties with @index: ${names.join(', ')}. To group by an association, ask each entity at its other end for the aggregate of its list.`;
+}
+
 function valuesRule(context: ValidationContext): ASTVisitor {
   const visitor = ValuesOfCorrectTypeRule(context);
   return {
     ...visitor,
+    EnumValue(node, ...location) {
+      const message = unknownGroupingMessage(node.value, getNamedType(context.getInputType()));
+      if (message === null) getEnterLeaveForKind(visitor, Kind.ENUM).enter?.(node, ...location);
+      else context.reportError(new GraphQLError(message, { nodes: node }));
+    },
     ObjectField(node, ...location) {
       const type = getNamedType(context.getParentInputType());
       if (!context.getInputType() && isListInput(type))

@@ -31,7 +31,7 @@ import {
 } from 'graphql';
 import { oncePer } from '#server/graph/once-per.ts';
 import { checkVariables } from '../documents/input-limits.ts';
-import { isListInput, unknownPropertyMessage } from '../documents/validation-rules.ts';
+import { isListInput, unknownGroupingMessage, unknownPropertyMessage } from '../documents/validation-rules.ts';
 
 export type Inputs = Readonly<Record<string, unknown>>;
 type Coerce = (value: unknown) => unknown;
@@ -49,7 +49,7 @@ const declined = new Error('left to graphql');
 /** An object or a list stands where a scalar is expected. graphql-js would print all of it. */
 class NotScalar extends Error {}
 
-/** An object in `where` or `orderBy` has a member that its type does not declare. */
+/** An object in `where` or `orderBy` has a member that its type does not declare, and for an unknown grouping. */
 class UnknownProperty extends GraphQLError {}
 
 const decline = (): never => {
@@ -140,6 +140,7 @@ function memberType(type: GraphQLInputType, key: string | number): GraphQLInputT
 /** A message for each member that the type of a `where` or `orderBy` does not declare. */
 function unknownProperties(value: unknown, type: GraphQLInputType): string[] {
   const named = getNamedType(type);
+  if (typeof value === 'string') return [unknownGroupingMessage(value, named) ?? []].flat();
   if (!isListInput(named) || typeof value !== 'object' || value === null || Array.isArray(value)) return [];
   return Object.keys(value).flatMap((name) => (named.getFields()[name] ? [] : unknownPropertyMessage(name, named)));
 }

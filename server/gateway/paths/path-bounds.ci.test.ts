@@ -54,10 +54,19 @@ test('the newest entries of a list are followed up to the width, and the connect
   expect(await listOf(graph, `${merged}`)).toEqual({ isCut: true, nodes: nodes('p4', 'p3', 'p2', 'p1') });
 });
 
-test('totalCount ends at 1,000', async () => {
+test('totalCount ends at 1,000, unless the counts of the lists tell it', async () => {
   const graph = await graphWith(1_001, (post, index) => [['ada', 'wrote', post, index]]);
   expect(await listOf(graph, `own(since: ${timeText(1)}) { totalCount }`)).toEqual({ totalCount: 1_000 });
-  expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: null });
+  await graph.create('Post', ['other']);
+  await graph.link([
+    ['bob', 'wrote', 'other', 1],
+    ['cyd', 'follows', 'ada', 1],
+    ['cyd', 'follows', 'bob', 2],
+  ]);
+  expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: 1_001 });
+  expect(await listOf(graph, 'feed { totalCount }', 'person(name: "cyd")')).toEqual({ totalCount: 1_002 });
+  for (const list of [`own(since: ${timeText(0)})`, 'both'])
+    expect(await listOf(graph, `${list} { totalCount }`)).toEqual({ totalCount: null });
 });
 
 test('a count with `since` loads hardly more of a list than its recent entries', async () => {

@@ -1,6 +1,7 @@
 /** The connection of a field with `@through`: its arguments, cursors, pages and count. */
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from '#server/graph/opaque-text.ts';
@@ -8,14 +9,14 @@ import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.t
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { formsOf } from '#server/graph/query/property-indexes.ts';
 import { compareValues, indexedValue } from '#server/graph/query/scan.ts';
-import { conditionsOf, ordersIn, type Filterable } from '#server/graph/query/where.ts';
+import { ordersIn, type Filterable } from '#server/graph/query/where.ts';
 import { edgeOrders, type ThroughField } from '#server/graph/through-fields.ts';
 import { operatorName } from '#schema/logical-operators.ts';
-import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { edgeResolvers, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
-import { filterableOf, type SchemaOfList } from '../resolvers/filterable.ts';
+import { filterableOf, statedConditions, type SchemaOfList } from '../resolvers/filterable.ts';
 import { ofAnotherOrder } from '../resolvers/filtered-list.ts';
 import type { ListArguments } from '../resolvers/list-plan.ts';
 import type { Page } from '../resolvers/pages.ts';
@@ -120,7 +121,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const type = field.itemType;
     const asked = filterableOf(context, schema, { type, association: null });
     const properties = withEdgeOrders(asked.properties);
-    this.#where = conditionsOf(asked, args.where ?? {}, context.sortForm);
+    this.#where = statedConditions(context, asked, args.where ?? {});
     this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], context.sortForm);
     if (this.#where.length > 0 || !this.#orders.every(edgeFieldOf)) this.#asked = asked;
   }
@@ -129,8 +130,21 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
 
   readonly count = (): MaybePromise<number | null> =>
     andThen(perform(this.#findFromStart(countMax + 1)), ({ found, left }) =>
-      found.length > countMax || left < 0 ? null : found.length,
+      found.length > countMax || left < 0 ? this.#countOfLong() : found.length,
     );
+
+  /** Counts a list without reading it. An order can leave entries out, as a condition does. */
+  #countOfLong(): MaybePromise<number | null> {
+    const { since = null, until = null } = this.#args;
+    if (this.#where.length > 0 || this.#orders.length > 0 || since !== null || until !== null) return null;
+    return orElse(
+      () => perform(this.#walk.sumOfCounts()),
+      (error) => {
+        if (error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') return null;
+        throw error;
+      },
+    );
+  }
 
   forwards(length: number, after: Sorted<Position> | null): MaybePromise<Page<ThroughEdge>> {
     const search = after === null ? this.#findFromStart(length + 1) : this.#find(length + 1, this.#after(after));

@@ -26,6 +26,8 @@ export const growth = 4;
 const headLength = bound(16, { small: 1 });
 /** Reading this many edges counts as one look-up. */
 const edgesPerLookup = 8;
+/** How many counts of lists are added up. Under rules, each may need a query. */
+const summedListsMax = { open: widthMax, underRules: 100 };
 
 /** Where paths end: in lists that are not read yet, and at entries that no list of associations holds. */
 export interface Ends {
@@ -76,6 +78,17 @@ export class Walk {
   /** Follows the last steps too. The entries are in no order, and `except` is not applied yet. */
   *all(): Waiting<readonly Entry[]> {
     return yield* this.#entriesOf(yield* waitFor(this.ends()), this.field.repeats);
+  }
+
+  /** The number of entries, from the counts of the last lists. Null: these do not tell it, or they are too many. */
+  *sumOfCounts(): Waiting<number | null> {
+    const ends = yield* waitFor(this.ends());
+    const lists = [...new Map(ends.lists.map((list) => [`${list.from} ${list.step.type}`, list])).values()];
+    if (this.#exceptions.length > 0 || ends.entries.length > 0 || (lists.length > 1 && this.mayOverlap(ends)))
+      return null;
+    if (lists.length > summedListsMax[this.reader instanceof VisibleGraph ? 'underRules' : 'open']) return null;
+    const counts = yield* waitFor(this.work.map(lists, ({ from, step }) => this.reader.count(from, step.type)));
+    return counts.reduce((sum, count) => sum + count, 0);
   }
 
   /** The entries that `except` does not remove. They must come from `ends`. */

@@ -4,14 +4,14 @@ import type { Aggregate } from '#server/declarations/typed/aggregates.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Conditions, Group, GroupsQuery } from '#server/graph/query/indexed-query.ts';
+import { groupsMax, type Conditions, type Group, type GroupsQuery } from '#server/graph/query/indexed-query.ts';
 import { numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
-import { conditionsOf, propertyNamed, type Filterable, type Where } from '#server/graph/query/where.ts';
+import { propertyNamed, type Filterable, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
 import { numberIn } from './connections.ts';
-import { filterableOf, indexedListOf } from './filterable.ts';
+import { filterableOf, statedConditions, indexedListOf } from './filterable.ts';
 import { available, tooMany } from './filtered-list.ts';
 import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
 
@@ -41,7 +41,7 @@ export function aggregateResolvers(aggregate: Aggregate): ResolverMap {
         return new Aggregation(context, { ...list, within: null }, filterableOf(context, info, list), where ?? {});
       },
     },
-    [result]: { ...parts, ...(isGrouped ? { groups: groupsResolver } : {}) },
+    [result]: { ...parts, ...(isGrouped ? groupResolvers : {}) },
     ...(isGrouped
       ? {
           [group]: {
@@ -104,14 +104,31 @@ function numberResolvers(properties: readonly string[]): FieldResolvers {
 interface GroupArguments {
   readonly by: readonly string[];
   readonly first?: number | null;
+  readonly skip?: number | null;
 }
 
-const groupsResolver: Resolver = (aggregation: Aggregation, { by, first }: GroupArguments) => {
+const groupResolvers: FieldResolvers = {
+  groups: (aggregation: Aggregation, { by, first = null, skip }: GroupArguments, context) => {
+    const start = skip ?? 0;
+    const end = start + pageLength(first);
+    if (start < 0 || end > groupsMax)
+      throw new GraphError('BAD_INPUT', `skip must be from 0 to ${groupsMax - pageLength(first)}, not ${start}`);
+    // A client that names no length expects all groups. One more shows whether it gets them.
+    return andThen(aggregation.groups(groupingOf(by), first === null ? end + 1 : end), (groups) => {
+      if (groups.length > end) context.markPartial('groups');
+      return groups.slice(start, end);
+    });
+  },
+  groupCount: (aggregation: Aggregation, { by }: GroupArguments) =>
+    andThen(aggregation.groups(groupingOf(by), groupsMax + 1), ({ length }) => (length > groupsMax ? null : length)),
+};
+
+function groupingOf(by: readonly string[]): readonly string[] {
   const names = [...new Set(by)];
   if (names.length === 0 || names.length > groupingMax)
     throw new GraphError('BAD_INPUT', `by takes one or ${groupingMax} properties, not ${names.length}`);
-  return aggregation.groups(names, pageLength(first));
-};
+  return names;
+}
 
 /** The value of a group, as the entity type shows that of one of its entities. */
 function keyResolver(type: string, name: string): Resolver {
@@ -145,7 +162,7 @@ class Aggregation implements Summary {
     this.#context = context;
     this.#list = { type, within };
     this.#asked = asked;
-    this.#where = conditionsOf(asked, where, context.sortForm);
+    this.#where = statedConditions(context, asked, where);
   }
 
   count(): MaybePromise<number> {
@@ -173,7 +190,7 @@ class Aggregation implements Summary {
         about: (property) =>
           andThen(
             this.#groups(by, property, length),
-            (all) => all.find((each) => each.values.every((value, position) => value === values[position])) ?? null,
+            (all) => all.findLast((each) => each.values.every((value, position) => value === values[position])) ?? null,
           ),
       })),
     );

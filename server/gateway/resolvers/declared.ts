@@ -91,6 +91,7 @@ function describe(declaration: EntityDeclaration, declarations: Declarations, kn
       ),
     }),
     associations: describeAssociations(node, declarations, known),
+    combinations: (declaration.combinations ?? []).map(({ fields }) => fields),
     renamed: renamedParts(declaration),
   };
 }

@@ -3,8 +3,9 @@ import type { GraphQLResolveInfo } from 'graphql';
 import { filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { IndexedList } from '#server/graph/query/indexed-query.ts';
-import type { Filterable } from '#server/graph/query/where.ts';
+import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import { mayBeShortened } from '#server/graph/query/sorted-text.ts';
+import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfType } from './arguments.ts';
 import { isIntact } from '../rules/schema-history.ts';
@@ -27,6 +28,26 @@ export function filterableOf(
     },
     list,
   );
+}
+
+/** The conditions of a client. The answer is marked as partial if they compare with more of a text than an index holds. */
+export function statedConditions(
+  context: Pick<OperationContext, 'markPartial' | 'sortForm'>,
+  asked: Filterable,
+  where: Where,
+  formOf = context.sortForm,
+): Conditions {
+  const conditions = conditionsOf(asked, where, formOf);
+  if (hasShortenedBound(conditions)) context.markPartial('where');
+  return conditions;
+}
+
+function hasShortenedBound(where: Conditions): boolean {
+  return where.some((each) => {
+    if (each.kind === 'value')
+      return /^[<>]/.test(each.operator) && each.values.some((value) => mayBeShortened(value.slice(1)));
+    return each.kind === 'any' ? each.of.some(hasShortenedBound) : 'where' in each && hasShortenedBound(each.where);
+  });
 }
 
 /** The list of an entity, as queries name it. */

@@ -4,13 +4,13 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { valueOfEntity } from '#server/graph/query/property-indexes.ts';
-import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
+import { ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { ConnectionArguments } from './connections.ts';
-import { filterableOf, type SchemaOfList } from './filterable.ts';
+import { filterableOf, statedConditions, type SchemaOfList } from './filterable.ts';
 
 export interface ListArguments extends ConnectionArguments {
   readonly where?: Where | null;
@@ -51,7 +51,7 @@ export function planList(
   const { since = null, until = null } = args;
   const hasTimes = association !== null && (since !== null || until !== null);
   const withForm = (formOf: FormOf): ListPlan => {
-    const stated = args.where ? conditionsOf(asked, args.where, formOf) : [];
+    const stated = args.where ? statedConditions(context, asked, args.where, formOf) : [];
     const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...stated] : stated;
     const orders =
       args.orderBy || args.thenBy ? ordersIn(asked, [args.orderBy ?? {}, ...(args.thenBy ?? [])], formOf) : [];

@@ -5,8 +5,8 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { decodeRankCursor, encodeRankCursor, otherCursor, type RankPosition } from '#server/graph/query/relevance.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
-import { partBeginning, partSign, queryWords } from '#server/graph/query/search-words.ts';
-import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
+import { isQueryCut, partBeginning, partSign, queryWords } from '#server/graph/query/search-words.ts';
+import type { Filterable, Where } from '#server/graph/query/where.ts';
 import {
   decodeFindCursor,
   encodeFindCursor,
@@ -17,7 +17,7 @@ import {
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
-import { filterableOf } from './filterable.ts';
+import { filterableOf, statedConditions } from './filterable.ts';
 import { available } from './filtered-list.ts';
 import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
 import type { Page } from './pages.ts';
@@ -59,9 +59,10 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       // The type may be stored under a former name.
       const { type } = declaredEntity(context.declarations, name);
       const asked = filterableOf(context, info, { type, association: null });
-      const where = conditionsOf(asked, args.where ?? {}, context.sortForm);
+      const where = statedConditions(context, asked, args.where ?? {});
       const ofPosts = hasPosts(context.declarations, type);
       const sought = { type, text: args.text, where, asked, ofPosts, isFormer: context.hasFormerTexts };
+      if (isQueryCut(args.text, sought)) context.markPartial(field);
       const first = pageLength(args.first);
       const after = args.after ?? null;
       const read = (args.orderBy === 'RELEVANCE' ? byRelevance : byWords)(context, sought, after);

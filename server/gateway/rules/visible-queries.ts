@@ -3,6 +3,7 @@ import { bound } from '#server/graph/bound.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { groupsMax } from '#server/graph/query/indexed-query.ts';
 import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
@@ -29,8 +30,6 @@ interface Restriction {
   readonly others: Conditions;
 }
 
-/** The most groups that are read to find the numbers of the largest ones. */
-const groupsMax = 10_000;
 /** A list of up to so many entries is counted by one query, which checks the whole rule for each. */
 const shortList = bound(256, { small: 2 });
 

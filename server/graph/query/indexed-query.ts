@@ -176,3 +176,6 @@ export function isAboutEdge(condition: Condition): boolean {
       return false;
   }
 }
+
+/** How many groups of an aggregate can be listed and counted. */
+export const groupsMax = 10_000;

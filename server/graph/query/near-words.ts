@@ -2,21 +2,25 @@
  * The words that differ from another by one typing error: a letter that is missing, additional or wrong, or two that are swapped. A search looks
  * all of them up, some hundred for a name. An index of such words would make writing an entity ten times as expensive.
  */
-import type { QueryWord } from './search-words.ts';
+import { mistypedLettersMax, type QueryWord } from './search-words.ts';
 
 /** In shorter words an error makes another word: `anna` may be meant by `ana`, but so may `ann`. */
 const lettersMin = 4;
-/** The number of words to look up grows with the length. Longer words must be right. */
-const lettersMax = 24;
 /** Unicode has the letters of most alphabets in blocks of this size. */
 const blockSize = 128;
 const alphabets = new Map<number, readonly string[]>();
 
 /** In a script without spaces there are none, since a single letter often is a whole word. Numbers must be right, too. */
-export function nearWords({ text, otherSpelling, isUnspaced }: QueryWord): readonly string[] {
+export function nearWords({ text, otherSpelling, isUnspaced, isExact }: QueryWord): readonly string[] {
   const letters = Array.from(text);
   const near = new Set(otherSpelling === null ? [] : [otherSpelling]);
-  if (isUnspaced || letters.length < lettersMin || letters.length > lettersMax || /^\p{N}+$/u.test(text))
+  if (
+    isExact ||
+    isUnspaced ||
+    letters.length < lettersMin ||
+    letters.length > mistypedLettersMax.ofWord ||
+    /^\p{N}+$/u.test(text)
+  )
     return [...near];
   const alphabet = new Set(letters.flatMap(alphabetOf));
   for (let position = 0; position <= letters.length; position += 1) {

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { foldingVersion, foldLetters } from './fold-letters.ts';
-import { indexWords, queryWords, wordsPerEntityMax } from './search-words.ts';
+import { indexWords, queryWords } from './search-words.ts';
 import { nearWords } from './near-words.ts';
 import { WordCounts } from './word-counts.ts';
 
@@ -171,7 +171,7 @@ test('every text has a bounded number of words, which fit into the database', ()
     fc.property(texts, (some) => {
       const words = indexWords(some);
       expect(new Set(words).size).toBe(words.length);
-      expect(words.length).toBeLessThanOrEqual(wordsPerEntityMax);
+      expect(words.length).toBeLessThanOrEqual(2 * Buffer.byteLength(some.join('').normalize('NFKD')));
       for (const word of words) {
         expect(word).not.toBe('');
         expect(Buffer.byteLength(word)).toBeLessThanOrEqual(256);

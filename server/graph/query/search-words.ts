@@ -4,18 +4,13 @@ import { apostrophe, foldLetters, foldOtherSpelling, foldSearchVariants } from '
 import { abbreviationsIn, signedNamesIn, withoutArticle, withoutPrefixes, withoutSignedNames } from './word-forms.ts';
 
 /** Raise it if any text gets other words: the indexes are then built again. */
-export const wordsVersion = 2;
+export const wordsVersion = 3;
 
-/**
- * The most words that an entity has in the index, unless they are counted (`word-counts.ts`). Its further words are not
- * found. It may have as many other forms of them (`variantsOf`).
- */
-export const wordsPerEntityMax = 500;
-/** The most words of a query that count; the longest ones. */
-const queryWordsMax = 5;
+/** The most words of a query that count; the longest ones. The size of its SQL grows with the square of their number. */
+const queryWordsMax = 16;
+/** The letters in which a typing error is looked for. Each takes some fifty look-ups in the index. */
+export const mistypedLettersMax = { ofWord: 24, ofQuery: 120 };
 const wordCharactersMax = 64;
-/** Longer texts are read only so far. It is enough for `wordsPerEntityMax` words. */
-const textCharactersMax = 20_000;
 const queryCharactersMax = 1_000;
 
 /**
@@ -44,6 +39,8 @@ export interface QueryWord {
   readonly otherSpelling: string | null;
   /** Whether it belongs to a script without spaces. */
   readonly isUnspaced: boolean;
+  /** No typing error is looked for in it, since the query is too long. */
+  readonly isExact?: true;
 }
 
 /** The sign is also put at the end, so that `#boat` does not find `#boathouse`. */
@@ -62,23 +59,21 @@ export interface QueryOptions extends WordOptions {
   readonly isFormer?: boolean;
 }
 
-/** The words in the index for these texts. A query finds them by their beginnings. */
+/** The words in the index for these texts. A query finds them by their beginnings. The size of an entity bounds them. */
 export function indexWords(texts: readonly string[], { ofPosts = false }: WordOptions = {}): readonly string[] {
-  const text = texts.join('\n').slice(0, textCharactersMax);
+  const text = texts.join('\n');
   const folded = foldLetters(text);
   const words = writtenWords(ofPosts ? tagsIn(text) : [], [folded, foldOtherSpelling(text)]);
   const more = [...signedNamesIn(folded), ...variantsOf(words, folded)];
-  return more.length === 0 ? words : [...new Set([...words, ...more])].slice(0, words.length + wordsPerEntityMax);
+  return more.length === 0 ? words : [...new Set([...words, ...more])];
 }
 
 function writtenWords(tags: readonly string[], spellings: readonly (string | null)[]): readonly string[] {
   const found = new Set(tags.map(tagWord));
   for (const spelling of spellings) {
     if (spelling === null) continue;
-    for (const each of wordsIn(spelling, { isJoined: true })) {
+    for (const each of wordsIn(spelling, { isJoined: true }))
       for (const part of formsOf(each)) found.add(shortened(part));
-      if (found.size >= wordsPerEntityMax) return [...found].slice(0, wordsPerEntityMax);
-    }
   }
   return [...found];
 }
@@ -101,7 +96,7 @@ function variantsOf(words: readonly string[], folded: string): readonly string[]
 }
 
 /**
- * As `indexWords`, but without a limit, and each as often as it occurs. `length`: the number of words, without their
+ * As `indexWords`, but each as often as it occurs. `length`: the number of words, without their
  * other forms. `uncounted`: occurrences among `words` that add nothing to the relevance, as the C of C++.
  */
 export function occurrencesIn(text: string, { ofPosts = false }: WordOptions) {
@@ -139,7 +134,7 @@ const partLettersMin = 3;
 
 /**
  * The rows for the parts of compound words: `Kreissäge` is also found as `säge`. Only dictionaries know where the parts begin, so each letter of a
- * long word may begin one. The parts and the words together are at most `wordsPerEntityMax`. Posts have none: they are written often, and
+ * long word may begin one. Posts have none: they are written often, and
  * their long texts would need hundreds of rows.
  */
 export function indexParts(words: readonly string[], { ofPosts = false }: WordOptions = {}): readonly string[] {
@@ -148,7 +143,6 @@ export function indexParts(words: readonly string[], { ofPosts = false }: WordOp
   for (const each of words) {
     if (each.length < compoundLettersMin || !/^\p{L}+$/u.test(each) || isUnspaced(each)) continue;
     for (let position = partLettersMin; position <= each.length - partLettersMin; position += 1) {
-      if (words.length + parts.size >= wordsPerEntityMax) return [...parts];
       parts.add(partSign + each.slice(position));
     }
   }
@@ -160,11 +154,24 @@ export function partBeginning({ text, isUnspaced: isPart }: QueryWord): string |
   return isPart || text.length < partLettersMin ? null : partSign + text;
 }
 
-/** The longest words first. */
-export function queryWords(
-  text: string,
-  { ofPosts = false, isFormer = false }: QueryOptions = {},
-): readonly QueryWord[] {
+/** The words that count, the longest first. */
+export function queryWords(text: string, options: QueryOptions = {}): readonly QueryWord[] {
+  let letters = 0;
+  return allQueryWords(text, options)
+    .slice(0, queryWordsMax)
+    .map((each) => {
+      letters += Math.min(each.text.length, mistypedLettersMax.ofWord);
+      return letters > mistypedLettersMax.ofQuery ? { ...each, isExact: true } : each;
+    });
+}
+
+/** Whether a search ignores a part of this text, and so may find too much. */
+export function isQueryCut(text: string, options: QueryOptions): boolean {
+  if (text.length <= queryWordsMax) return false;
+  return text.length > queryCharactersMax || allQueryWords(text, options).length > queryWordsMax;
+}
+
+function allQueryWords(text: string, { ofPosts = false, isFormer = false }: QueryOptions): readonly QueryWord[] {
   const whole = text.slice(0, queryCharactersMax);
   const tags = ofPosts ? tagsIn(whole) : [];
   const asked = tags.length === 0 ? whole : withoutTags(whole);
@@ -188,7 +195,7 @@ export function queryWords(
     isUnspaced: true,
   }));
   const distinct = new Map([...signed, ...words].map((each) => [each.text, each]));
-  return [...distinct.values()].sort((a, b) => b.text.length - a.text.length).slice(0, queryWordsMax);
+  return [...distinct.values()].sort((a, b) => b.text.length - a.text.length);
 }
 
 function withoutTags(text: string): string {

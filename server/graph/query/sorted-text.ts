@@ -128,6 +128,11 @@ function withSmallFirst(text: string): string {
   return exchanged;
 }
 
+/** Whether a bound of `sameTexts` may lack the end of its text. It ends with a whole character, of up to four bytes. */
+export function mayBeShortened(bound: string): boolean {
+  return 3 * bound.length > bytesMax - 4 && encoder.encode(bound).length > bytesMax - 4;
+}
+
 function shortened(text: string): string {
   if (3 * text.length <= bytesMax) return text;
   return text.slice(0, encoder.encodeInto(text, new Uint8Array(bytesMax)).read);

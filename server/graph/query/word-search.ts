@@ -15,7 +15,7 @@ export interface SearchedType {
   readonly properties: readonly PropertyDeclaration[];
   /** People post these entities. Then `#boat` and `@ada` are words of their own, and the newest entity with a word comes first. */
   readonly ofPosts?: boolean;
-  /** A property is long or has a weight. Then all words are indexed and counted, and a search can be ordered by relevance. */
+  /** A property is long or has a weight. Then its words are counted, and a search can be ordered by relevance. */
   readonly isRanked?: boolean;
 }
 
@@ -136,15 +136,15 @@ const stageNumbers: Readonly<Record<FindStage, number>> = { words: 0, beginnings
 
 /** Clients see it as the position in a list that is sorted by a text. */
 export function encodeFindCursor({ stage, by, word, id }: FindPosition): string {
-  return encodeIndexCursor({ value: `${stageNumbers[stage]}${by}${word}`, id });
+  return encodeIndexCursor({ value: `${stageNumbers[stage]}${by.toString(16)}${word}`, id });
 }
 
 /** BAD_INPUT for the cursor of another kind of list. */
 export function decodeFindCursor(text: string): FindPosition {
   const { value, id, order } = decodeIndexCursor(text);
-  const [, stageNumber = '', by = '', word = ''] = /^([0-3])([0-4])(.+)$/su.exec(String(value)) ?? [];
+  const [, stageNumber = '', by = '', word = ''] = /^([0-3])([0-9a-f])(.+)$/su.exec(String(value)) ?? [];
   const stage = findStages.find((each) => String(stageNumbers[each]) === stageNumber);
   if (word === '' || stage === undefined || order !== undefined)
     throw new GraphError('BAD_INPUT', 'after is not a cursor of a search with this order');
-  return { stage, by: Number(by), word, id };
+  return { stage, by: Number.parseInt(by, 16), word, id };
 }

@@ -5,6 +5,7 @@ import type {
   QuerySearchArgs,
   SubscriptionStatusPostedArgs,
 } from '#schema/generated/server.ts';
+import { isQueryCut } from '#server/graph/query/search-words.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';
@@ -55,6 +56,7 @@ function searchUsers(context: OperationContext, { text, first }: QuerySearchArgs
   const type = 'User';
   const length = pageLength(first);
   const isFormer = context.hasFormerTexts;
+  if (isQueryCut(text, { isFormer })) context.markPartial('search');
   const ids = andThen(context.reader.query({ kind: 'search', type, text, isFormer, length }), (result) => {
     if (result.kind !== 'ids') return [];
     if (result.isPartial === true) {

@@ -200,7 +200,7 @@ export class View {
   #aggregate(all: readonly Entity[]): object {
     const groups = [...Map.groupBy(all, (entity) => this.#value(entity, 'shade'))];
     const unordered = groups.map(([shade, entities]) => ({ keys: { shade }, ...this.#numbers(entities) }));
-    return { ...this.#numbers(all), unordered };
+    return { ...this.#numbers(all), groupCount: groups.length, unordered };
   }
 
   #numbers(entities: readonly Entity[]): object {

@@ -23,7 +23,7 @@ export interface Request {
 const whole = 'first: 100';
 
 const numbers = 'count sum { size } max { size }';
-const sums = `{ ${numbers} unordered: groups(by: [shade]) { keys { shade } ${numbers} } }`;
+const sums = `{ ${numbers} groupCount(by: [shade]) unordered: groups(by: [shade]) { keys { shade } ${numbers} } }`;
 
 /** The answer is in the field `it`. Lists whose order the model does not know are called `unordered`. */
 export function queryRequest(app: App, query: Query): Request {

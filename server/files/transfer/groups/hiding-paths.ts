@@ -26,7 +26,9 @@ export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promi
     const needsPaths = options.allowExposure !== true && graph.found.associations > 0;
     const paths = needsPaths ? ((await askForPaths(of)) ?? (await assumedPaths(of))) : noPaths;
     const isOldestFirst = graph.hasCreatedAt && kinds?.setsCreatedAt === true;
-    if (needsPaths || isOldestFirst) notes.set('paths', JSON.stringify({ ...paths, isOldestFirst }));
+    // After an interruption, a row without a key is recognised only if it was written with its foreign keys.
+    if (needsPaths || isOldestFirst || kinds?.from.isKeyless)
+      notes.set('paths', JSON.stringify({ ...paths, isOldestFirst }));
   }
   const noted = notes.get('paths');
   if (noted === null) return null;

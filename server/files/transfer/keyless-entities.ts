@@ -1,0 +1,145 @@
+/**
+ * Finds the entities without a key that a file holds or names, so that a second import adds nothing. No query finds
+ * them by their values, so their type is read once, and what tells them apart is noted on disk.
+ */
+import { hash } from 'node:crypto';
+import type { Client } from '#server/client/client.ts';
+import { nameOfLine } from '#server/files/formats/graph-record.ts';
+import { chunks, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
+import { askForSeedTypes, type SeedType } from '#server/files/seed/seed-types.ts';
+import { identitiesOf, looks, singlesOf, storedEntities } from '#server/files/seed/stored-entities.ts';
+import type { EntityValues, StoredEntity } from '#server/files/seed/stored-entities.ts';
+import type { ImportKinds, NamedKind } from './declared-types.ts';
+import { DiskMap } from './disk-map.ts';
+import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
+import type { CheckedGraph, EntityRecord } from './import-records.ts';
+
+interface Finding {
+  readonly client: Client;
+  readonly kinds: ImportKinds;
+  /** Gets the ids of the entities that are found. */
+  readonly known: EntityNames;
+}
+
+export async function findKeyless(graph: CheckedGraph, finding: Finding): Promise<void> {
+  const { client, kinds, known } = finding;
+  const named = [kinds.from, kinds.to, ...graph.foreignKeys.flatMap((field) => kinds.foreignKeys.get(field)?.to ?? [])];
+  const keyless = new Map(named.filter(({ isKeyless }) => isKeyless).map((kind) => [kind.type, kind]));
+  if (keyless.size === 0) return;
+  let candidates: Candidates | undefined;
+  try {
+    for (const type of (await askForSeedTypes(client)).values()) {
+      const kind = keyless.get(type.type);
+      if (kind === undefined) continue;
+      for await (const page of storedEntities(client, type))
+        for (const stored of page) {
+          noteNames(known, kind, stored);
+          if (type.type === kinds.from.type) (candidates ??= new Candidates(type)).add(stored);
+        }
+    }
+    if (candidates !== undefined) await matchRows(graph, candidates, finding);
+  } finally {
+    candidates?.close();
+  }
+}
+
+/** A file names an entity by the `id` of an earlier import, or else by its own. Of several, it means the newest. */
+function noteNames(known: EntityNames, kind: NamedKind, stored: StoredEntity): void {
+  for (const name of [...importedName(stored), stored.id]) {
+    const other = known.noted({ kind, name });
+    if (other === null || other === name) known.note({ kind, name }, stored.id);
+  }
+}
+
+function importedName({ properties }: StoredEntity): readonly string[] {
+  const name = properties.get('id');
+  return typeof name === 'string' ? [name] : [];
+}
+
+async function matchRows(
+  graph: CheckedGraph,
+  candidates: Candidates,
+  { client, kinds, known }: Finding,
+): Promise<void> {
+  for await (const rows of timedRowsFirst(graph)) {
+    const wanted = rows.flatMap((row) =>
+      [...kinds.foreignKeys.values()].flatMap(({ field, to: kind }) => {
+        const name = row.endNames?.[field];
+        return name === undefined ? [] : { row, field, kind, name };
+      }),
+    );
+    const ids = await known.lookUp(client, wanted);
+    const found = Map.groupBy(wanted.entries(), ([, { row }]) => row);
+    for (const row of rows) {
+      const ends = new Map(found.get(row)?.map(([nth, { field }]) => [field, ids[nth] ?? null]));
+      const properties = new Map(Object.entries(row.properties ?? {}));
+      known.note({ kind: kinds.from, name: row.name }, candidates.match(row, { properties, ends }));
+    }
+  }
+}
+
+/** A row without a `createdAt` matches an entity of any time, so it must not take that of another row. */
+async function* timedRowsFirst(graph: CheckedGraph): AsyncGenerator<readonly EntityRecord[]> {
+  for (const hasTime of graph.hasCreatedAt ? [true, false] : [false])
+    for await (const records of graph.records()) {
+      const rows = records.filter((record) => record?.kind === 'node');
+      yield* chunks(
+        rows.filter(({ createdAt }) => (createdAt !== undefined) === hasTime),
+        lookUpsPerRequest,
+      );
+    }
+}
+
+/** The stored entities of the file's type. */
+class Candidates {
+  readonly #type: SeedType;
+  readonly #ids = new DiskMap('');
+
+  constructor(type: SeedType) {
+    this.#type = type;
+  }
+
+  add(stored: StoredEntity): void {
+    const { id, createdAtMs } = stored;
+    for (const identity of identitiesOf(this.#type, stored)) this.#ids.set(identity, id);
+    // Another cluster may have the same id for another entity, so it counts only with the time.
+    this.#ids.set(`name ${createdAtMs} ${id}`, id);
+    for (const time of [createdAtMs, null]) {
+      for (const name of importedName(stored)) this.#ids.set(`name ${time} ${keyWithoutSpaces(name)}`, id);
+      // Equal entities form a linked list, which begins with the oldest.
+      const list = this.#listOf(stored, time);
+      const next = this.#ids.get(list);
+      if (next !== null) this.#ids.set(`${list} ${id}`, next);
+      this.#ids.set(list, id);
+    }
+  }
+
+  /** The id of the entity that a row stands for. Null: it is new. */
+  match({ name, line, createdAt }: EntityRecord, values: EntityValues): string | null {
+    const time = createdAt === undefined ? null : Date.parse(createdAt);
+    const named = name === nameOfLine(line) ? [] : [`name ${time} ${keyWithoutSpaces(name)}`];
+    const identities = [...identitiesOf(this.#type, values), ...named];
+    if (identities.length === 0) return this.#take(this.#listOf(values, time));
+    return identities.map((each) => this.#ids.get(each)).find((id) => id !== null) ?? null;
+  }
+
+  close(): void {
+    this.#ids.close();
+  }
+
+  #listOf({ properties, ends }: EntityValues, time: number | null): string {
+    const ids = singlesOf(this.#type).map(({ field }) => ends.get(field) ?? null);
+    return hash('sha256', JSON.stringify([looks(this.#type, [...properties]), ids, time]), 'base64url');
+  }
+
+  /** Two equal rows are two entities, so each is taken once. */
+  #take(list: string): string | null {
+    for (let id = this.#ids.get(list); id !== null; id = this.#ids.get(`${list} ${id}`)) {
+      this.#ids.set(list, id);
+      if (this.#ids.get(`taken ${id}`) !== null) continue;
+      this.#ids.set(`taken ${id}`, '');
+      return id;
+    }
+    return null;
+  }
+}
