@@ -12,7 +12,7 @@ export function kindOfValue({ type, values }: DeclaredProperty): ItemKind {
   return type === 'Boolean' ? 'boolean' : 'text';
 }
 
-export type DeclaredType = DeclaredEntityType;
+export type DeclaredType = Omit<DeclaredEntityType, 'combinations'>;
 
 // A fragment would have to name the type, which gets a prefix if the app uses its name.
 const properties = 'properties { name type values isList isRequired isUnique isComputed defaultValue }';
@@ -28,10 +28,12 @@ export async function askForDeclaredTypes(client: Client): Promise<readonly Decl
 }
 
 /** The fields of the unique combinations, by type. */
-export async function askForCombinations(client: Client): Promise<ReadonlyMap<string, DeclaredType['combinations']>> {
+export async function askForCombinations(
+  client: Client,
+): Promise<ReadonlyMap<string, DeclaredEntityType['combinations']>> {
   try {
     const { declared } = await client.query<{
-      readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'combinations'>[] };
+      readonly declared: { readonly entityTypes: readonly Pick<DeclaredEntityType, 'type' | 'combinations'>[] };
     }>('query Combinations { declared { entityTypes { type combinations } } }');
     return new Map(declared.entityTypes.map(({ type, combinations }) => [type, combinations]));
   } catch (error) {

@@ -7,7 +7,7 @@ import type { Draws } from '../draw/draws.ts';
 import { fieldOf, isOf, type Rule } from '../model/app.ts';
 import { deletionOf } from '../model/changes.ts';
 
-import type { Actor, Graph } from '../model/graph.ts';
+import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { withInherited } from '../model/inheritance.ts';
 import { idOf, View } from '../model/reads.ts';
 import { write } from '../model/writes.ts';
@@ -172,6 +172,16 @@ async function resume(run: Run, draws: Draws): Promise<void> {
   checkResumed(run, { actor, graphs, received });
 }
 
+/** Whether the entity has other values, or a new end of a single association. */
+function hasNewVersion({ tag, values, ends }: Entity, { before, after }: Record<'before' | 'after', Graph>): boolean {
+  const old = before.entities.get(tag);
+  if (old === undefined || !isDeepStrictEqual(values, old.values)) return true;
+  return Object.entries(ends).some(([name, tags]) => {
+    const { isSingle, isUndeclared } = fieldOf(after.app, name);
+    return isSingle && !isUndeclared && tags.some((end) => after.entities.has(end) && !old.ends[name]?.includes(end));
+  });
+}
+
 function checkResumed(
   run: Run,
   { actor, graphs, received }: { actor: Actor; graphs: readonly Graph[]; received: readonly string[] },
@@ -188,9 +198,7 @@ function checkResumed(
       .filter((entity) => !after.entities.has(entity.tag) && before.may(actor, 'read', entity));
     const put = after
       .all()
-      .filter(
-        ({ tag, values }) => visible.includes(tag) && !isDeepStrictEqual(values, before.entities.get(tag)?.values),
-      );
+      .filter((entity) => visible.includes(entity.tag) && hasNewVersion(entity, { before, after }));
     const kindOf = (tag: string) =>
       !after.entities.has(tag) ? 'REMOVED' : before.entities.has(tag) ? 'CHANGED' : 'ADDED';
     return [...removed, ...put].map((entity) => {
