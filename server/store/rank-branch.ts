@@ -26,6 +26,8 @@ import type { Flavour, Tables } from './tables.ts';
 
 /** A search that may score or check more entities is a long read, for which other queries do not wait. */
 const shortRowsMax = 10_000;
+/** MariaDB tries the orders of all joined tables, which takes more than a minute for 16. */
+const joinedWordsMax = 5;
 /** Keeps planners from merging a derived table into its query, which would compute its columns again for each use. */
 const unmerged = sql`limit ${sql.lit(Number.MAX_SAFE_INTEGER)}`;
 
@@ -116,7 +118,7 @@ function frequenciesOf(ranking: Ranking): readonly Frequency[] {
   return words.map((word, nth) => {
     const count = sql`o.count * case when o.word = ${word.text} then 1 else ${double(shareOfLonger(word))} end`;
     const rows = beginsWith(sql`o`, word.text);
-    if (flavour === 'sqlite' || (ofWords[nth] ?? Infinity) > wordCandidatesMax) {
+    if (flavour === 'sqlite' || nth >= joinedWordsMax || (ofWords[nth] ?? Infinity) > wordCandidatesMax) {
       const isFound = hasWord(flavour, search)((row) => beginsWith(row, word.text));
       return { join: sql``, value: sumOf(ranking, count, rows), isFound };
     }
