@@ -110,7 +110,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     authorization?.authorizeAfter(results);
     refuseDuplicates(context, command, view);
     // `undelete` restores entities with their times, and their associations in later commits.
-    if (command.operations[0]?.kind !== 'module') followSingleAssociations(context);
+    if (command.operations[0]?.kind !== 'module') followSingleAssociations(draft);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);

@@ -1,5 +1,5 @@
 /** A single association is a part of its entity, like a foreign key. So it counts for `version` and `updatedAt`. */
-import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
+import { isDoomed } from '../deletion/doomed.ts';
 import type { EntityId } from '../identifiers.ts';
 import { jsonEqual } from '../json.ts';
 import type { Effect } from '../payload/log-payload.ts';
@@ -11,11 +11,10 @@ import { KeysMissing, readEach } from './graph-view.ts';
  * Gives a new version to each entity whose single association the command has changed, from either end. An association
  * to a deleted entity does not count, since a large deletion removes it only in a later commit. Throws KeysMissing.
  */
-export function followSingleAssociations(scope: DeletionScope): void {
-  const { draft } = scope;
+export function followSingleAssociations(draft: GraphDraft): void {
   const edges = draft.effects.map((effect) => singleOfOlder(draft, effect)).filter((edge) => edge !== null);
   if (edges.length === 0) return;
-  const remains = (id: EntityId): boolean => draft.entity(id)?.deletingKey === null && !isDoomed(scope, id);
+  const remains = (id: EntityId): boolean => draft.entity(id)?.deletingKey === null && !isDoomed(draft, id);
   const changed = readEach(edges, (edge) =>
     remains(edge.to) && remains(edge.from) && hasChanged(draft, edge) ? draft.entity(edge.from) : null,
   );
