@@ -98,7 +98,9 @@ export const operationSteps = {
     weight: 0.4,
     async play(run, draws) {
       if (run.backup?.clusters !== run.site.clusters) throw new NotApplicable();
-      await run.site.whileStopped(() => succeed(run, 'restore', 'backup.db', '--yes'));
+      // The later commits come from the archive, or from the logs.
+      const archive = draws.aside.chance(0.5) ? ['--archive=archive'] : [];
+      await run.site.whileStopped(() => succeed(run, 'restore', 'backup.db', '--yes', ...archive));
       await run.audit(draws.below(3));
     },
   },
