@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { pictures as pictureModule } from './module.ts';
 import { keyOfPicture, pictureAddress, pictureBytesMax, pictureMediaType, pictureType } from './stored-pictures.ts';
@@ -164,6 +165,8 @@ test('a large deletion removes the pictures too, and a refused command changes n
   expect(graph.run(remove(ann)).outcome.kind).toBe('pending');
   expect(graph.has(face)).toBe(true);
   while (!graph.deletionStep(ann).finished);
+  // The leader does this after the last deletion.
+  graph.replayed.apply([{ ...deletionUnderWay, kind: 'key-removed' }]);
   graph.expire(face);
   graph.expectNone();
 });
