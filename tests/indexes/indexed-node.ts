@@ -130,7 +130,8 @@ export class IndexedNode {
     };
     const parts = { cache, touched, indexes, fills: this.#fills, progress: this.#progress, clock };
     const read = { floor: cache.appliedIndex, isLocal: false, deadline, waitedMs: 0 };
-    return new NodeReadSession({ ...parts, ...read, willArrive: () => true });
+    const schema = { declarations: { associations: new Map(), ...indexes.declarations, digest: '' } };
+    return new NodeReadSession({ ...parts, ...read, schema, willArrive: () => true });
   }
 
   /** `reason`: null if memory has answered. `isTouched`: whether a live query would have been woken since. */

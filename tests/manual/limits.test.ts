@@ -9,6 +9,7 @@ import { checkMsMax } from '#server/cluster/leader/deletion-checks.ts';
 import { checkedEntriesMax } from '#server/graph/deletion/remaining-graph.ts';
 import { pinnedBytesMax } from '#server/cluster/read-view/pinned-values.ts';
 import { readConfig } from '#server/config/read-config.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { AccountLimits } from '#server/modules/accounts/account-limits.ts';
 import * as documents from '#server/gateway/documents/document-limits.ts';
@@ -30,9 +31,7 @@ import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
 
 const types = `
-  extend type User @subject { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
-  type Club @entity { admin: User @association(type: "ledby", inverse: "leads") }
-  type Diary @entity @access(read: ["owner.clubs.admin"]) { owner: User @association(type: "of", inverse: "keeps") }
+  extend type User @subject
   type Letter @entity @access(read: ["reader"]) { reader: User @association(type: "readby") }
   type Box @entity @access(read: ["everybody"], where: { beads: { none: { isRed: { eq: true } } } }) {
     beads: [Bead!]! @association(type: "holds", inverse: "heldby")
@@ -133,16 +132,11 @@ function missesShortestOf(count: number): Promise<void> {
   return expect(finds(words, `${words} no`)).rejects.toThrow('not found');
 }
 
-async function readsThroughClubs(count: number): Promise<void> {
-  const [admin, owner] = await write(
-    ['admin', 'owner'].map((name) => ({ createUser: { handle: name + count, name } })),
-  );
-  // Each in a commit of its own, so that the club of the admin is the oldest.
-  const oldest = await write([{ createClub: { admin } }]);
-  const others = await write(times(count - 1, () => ({ createClub: {} })));
-  for (const connect of [oldest, others]) await write([{ updateUser: { id: owner, clubs: { connect } } }]);
-  const [id] = await write([{ createDiary: { owner } }]);
-  expect(await graph.as(`admin${count}`).query(`{ diary(id: "${id}") { id } }`), 'hidden').toEqual({ diary: { id } });
+async function readsPathOf(steps: number): Promise<unknown> {
+  const text = `type Person @entity(key: "name") @subject @access(read: ["boss${'.boss'.repeat(steps - 1)}"]) {
+    name: String!, boss: Person @association(type: "reportsto")
+  }`;
+  return readDeclarations({ text });
 }
 
 async function changesBoxOf(count: number): Promise<void> {
@@ -279,8 +273,8 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
   ['limits', 'a password | # to', signsUpWith, 'BAD_INPUT', -1],
   ['limits', 'a password | … to #', signsUpWith, 'BAD_INPUT'],
   ['limits', 'lines of a document | #', (n) => graph.mutate(withTokens(n)), 'tokens'],
-  ['limits', 'follows the newest #', readsThroughClubs, 'hidden'],
-  ['limits', 'mutation checks only the newest #', changesBoxOf, 'LIMIT_EXCEEDED'],
+  ['limits', 'a path of a rule | #', readsPathOf, 'at most'],
+  ['limits', 'mutation checks the newest #', changesBoxOf, 'LIMIT_EXCEEDED'],
   ['limits', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
   ['limits', '# lines of log', logsLines, 'left out'],
   ['limits', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
