@@ -129,7 +129,7 @@ export class RulePaths {
     }
     const leadingTo = (atEnd: Conditions): Conditions =>
       steps.reduceRight((rest, { association, where }) => {
-        const all = [...rest, ...where];
+        const all = rest.concat(where);
         return association === undefined ? all : [associated(association, association.inverse, all)];
       }, atEnd);
     const length = stepsIn(leadingTo([]));

@@ -130,7 +130,7 @@ export class IndexedNode {
     };
     const parts = { cache, touched, indexes, fills: this.#fills, progress: this.#progress, clock };
     const read = { floor: cache.appliedIndex, isLocal: false, deadline, waitedMs: 0 };
-    const schema = { declarations: { associations: new Map(), ...indexes.declarations, digest: '' } };
+    const schema = { declarations: { ...declarations, digest: '' } };
     return new NodeReadSession({ ...parts, ...read, schema, willArrive: () => true });
   }
 

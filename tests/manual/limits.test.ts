@@ -31,7 +31,8 @@ import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
 
 const types = `
-  extend type User @subject
+  extend type User @subject { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
+  type Club @entity { admin: User @association(type: "ledby", inverse: "leads") }
   type Letter @entity @access(read: ["reader"]) { reader: User @association(type: "readby") }
   type Box @entity @access(read: ["everybody"], where: { beads: { none: { isRed: { eq: true } } } }) {
     beads: [Bead!]! @association(type: "holds", inverse: "heldby")

@@ -17,7 +17,7 @@ import type { Conditions, IndexedCountQuery, IndexedQuery } from '#server/graph/
 import { edgeTime, indexValue, listOrder } from '#server/graph/query/property-indexes.ts';
 import { not } from '#server/graph/rules/logic.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from './maybe-promise.ts';
-import type { GraphReader, Reader } from './reader.ts';
+import type { LongWork } from './long-work.ts';
 
 /** So many doomed entries at the head of a list are skipped one by one. A query finds what follows more. */
 const skippedMax = bound(256, { small: 1 });
@@ -29,14 +29,14 @@ type ListQuery = Extract<StoreQuery, { readonly length: number }>;
 
 interface RemainingOptions {
   /** With the doomed entities. */
-  readonly stored: GraphReader;
-  readonly reader: Pick<Reader, 'work' | 'charge'>;
+  readonly stored: Omit<RemainingReader, 'ifUnaffected'>;
+  readonly reader: { readonly work: LongWork; charge(lookups: number): void };
   readonly declarations: Declarations;
 }
 
 /** For one run. */
-export class RemainingReader implements GraphReader {
-  readonly #stored: GraphReader;
+export class RemainingReader {
+  readonly #stored: RemainingOptions['stored'];
   readonly #reader: RemainingOptions['reader'];
   readonly #declarations: Declarations;
   /** Parts of an answer share it without its dependencies, since the commit that dooms an entity outdates all answers. */

@@ -1,11 +1,12 @@
 /** An entity is doomed if a large deletion has marked it, or one on which it depends by `CASCADE`. */
-import { associationsFrom, constrains, dependentsOn, typesIn } from '../declarations.ts';
+import { dependentsOn, typesIn } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import type { Deletion, GraphDraft } from '../evaluation/graph-draft.ts';
 import { readEach } from '../evaluation/graph-view.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { CheckProgress } from './check-progress.ts';
+import { cascadesFrom } from './doomed-conditions.ts';
 
 export interface DeletionScope {
   readonly draft: GraphDraft;
@@ -87,9 +88,7 @@ class MarkSearch {
 
   #parentsOf({ id, type }: Entity): readonly EntityId[] {
     const draft = this.#draft;
-    const cascades = associationsFrom(draft.declarations, type).filter(
-      (each) => each.onDelete === 'CASCADE' && constrains(each, type) && this.concerns(each.toType),
-    );
+    const cascades = cascadesFrom(draft.declarations, type).filter((each) => this.concerns(each.toType));
     return readEach(cascades, (each) => draft.ends(id, each.type)).flat();
   }
 }

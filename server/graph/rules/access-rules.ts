@@ -1,7 +1,7 @@
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import type { Condition, Conditions } from '../query/indexed-query.ts';
 import { oncePer } from '../once-per.ts';
-import { ifCaller, isAboutCaller, namesClient } from './client-conditions.ts';
+import { ifCaller, isAboutCaller, namesClient, type CallerCondition } from './client-conditions.ts';
 import { nestedConditions } from './logic.ts';
 
 /** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access` and `@deny`. */
@@ -101,16 +101,6 @@ export interface Clause {
   readonly caller?: CallerCondition;
   /** A module states it, and not the app. */
   readonly isBuiltIn?: boolean;
-}
-
-/** Conditions on the entity of the client. `callers.ts` decides them. */
-export interface CallerCondition {
-  /** Equal if all other members are. */
-  readonly key: string;
-  readonly where: Conditions;
-  /** Null: that does not matter. */
-  readonly hasConfirmedEmail: boolean | null;
-  readonly isOfDenial: boolean;
 }
 
 /** All conditions of a clause, on both ends and on the caller. */

@@ -4,7 +4,8 @@ import { credentialsProperty, type Entity } from '../entity.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { lostProperties, precompiled } from '../query/scan.ts';
-import { allRules, callersIn, type CallerCondition } from './access-rules.ts';
+import { allRules, callersIn } from './access-rules.ts';
+import type { CallerCondition } from './client-conditions.ts';
 import { never, not, rewritten } from './logic.ts';
 
 /** The keys of the conditions that hold for one client. A client without an entity meets none. */

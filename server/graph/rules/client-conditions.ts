@@ -4,8 +4,7 @@
  */
 import type { AssociationType } from '../identifiers.ts';
 import { clientParameter } from '../query/id-parameters.ts';
-import type { Condition } from '../query/indexed-query.ts';
-import type { CallerCondition } from './access-rules.ts';
+import type { Condition, Conditions } from '../query/indexed-query.ts';
 
 export const isClient: Condition = { kind: 'ids', ids: [clientParameter] };
 
@@ -25,6 +24,16 @@ export function plainPathOf(condition: Condition | undefined): readonly Associat
   if (condition?.kind !== 'associated') return condition !== undefined && namesClient(condition) ? [] : null;
   const rest = condition.where.length === 1 ? plainPathOf(condition.where[0]) : null;
   return rest && [condition.association, ...rest];
+}
+
+/** Conditions on the entity of the client. `callers.ts` decides them. */
+export interface CallerCondition {
+  /** Equal if all other members are. */
+  readonly key: string;
+  readonly where: Conditions;
+  /** Null: that does not matter. */
+  readonly hasConfirmedEmail: boolean | null;
+  readonly isOfDenial: boolean;
 }
 
 /** The `caller` of an inherited clause, as a part of another clause. It names all entities for a client that meets it, and none for others. */
