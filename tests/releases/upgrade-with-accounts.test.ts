@@ -58,7 +58,7 @@ async function usePasskeyTwice(url: string, handle: string): Promise<readonly un
   return [await use(), await use()];
 }
 
-/** `lines`: what the node has for the terminal of `up`. */
+/** `lines`: the links that the node has for the terminal of `up`. */
 async function useResetLinkTwice(url: string, handle: string, lines: string[]): Promise<readonly unknown[]> {
   const { token } = await begin(url, signUp(handle));
   const mailed = async (field: string) => {
@@ -103,8 +103,11 @@ test('accounts go on while the nodes of the former release are replaced', { time
   const befriend = `mutation { befriend(input: { user: "${noor.person.id}", friend: "${capitals.person.id}", properties: { met: 1 } }) { changed } }`;
 
   const lines: string[] = [];
+  const keepLink = (line: string): void => {
+    if (line.includes('a@example.org')) lines.push(line);
+  };
   await cluster.replaceEach(
-    (options) => ({ ...options, program: ownProgram, say: (line) => void lines.push(line) }),
+    (options) => ({ ...options, program: ownProgram, say: keepLink }),
     async ({ options: { id } }) => {
       if (id !== 'n1') return;
       for (const leader of ['n3', 'n1']) {
