@@ -103,7 +103,7 @@ describePage('docs/command-line.md', (page) => {
     machine.env['INSTAFACE_GATEWAY_THREADS'] = '1';
     const [first, second] = [start(0, 'old.graphql'), start(1, 'old.graphql')];
     await until(() => machine.create('Draft', { idempotencyKey: 'draft' })).not.toContain('Error');
-    const purge = () => example('purge TYPE', { TYPE: 'Draft' });
+    const purge = () => example('purge TYPE', { 'TYPE[.PROPERTY]': 'Draft' });
     await first.stop();
     start(0, 'instaface.graphql');
     await until(() => plain('status')).toContain('the schema of n2 differs');

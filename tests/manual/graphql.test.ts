@@ -86,6 +86,19 @@ describePage('docs/types.md', (page) => {
     await expect(react('👍')).rejects.toThrow('another Reaction already has the same message, person and emoji');
   });
 
+  test('purges the values of a removed property', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', 'type Person @entity { name: String email: String }');
+    const up = await machine.up();
+    await machine.create('Person', { name: 'Ada', email: 'ada@example.org' });
+    machine.write('instaface.graphql', 'type Person @entity { name: String }');
+    await up.prints('All nodes use instaface.graphql');
+    const stored = async () => JSON.stringify(await machine.data('{ persons { nodes { properties } } }'));
+    expect(await stored()).toContain('ada@example.org');
+    await machine.run(`${page.take('instaface purge Person.email')} --yes`);
+    expect(await stored()).not.toContain('ada@example.org');
+  });
+
   test('declares types, uses them, and renames them while the node runs', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.takeAll('Declare', 'graphql').join('\n'));
@@ -170,9 +183,30 @@ describePage('docs/rules.md', (page) => {
     const count = `{ ${page.take('photosAggregate')} }`;
     expect(await machine.data(count, {}, asAda)).toEqual({ photosAggregate: { count: 1 } });
     expect(await machine.data(count, {}, asBob)).toEqual({ photosAggregate: { count: 2 } });
+    expect(await machine.data(`query ($id: ID!) { ${page.take('declared { rights')} }`, { id }, asAda)).toMatchObject({
+      declared: { rights: { update: false, delete: true } },
+    });
     const change = 'mutation ($id: ID!) { updatePhoto(input: { id: $id, url: "y" }) { commit { index } } }';
     expect(await machine.ask(change, { id }, asAda)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
+  });
+
+  test('warns that admins can take a club from its owner', async () => {
+    const machine = await newMachine();
+    machine.write(
+      'instaface.graphql',
+      `extend schema @strict
+
+      type Person @entity(key: "handle") @subject @access(read: ["everybody"], write: ["self"]) {
+        handle: String!
+      }
+
+      type Club @entity @access(read: ["everybody"], create: [], update: ["owner", "admins"], delete: ["owner"]) {
+        admins: [Person!]! @association(type: "admins", inverse: "runs") @access(add: [], remove: [])
+        owner: Person! @association(type: "ownedby", inverse: "owns")
+      }`,
+    );
+    expect(await machine.run('instaface check --no-social 2>&1')).toContain(page.take('may change Club.owner'));
   });
 
   test('says why somebody may not read a photo', async () => {

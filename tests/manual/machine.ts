@@ -134,7 +134,8 @@ export class Machine {
 
   /** Creates an entity with the mutation of its type, and returns its id. */
   async create(type: string, input: Variables, options: RequestOptions = {}): Promise<string> {
-    const mutation = `mutation ($input: Create${type}Input!) { made: create${type}(input: $input) { entity: ${type.toLowerCase()} { id } } }`;
+    const field = type.charAt(0).toLowerCase() + type.slice(1);
+    const mutation = `mutation ($input: Create${type}Input!) { made: create${type}(input: $input) { entity: ${field} { id } } }`;
     return (await this.data<{ made: { entity: { id: string } } }>(mutation, { input }, options)).made.entity.id;
   }
 
