@@ -47,7 +47,8 @@ async function ask(subject: string | null, { operation, text }: FieldDocument, i
   const { data, errors = [] } =
     operation === 'subscription' ? await firstResult(text, variables) : await gateway.execute(text, variables);
   const shown = errors.map(({ extensions, message }) => `${String(extensions['code'])}: ${message}`);
-  return JSON.stringify([data, shown])
+  // The order of errors depends on where a time slice ends, so it differs between runs of the same query.
+  return JSON.stringify([data, shown.toSorted()])
     .replaceAll(id, 'ID')
     .replaceAll(String(decodeGlobalId(id).id), 'NUMBER');
 }
