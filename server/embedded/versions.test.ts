@@ -26,7 +26,7 @@ async function office() {
     const after = await versions();
     return ids.filter((_, nth) => before[nth] !== after[nth]);
   };
-  return { ids, write, versions, changedBy };
+  return { graph, ids, write, versions, changedBy };
 }
 
 test('of two claims with the same version, the second is refused', async () => {
@@ -46,6 +46,22 @@ test('each single end gets a new version, if it has changed', async () => {
   expect(await changedBy({ removeAssociation: { from: ada, type: 'assigned', to: issue } })).toEqual([issue]);
   expect(await changedBy({ updatePerson: { id: ada, desk } })).toEqual([ada, desk]);
   expect(await changedBy({ updateDesk: { id: desk, person: bob } })).toEqual([ada, bob, desk]);
+});
+
+test('a new single association counts for `updatedAt` from its own time, and never sets it back', async () => {
+  const { graph, ids, write, changedBy } = await office();
+  const [issue, ada, bob] = ids;
+  const query = 'query ($id: ID!) { node(id: $id) { ... on Entity { updatedAt } } }';
+  const updatedAt = async (id: unknown) =>
+    Date.parse((await graph.query<{ node: { updatedAt: string } }>(query, { id })).node.updatedAt);
+  const leaderTime = async () => updatedAt((await write({ createDesk: {} }))[0]);
+  const before = await updatedAt(issue);
+  await expect.poll(leaderTime).toBeGreaterThan(before);
+  const time = '2021-01-01T00:00:00Z';
+  expect(await changedBy({ addAssociation: { from: issue, type: 'assignedto', to: ada, time } })).toEqual([issue]);
+  expect(await updatedAt(issue)).toBe(before);
+  await write({ updateIssue: { id: issue, assignee: bob } });
+  expect(await updatedAt(issue)).toBeGreaterThan(before);
 });
 
 test.each([0, 300])('the deletion of an assignee with %i more issues changes no version', async (length) => {

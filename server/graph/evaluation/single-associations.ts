@@ -18,8 +18,17 @@ export function followSingleAssociations(draft: GraphDraft): void {
   const changed = readEach(edges, (edge) =>
     remains(edge.to) && remains(edge.from) && hasChanged(draft, edge) ? draft.entity(edge.from) : null,
   );
-  for (const entity of new Set(changed))
-    if (entity !== null) draft.putEntity({ ...entity, updatedAt: draft.now, version: draft.index }, { created: false });
+  for (const [entity, own] of Map.groupBy(edges, (_, nth) => changed[nth])) {
+    if (!entity) continue;
+    const latest = own.reduce((time, edge) => Math.max(time, changedAt(draft, edge)), entity.updatedAt);
+    draft.putEntity({ ...entity, updatedAt: Math.min(latest, draft.now), version: draft.index }, { created: false });
+  }
+}
+
+/** A new association counts from its own time, so that loading past data does not make it look recently changed. */
+function changedAt(draft: GraphDraft, { from, type, to }: EdgeName): number {
+  const isNew = draft.associationBefore({ from, type, to }) === null;
+  return (isNew ? draft.association(from, type, to)?.time : undefined) ?? draft.now;
 }
 
 /** The single association that the effect writes, unless the command creates or removes its entity. Null: none. */

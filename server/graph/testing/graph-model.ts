@@ -59,17 +59,17 @@ export class GraphModel {
 
   #followSingles(before: readonly Association[], { index, now }: Commit): void {
     const remaining = new Set(this.entities.filter(({ deletingKey }) => deletingKey === null).map(({ id }) => id));
-    const singles = (edges: readonly Association[], id: EntityId): string =>
-      edges
-        .filter(({ from, type, to }) => from === id && this.#declared(type).single && remaining.has(to))
-        .map(({ type, to, properties }) => `${type} ${to} ${sorted(properties)}`)
-        .sort()
-        .join();
-    this.entities = this.entities.map((entity) =>
-      remaining.has(entity.id) && singles(before, entity.id) !== singles(this.edges, entity.id)
-        ? { ...entity, updatedAt: now, version: index }
-        : entity,
-    );
+    const singles = (edges: readonly Association[], id: EntityId) =>
+      edges.filter(({ from, type, to }) => from === id && this.#declared(type).single && remaining.has(to));
+    const text = ({ type, to, properties }: Association): string => `${type} ${to} ${sorted(properties)}`;
+    const except = (edges: readonly Association[], others: readonly Association[]) =>
+      edges.filter((edge) => !others.map(text).includes(text(edge)));
+    this.entities = this.entities.map((entity) => {
+      const [former, present] = [singles(before, entity.id), singles(this.edges, entity.id)];
+      const times = [...except(former, present).map(() => now), ...except(present, former).map(({ time }) => time)];
+      if (!remaining.has(entity.id) || times.length === 0) return entity;
+      return { ...entity, updatedAt: Math.min(now, Math.max(entity.updatedAt, ...times)), version: index };
+    });
   }
 
   /** Does all steps of a large deletion at once. */
