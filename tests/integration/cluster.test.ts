@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { ChangeEvent } from '#server/cluster/node-service.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { schemaEntityId, storedSchemaOf } from '#server/graph/stored-schema.ts';
 import {
   befriend,
   createUser,
@@ -27,6 +28,21 @@ async function firstFollower(cluster: InProcessCluster): Promise<InstafaceNode> 
 /** Repeats the mutation under one key, as a client does after a deadline or an election. */
 function createUntilAnswered(node: InstafaceNode, handle: string, key = v7()): ReturnType<typeof createUser> {
   return waitFor(`${handle} to be created`, () => createUser(node, handle, key));
+}
+
+/** Whether the check of the stored keys is committed. A new cluster makes it after it has become ready, and ends it with an entry. */
+async function hasCheckedKeys(node: InstafaceNode): Promise<boolean> {
+  const { value: record } = await read(node, (session, misses) => {
+    const entity = session.entity(schemaEntityId);
+    if (entity === undefined) misses.keys.push({ kind: 'entity', id: schemaEntityId });
+    return entity ?? null;
+  });
+  return (
+    record !== null &&
+    storedSchemaOf(record)
+      .keys.values()
+      .every(({ checked }) => checked)
+  );
 }
 
 /** Calls that end at once, or at their deadline of 2 s, have ended by then on any machine. Calls that wait for ever have not. */
@@ -388,6 +404,8 @@ describe('a leader', () => {
     const id = idOf(await createUntilAnswered(leader, 'with-a-majority'));
     // The first read of a node after its start needs a majority.
     await handleOf(leader, id, { deadlineMs: inTimeMs });
+    // A leader appends nothing behind an uncommitted entry of its own, so it would refuse the mutation for certain.
+    await waitFor('the last entry that the leader makes by itself', () => hasCheckedKeys(leader));
     await Promise.all(others.map((node) => node.setPlugged(node.nodeId, false)));
     const key = v7();
     const started = performance.now();
