@@ -22,7 +22,7 @@ function projectOf(file: string) {
   if (file.startsWith('web/')) return /\bvi\./.test(text) ? 'mockedWeb' : 'web';
   if (file.startsWith('tests/tidy/')) return 'tidy';
   if (/^tests\/e2e\/(compose|deploying|operating)\./.test(file)) return 'compose';
-  // The second searches the whole heap, which takes many seconds in a process that has run other files.
+  // The second collects all garbage, which takes long in a process that has run other files.
   if (file.startsWith('tests/') || file.includes('/disconnected-clients.')) return 'system';
   // A fake clock would also catch the timers of work that an earlier file has begun in the same process.
   return text.includes('useFakeTimers') ? 'system' : 'server';
