@@ -1,6 +1,7 @@
 import type { CacheKey, CacheValue, StoreQuery, StoreResult } from './cache-key.ts';
+import type { Entity } from './entity.ts';
 import type { AppliedEntry, RecordedMutation } from './payload/log-payload.ts';
-import type { LogIndex, NodeId, Term } from './identifiers.ts';
+import type { EntityId, LogIndex, NodeId, Term } from './identifiers.ts';
 
 /** The last entry that the database contains: it holds all entries up to `index`, and none after it. */
 export interface MaterializedMark {
@@ -59,6 +60,8 @@ export interface GraphStore {
     readonly epoch: Term;
     readonly after: LogIndex;
     readonly entries: readonly AppliedEntry[];
+    /** An entity as it was at a log index, if that is known. Of such an entity, only the rows that differ are written. */
+    readonly entityAt?: (id: EntityId, index: LogIndex) => Entity | undefined;
   }): Promise<void>;
   /** One statement, which also reads the `asOfIndex`. If it cannot take all keys, several statements read one snapshot, the `asOfIndex` first. */
   read(request: StoreRead): Promise<StoreAnswer>;

@@ -29,25 +29,32 @@ const entitiesPerStep = 200;
 /** A step of the backfill ends with the entity that reaches this size. */
 const bytesPerStep = 128 * 1024;
 
-/** The statements for the entities of one type, in the order in which they must run. */
+/**
+ * The statements for the entities of one type, in the order in which they must run. `reworded`: the stored entities of
+ * any type whose words are written again.
+ */
 export async function countedWordWrites(
   flavour: Flavour,
   searched: SearchedType,
   { entitiesPut, removedTypes }: RowChanges,
+  reworded: readonly Entity[],
 ): Promise<readonly RowWrite[]> {
-  const put = entitiesPut.filter(({ entity, change }) => entity.type === searched.type && change !== 'computed');
-  const removed = [...removedTypes].filter(([, type]) => type === searched.type);
-  if (put.length + removed.length === 0) return [];
+  const { type } = searched;
+  const updated = reworded.filter((entity) => entity.type === type);
+  const created = entitiesPut.flatMap(({ entity, change }) =>
+    entity.type === type && change === 'created' ? entity : [],
+  );
+  const removed = [...removedTypes].flatMap(([id, own]) => (own === type ? { id, kept: [] } : []));
+  if (updated.length + created.length + removed.length === 0) return [];
   // A long text changes only in an entry that also puts its entity.
   const texts: Texts = new Map(entitiesPut.map(({ entity }) => [entity.id, entity]));
-  const updated = put.flatMap(({ entity, change }) => {
-    const kept = longTextsOf(searched, entity).flatMap(({ id }) => (texts.has(id) ? [] : id));
-    return change === 'updated' ? { id: entity.id, kept } : [];
-  });
-  const entities = put.map(({ entity }) => entity);
+  const replaced = updated.map((entity) => ({
+    id: entity.id,
+    kept: longTextsOf(searched, entity).flatMap(({ id }) => (texts.has(id) ? [] : id)),
+  }));
   return [
-    removal(searched, [...removed.map(([id]) => ({ id, kept: [] })), ...updated]),
-    await insertion(flavour, searched, entities, texts),
+    removal(searched, [...removed, ...replaced]),
+    await insertion(flavour, searched, [...updated, ...created], texts),
   ];
 }
 

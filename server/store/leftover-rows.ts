@@ -5,18 +5,20 @@
 import type { Kysely } from 'kysely';
 import { presentTables, type Flavour, type Tables } from './tables.ts';
 
-/** Where such rows may be. Those of `entity_value` and `entity_word` go with every change anyway. */
+/** Where such rows may be. Those of `entity_word` go with every change anyway. */
 export interface LeftoverRows {
+  readonly ofEntities: boolean;
   readonly ofAssociations: boolean;
   /** The entity types that have rows in `counted_word`. */
   readonly countedTypes: readonly string[];
 }
 
-export const noLeftoverRows: LeftoverRows = { ofAssociations: false, countedTypes: [] };
+export const noLeftoverRows: LeftoverRows = { ofEntities: false, ofAssociations: false, countedTypes: [] };
 
 export async function findLeftoverRows(db: Kysely<Tables>, flavour: Flavour): Promise<LeftoverRows> {
   const present = await presentTables(db, flavour);
   return {
+    ofEntities: present.has('entity_value'),
     ofAssociations: present.has('association_value'),
     countedTypes: present.has('counted_word') ? await countedTypesAfter(db, '') : [],
   };

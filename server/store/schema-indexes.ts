@@ -15,6 +15,7 @@ import { indexParts, indexWords, partSign, wordsVersion } from '#server/graph/qu
 import { valueIn } from '#server/graph/schema-names.ts';
 import { backfillCountedWords } from './counted-words.ts';
 import { piecesKey } from './criteria.ts';
+import { hasChanged, type EntityUpdate } from './entity-updates.ts';
 import type { Migrations, Migration } from './migrations.ts';
 import { rowsInSlices } from './rows-in-slices.ts';
 import { addedTables, allTables, type Tables } from './tables.ts';
@@ -23,6 +24,13 @@ import { oncePer } from '#server/graph/once-per.ts';
 
 /** An index in the database. `isPieces`: it has a row for each piece of a long text, and none for other values. */
 type StoredIndex = IndexedProperty & { readonly isPieces?: true };
+
+/** The rows that replace those of an entity in the index with this key. A text has no pieces if it is short. */
+export interface ChangedValues {
+  readonly id: EntityId;
+  readonly key: string;
+  readonly rows: readonly Tables['entity_value'][];
+}
 
 /** Adds an index of pieces for each text. They come last, since fewer queries need them. */
 export function storedIndexes(declared: readonly IndexedProperty[]): readonly StoredIndex[] {
@@ -59,22 +67,34 @@ export class EntityIndexes {
     return this.#kept(this.#ofEntities.get(entity.type)).flatMap((index) => entityValues(index, entity));
   }
 
+  /** The keys of the indexes of a type whose rows are written. */
+  keysOf(type: string): readonly string[] {
+    return this.#kept(this.#ofEntities.get(type)).map(({ form }) => form.key);
+  }
+
+  /** The rows that an update replaces. Those of an index that is being built may be outdated, so they are among them. */
+  changedValuesOf(update: EntityUpdate): readonly ChangedValues[] {
+    const isChanged = (index: StoredIndex): boolean =>
+      hasChanged(update, index.property) || !this.#migrations.isDone(indexName(index));
+    return this.#valuesIn(update.entity, isChanged);
+  }
+
+  /** The rows that may have changed although the entity has kept its version. */
+  computedValuesOf(entity: Entity): readonly ChangedValues[] {
+    return this.#valuesIn(entity, ({ property }) => property.computed !== undefined);
+  }
+
+  #valuesIn(entity: Entity, isWanted: (index: StoredIndex) => boolean): readonly ChangedValues[] {
+    return this.#kept(this.#ofEntities.get(entity.type))
+      .filter(isWanted)
+      .map((index) => ({ id: entity.id, key: index.form.key, rows: entityValues(index, entity) }));
+  }
+
   /** Only a database that 0.4.0 has written has the former order of texts. */
   #kept(indexes: readonly StoredIndex[] = []): readonly StoredIndex[] {
     return indexes.filter(
       (index) => index.form.textOrder !== formerTextOrder || this.#migrations.isKept(indexName(index)),
     );
-  }
-
-  /** The keys of the indexes of computed properties. They are names of GraphQL. */
-  get computedKeys(): readonly string[] {
-    return [...this.#ofEntities.values()].flat().flatMap(({ form, property }) => (property.computed ? form.key : []));
-  }
-
-  /** The rows of its computed properties: one for each index. */
-  computedRowsOf(entity: Entity): readonly Tables['entity_value'][] {
-    const indexes = this.#ofEntities.get(entity.type) ?? [];
-    return indexes.flatMap((index) => (index.property.computed ? entityValues(index, entity) : []));
   }
 
   /** Whether this is the key of an enum or a Boolean. */
@@ -130,6 +150,13 @@ export class EntitySearch {
     return searched === undefined || searched.isRanked === true
       ? []
       : entityWords(searched, entity).map((word) => ({ type, word, id }));
+  }
+
+  /** Whether the stored words of the entity are still right. Until they are built, they may be those of another schema. */
+  keepsWords(update: EntityUpdate): boolean {
+    const searched = this.#types.get(update.entity.type);
+    if (searched === undefined || !this.#migrations.isDone(presentSearchName(searched))) return false;
+    return !searched.properties.some((property) => hasChanged(update, property));
   }
 
   /** The types whose words are written to `counted_word`. */
@@ -316,6 +343,8 @@ async function edgesAfter(
 function searchName(searched: SearchedType, version = wordsVersion): string {
   return formerSearchName(searched).replace('search', `words ${version}`);
 }
+
+const presentSearchName = oncePer((searched: SearchedType) => searchName(searched));
 
 /** For stored data of 0.4.0, which lacks other forms of words, and of 0.5.0, which has only 500 words of an entity. */
 const formerSearchNames = [formerSearchName, (searched: SearchedType) => searchName(searched, 2)];

@@ -326,7 +326,10 @@ export class SqlGraphStore implements GraphStore {
       changes.index === write.after + write.entries.length,
       `entries from ${write.after} on end at ${changes.index}`,
     );
-    const rows = await this.#writes.of(changes);
+    // Of a partly written entry, rows may be deleted and not yet inserted again.
+    const rows = await this.#writes.of(changes, (id) =>
+      this.#needsParts ? undefined : write.entityAt?.(id, write.after),
+    );
     const before = changes.expiredBefore ?? this.#expiredRows;
     const transaction = {
       first: this.#compareAndSet(write, changes),

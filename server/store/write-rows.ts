@@ -6,8 +6,9 @@ import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { LogIndex, Term, TimeMs } from '#server/graph/identifiers.ts';
 import { countedWordWrites, leftoverWordRemovals } from './counted-words.ts';
 import { statementOf, type Statement, type RowWrite, type SqlValue } from './engine.ts';
+import { updatesOf, type EntityUpdate, type FormerEntities } from './entity-updates.ts';
 import { rowsInSlices } from './rows-in-slices.ts';
-import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
+import type { ChangedValues, EntityIndexes, EntitySearch } from './schema-indexes.ts';
 import { shuffleOf, allTables, type Flavour, type Table, type Tables } from './tables.ts';
 import type { RowChanges } from './row-changes.ts';
 
@@ -31,15 +32,17 @@ const removedBy: Partial<Record<TableName, readonly string[]>> = {
  * rows, because compiling thousands of values on every commit would cost several times what the database takes to write them.
  */
 export class RowWrites {
+  readonly #db: Kysely<Tables>;
   readonly #flavour: Flavour;
   readonly #indexes: EntityIndexes;
   readonly #search: EntitySearch;
   readonly #upserts: ReadonlyMap<string, Template>;
   readonly #removals: ReadonlyMap<string, Template>;
-  /** Each removes the values of one computed property from its index. */
-  readonly #computedRemovals: ReadonlyMap<string, Template>;
+  /** Each removes values from the index with this key. There is at most one for each declared index. */
+  readonly #valueRemovals = new Map<string, Template>();
 
   constructor(db: Kysely<Tables>, flavour: Flavour, indexes: EntityIndexes, search: EntitySearch) {
+    this.#db = db;
     this.#flavour = flavour;
     this.#indexes = indexes;
     this.#search = search;
@@ -48,68 +51,130 @@ export class RowWrites {
     this.#removals = new Map(
       all.map(([name, table]) => [name, removalFrom(db, name, removedBy[name as TableName] ?? table.primaryKey)]),
     );
-    this.#computedRemovals = new Map(
-      indexes.computedKeys.map((key) => [
-        key,
-        removalFrom(db, 'entity_value', ['id'], sql`property = ${sql.lit(key)}`),
-      ]),
-    );
   }
 
   /** In the order in which they must run. */
-  async of(changes: RowChanges): Promise<readonly RowWrite[]> {
-    const indexes = this.#indexes;
-    const { entitiesPut, entitiesRemoved, associationsPut, associationsRemoved } = changes;
-    const removed = entitiesRemoved.map((id) => ({ id }));
-    const entities = entitiesPut.map(({ entity }) => entity);
-    const { created = [], updated = [], computed = [] } = Object.groupBy(entitiesPut, ({ change }) => change);
-    const replaced = [...removed, ...updated.map(({ entity: { id } }) => ({ id }))];
-    const written = [...updated, ...created].map(({ entity }) => entity);
-    // A vote changes the score of a post, and leaves its words and other values as they are.
-    const computedValues = indexes.areWritten ? computed.flatMap(({ entity }) => indexes.computedRowsOf(entity)) : [];
-    const values = indexes.areWritten ? await rowsInSlices(written, (entity) => indexes.rowsOf(entity)) : [];
-    const edges = [...associationsRemoved, ...associationsPut].filter(({ type }) => indexes.hasAssociation(type));
-    const { ofAssociations, countedTypes } = indexes.leftovers;
-    const leftoverEdges = ofAssociations
-      ? [...associationsRemoved, ...changes.associationsChanged].filter(({ type }) => !indexes.hasAssociation(type))
-      : [];
-    const countedWords = countedTypes.flatMap((type) =>
-      this.#search.isRanked(type) ? [] : leftoverWordRemovals(type, changes),
-    );
-    for (const searched of this.#search.counted)
-      countedWords.push(...(await countedWordWrites(this.#flavour, searched, changes)));
+  async of(changes: RowChanges, formerOf: FormerEntities): Promise<readonly RowWrite[]> {
+    const updates = await updatesOf(changes, formerOf);
+    return [
+      ...this.#ofGraph(changes),
+      ...(await this.#ofEntityValues(changes, updates)),
+      ...(await this.#ofAssociationValues(changes)),
+      ...(await this.#ofWords(changes, updates)),
+    ];
+  }
+
+  #ofGraph(changes: RowChanges): readonly RowWrite[] {
+    const removed = changes.entitiesRemoved.map((id) => ({ id }));
+    const entities = changes.entitiesPut.map(({ entity }) => entity);
     return [
       ...filled(this.#removals, {
         entity: removed,
         entity_deleting: removed,
-        entity_word: replaced,
-        entity_value: indexes.areWritten ? replaced : [],
-        association_value: [...edges, ...leftoverEdges].map(({ from, type, to }) => ({ from_id: from, type, id: to })),
         entity_key: changes.keysRemoved.map(({ type, key }) => ({ type, unique_key: key })),
-        association: associationsRemoved.map(({ from, type, to }) => ({ from_id: from, type, to_id: to })),
+        association: changes.associationsRemoved.map(({ from, type, to }) => ({ from_id: from, type, to_id: to })),
         association_count: changes.countsRemoved.map(({ from, type }) => ({ from_id: from, type })),
       }),
-      ...[...this.#computedRemovals].flatMap(([key, removal]) =>
-        withRows(
-          removal,
-          computedValues.filter(({ property }) => property === key),
-        ),
-      ),
       ...filled(this.#upserts, {
         entity: entities.map(entityRow),
         entity_deleting: entities.filter(({ deletingKey }) => deletingKey !== null),
-        entity_word: await rowsInSlices(written, (entity) => this.#search.rowsOf(entity)),
-        entity_value: [...computedValues, ...values],
         entity_key: changes.keysPut.map(({ type, key, id }) => ({ type, unique_key: key, id })),
-        association: associationsPut.map(associationRow),
-        association_value: await rowsInSlices(associationsPut, (association) => indexes.rowsOfAssociation(association)),
+        association: changes.associationsPut.map(associationRow),
         association_count: changes.countsPut.map(({ from, type, count }) => ({ from_id: from, type, count })),
         entity_type_count: [...changes.typeCounts].map(([type, count]) => ({ type, count })),
         applied_mutation: changes.mutationsPut.map(mutationRow),
       } satisfies { [Name in TableName]?: readonly Tables[Name][] }),
-      ...countedWords,
     ];
   }
+
+  async #ofEntityValues(changes: RowChanges, updates: readonly EntityUpdate[]): Promise<readonly RowWrite[]> {
+    const indexes = this.#indexes;
+    if (!indexes.areWritten) return [];
+    const { whole = [], partial = [] } = Object.groupBy(updates, ({ names }) => (names === null ? 'whole' : 'partial'));
+    const rewritten = whole.map(({ entity }) => entity);
+    const changed = [
+      ...(await rowsInSlices(partial, (update) => indexes.changedValuesOf(update))),
+      // A vote changes the score of a post, and leaves its other values as they are.
+      ...entitiesWith('computed', changes).flatMap((entity) => indexes.computedValuesOf(entity)),
+    ];
+    const rows = await rowsInSlices([...rewritten, ...entitiesWith('created', changes)], (entity) =>
+      indexes.rowsOf(entity),
+    );
+    return [
+      ...filled(this.#removals, { entity_value: [...changes.entitiesRemoved.map((id) => ({ id })), ...rewritten] }),
+      ...this.#removalsOf(changed),
+      ...(indexes.leftovers.ofEntities ? this.#leftoverRemovalsOf(partial) : []),
+      ...filled(this.#upserts, { entity_value: [...changed.flatMap((each) => each.rows), ...rows] }),
+    ];
+  }
+
+  /** Removes rows by their index and not by their value, so that an outdated one goes too. */
+  #removalsOf(changed: readonly ChangedValues[]): readonly RowWrite[] {
+    return [...Map.groupBy(changed, ({ key }) => key)].flatMap(([key, some]) => {
+      const removal =
+        this.#valueRemovals.get(key) ?? removalFrom(this.#db, 'entity_value', ['id'], sql`property = ${sql.lit(key)}`);
+      this.#valueRemovals.set(key, removal);
+      return withRows(
+        removal,
+        some.map(({ id }) => ({ id })),
+      );
+    });
+  }
+
+  /** Removes the values of these entities from the indexes that are no longer written (`leftover-rows.ts`). */
+  #leftoverRemovalsOf(updates: readonly EntityUpdate[]): readonly RowWrite[] {
+    return [...Map.groupBy(updates, ({ entity }) => entity.type)].flatMap(([type, some]) => {
+      const kept = ['', ...this.#indexes.keysOf(type)].map((key) => sql.lit(key));
+      // With the plain column, a planner would make a range of each gap between the keys.
+      const removal = removalFrom(
+        this.#db,
+        'entity_value',
+        ['id'],
+        sql`concat(property, '') not in (${sql.join(kept)})`,
+      );
+      return withRows(
+        removal,
+        some.map(({ entity: { id } }) => ({ id })),
+      );
+    });
+  }
+
+  async #ofAssociationValues(changes: RowChanges): Promise<readonly RowWrite[]> {
+    const indexes = this.#indexes;
+    const { associationsPut, associationsRemoved, associationsChanged } = changes;
+    const edges = [...associationsRemoved, ...associationsPut].filter(({ type }) => indexes.hasAssociation(type));
+    const leftoverEdges = indexes.leftovers.ofAssociations
+      ? [...associationsRemoved, ...associationsChanged].filter(({ type }) => !indexes.hasAssociation(type))
+      : [];
+    const removed = [...edges, ...leftoverEdges].map(({ from, type, to }) => ({ from_id: from, type, id: to }));
+    const rows = await rowsInSlices(associationsPut, (association) => indexes.rowsOfAssociation(association));
+    return [
+      ...filled(this.#removals, { association_value: removed }),
+      ...filled(this.#upserts, { association_value: rows }),
+    ];
+  }
+
+  async #ofWords(changes: RowChanges, updates: readonly EntityUpdate[]): Promise<readonly RowWrite[]> {
+    const search = this.#search;
+    const reworded = updates.flatMap((update) => (search.keepsWords(update) ? [] : update.entity));
+    const rows = await rowsInSlices([...reworded, ...entitiesWith('created', changes)], (entity) =>
+      search.rowsOf(entity),
+    );
+    const writes = [
+      ...filled(this.#removals, { entity_word: [...changes.entitiesRemoved.map((id) => ({ id })), ...reworded] }),
+      ...filled(this.#upserts, { entity_word: rows }),
+      ...this.#indexes.leftovers.countedTypes.flatMap((type) =>
+        search.isRanked(type) ? [] : leftoverWordRemovals(type, changes),
+      ),
+    ];
+    for (const searched of search.counted)
+      writes.push(...(await countedWordWrites(this.#flavour, searched, changes, reworded)));
+    return writes;
+  }
+}
+
+function entitiesWith(wanted: 'created' | 'computed', { entitiesPut }: RowChanges): readonly Entity[] {
+  return entitiesPut.filter(({ change }) => change === wanted).map(({ entity }) => entity);
 }
 
 /** The statements for these rows, in the order of the tables. */

@@ -2,7 +2,8 @@ import { delay } from '#consensus/collections/timer-clock.ts';
 import { retry } from '#consensus/collections/retry.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { assert, AssertionFailed } from '#server/graph/errors.ts';
-import type { LogIndex, Term } from '#server/graph/identifiers.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import { sizeOfPayload, type AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { recoverSteps } from '#server/graph/cluster-identity.ts';
@@ -250,7 +251,7 @@ export class Materializer {
       }
       const isAll = last.index === cache.appliedIndex;
       try {
-        await store.materialize({ cluster, epoch: term, after: this.#materialized, entries });
+        await store.materialize({ cluster, epoch: term, after: this.#materialized, entries, entityAt: this.#entityAt });
       } catch (error) {
         this.#entriesMax = Math.ceil(entries.length / 2);
         throw error;
@@ -263,6 +264,11 @@ export class Materializer {
       if (this.#restMs >= 1) await this.#needed.wait({ withinMs: this.#restMs, signal: over });
     }
   }
+
+  readonly #entityAt = (id: EntityId, index: LogIndex): Entity | undefined => {
+    const value = this.#options.cache.pastValue({ kind: 'entity', id }, index);
+    return (value?.kind === 'entity' ? value.entity : null) ?? undefined;
+  };
 
   #restAfter(entries: readonly AppliedEntry[], workMs: number): number {
     const reads = this.#options.reads();
