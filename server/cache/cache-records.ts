@@ -104,6 +104,10 @@ export class CacheRecords {
     return position === nowhere ? null : this.#entities.get(position);
   }
 
+  countOfType(type: EntityType): number {
+    return this.#entities.countOf(type);
+  }
+
   /** The ids of the entities with one of these types. See `#scan`. */
   idsOfType(types: string): Iterable<EntityId | null> {
     return this.#scan(recordKinds.entity, (record) => {

@@ -285,6 +285,11 @@ export class GraphCache implements GraphView {
     this.#appliedIndex = horizon;
   }
 
+  /** How many entities of the type are cached. */
+  countOfType(type: EntityType): number {
+    return this.#records.countOfType(type);
+  }
+
   /** See `CacheRecords.idsOfType`. */
   idsOfType(types: string): Iterable<EntityId | null> {
     return this.#records.idsOfType(types);

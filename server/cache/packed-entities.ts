@@ -25,6 +25,7 @@ export class PackedEntities {
   readonly #frequent: EntityObjects;
   /** The positions that were parsed last, by their low bits. An entity that is parsed again counts as frequent, so a scan displaces none of those. */
   readonly #parsed: Int32Array;
+  readonly #counts = new Map<EntityType, number>();
 
   constructor(cacheBytes = 0) {
     const wanted = Math.min(objects.max, Math.max(objects.min, cacheBytes / objects.cacheBytesEach));
@@ -36,6 +37,7 @@ export class PackedEntities {
   add(entity: Entity): number {
     const text = this.#codec.textOf(entity);
     const position = this.#texts.add(text);
+    this.#counts.set(entity.type, this.countOf(entity.type) + 1);
     if (text.length <= objectTextMax) this.#recent.set(position, entity);
     return position;
   }
@@ -49,7 +51,13 @@ export class PackedEntities {
     return this.#codec.typeOf(this.#texts.get(position));
   }
 
+  countOf(type: EntityType): number {
+    return this.#counts.get(type) ?? 0;
+  }
+
   remove(position: number): void {
+    const type = this.typeAt(position);
+    this.#counts.set(type, this.countOf(type) - 1);
     this.#texts.remove(position);
     this.#recent.delete(position);
     this.#frequent.delete(position);
@@ -61,6 +69,7 @@ export class PackedEntities {
 
   clear(): void {
     this.#texts.clear();
+    this.#counts.clear();
     this.#recent.clear();
     this.#frequent.clear();
   }

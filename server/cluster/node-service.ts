@@ -90,8 +90,6 @@ export interface ReadSession {
    * the caller then reads instead. The more, the sooner the index is built.
    */
   queryIfIndexed(query: StoreQuery, missRows: number, note?: OnDependencies): StoreResult | undefined;
-  /** The length of a list, if memory has it. Undefined is no miss. It may only decide how the list is read. */
-  cachedCount(from: EntityId, type: AssociationType): number | undefined;
   /** Whether the cache has all entities of the type. This may only decide how something is found. */
   holdsAll(type: EntityType): boolean;
   /** Why the database answers a query. Null: memory does, perhaps after values were loaded for it. It is final after the query's `fetch`. */

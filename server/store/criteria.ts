@@ -10,6 +10,7 @@ import type {
   Conditions,
   IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
+import { isScattered, type IndexOperator } from '#server/graph/query/operators.ts';
 import type { Flavour } from './tables.ts';
 import { lettersEnd } from '#server/graph/query/sorted-text.ts';
 
@@ -91,14 +92,12 @@ function criterionOf(condition: Condition): Criterion {
 }
 
 function isOnSameRow(criterion: Criterion, condition: IndexCondition): boolean {
-  return (
-    criterion.kind === 'value' && isRange(criterion) && condition.operator !== 'contains' && isOn(criterion, condition)
-  );
+  return criterion.kind === 'value' && isRange(criterion) && !isScattered(condition) && isOn(criterion, condition);
 }
 
 /** Whether the entities that meet it are one range of the index. */
 export function isRange({ conditions }: ValueCriterion): boolean {
-  return conditions.every(({ operator }) => operator !== 'contains');
+  return !conditions.some(isScattered);
 }
 
 export function isOn(
@@ -357,15 +356,22 @@ export function rowOf({ property, conditions }: ValueCriterion, row: Expression)
   return [sql`${row}.property = ${property}`, ...conditions.map((condition) => inRange(sql`${row}.value`, condition))];
 }
 
-const comparisons = { '<': sql`<`, '<=': sql`<=`, '>': sql`>`, '>=': sql`>=` } as const satisfies Partial<
-  Record<IndexCondition['operator'], Expression>
->;
+const comparing =
+  (operator: Expression) =>
+  (value: Expression, [limit = '']: readonly string[]) =>
+    sql`${value} ${operator} ${limit}`;
+
+const sqlOfOperators: Readonly<Record<IndexOperator, (value: Expression, given: readonly string[]) => Expression>> = {
+  '=': (value, given) => sql`${value} in (${sql.join(given)})`,
+  '<': comparing(sql`<`),
+  '<=': comparing(sql`<=`),
+  '>': comparing(sql`>`),
+  '>=': comparing(sql`>=`),
+  // Its first character only says that there is a value. What follows its letters is encoded otherwise.
+  contains: (value, [part = '']) =>
+    sql`instr(substr(${value}, 2), ${part}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`,
+};
 
 function inRange(value: Expression, { operator, values }: IndexCondition): Expression {
-  if (operator === '=') return sql`${value} in (${sql.join(values)})`;
-  const [limit = ''] = values;
-  // Its first character only says that there is a value. What follows its letters is encoded otherwise.
-  return operator === 'contains'
-    ? sql`instr(substr(${value}, 2), ${limit}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`
-    : sql`${value} ${comparisons[operator]} ${limit}`;
+  return sqlOfOperators[operator](value, values);
 }

@@ -5,6 +5,7 @@ import type { Association, Entity, JsonValue, Properties } from '#server/graph/e
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { operators } from '#server/graph/query/operators.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { tagsVersion } from '#server/graph/posts/post-text.ts';
 import { orderPrefix, sortForm, valueOfEntity, type IndexedProperty } from '#server/graph/query/property-indexes.ts';
@@ -123,7 +124,10 @@ export class EntityIndexes {
       const declared = (each.isOfAssociation ? this.#ofAssociations : this.#ofEntities).get(each.type);
       const isComplete = (key: string): boolean =>
         declared?.some((index) => index.form.key === key && this.#migrations.isDone(indexName(index))) ?? false;
-      const keys = each.operator === 'contains' ? [each.property, piecesKey(each.property)] : [each.property];
+      const keys =
+        each.operator && operators[each.operator].needsWholeText
+          ? [each.property, piecesKey(each.property)]
+          : [each.property];
       if (!keys.every(isComplete)) return each.property;
     }
     return null;

@@ -1,5 +1,6 @@
 import { expect, onTestFinished } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
+import { thresholds } from '#server/cache/indexes/thresholds.ts';
 import { LastTouched } from '#server/cache/last-touched.ts';
 import { systemClock, type Clock } from '#server/cluster/clock.ts';
 import { AppliedProgress } from '#server/cluster/read-view/applied-progress.ts';
@@ -33,6 +34,8 @@ interface IndexedNodeOptions {
 export class IndexedNode {
   readonly cache: GraphCache;
   readonly touched = new LastTouched(2 ** 22);
+  /** Replace them to force a source. */
+  limits = thresholds;
   /** Called whenever the node waits: for the database, or between the time slices of a build. */
   meanwhile: () => void = () => undefined;
   /** No time passes, so a query always waits for its index. */
@@ -125,6 +128,8 @@ export class IndexedNode {
       indexes: cache.indexes,
       builds: { request },
       isWhole,
+      countOfType: (type: string) => cache.countOfType(type),
+      limits: this.limits,
       wasList: () => false,
       isOff: this.#isOff,
     };
@@ -146,6 +151,7 @@ export class IndexedNode {
       query,
       result,
       reason: session.reasonFor(query),
+      source: session.lastSource(),
       isTouched: () => this.touched.isTouched(dependencies, index),
     };
   }

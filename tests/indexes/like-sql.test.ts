@@ -3,6 +3,7 @@
 import '#tests/product/small-bounds.ts';
 import { expect, test } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
+import { thresholds } from '#server/cache/indexes/thresholds.ts';
 import { IndexedNode } from './indexed-node.ts';
 import { RandomTools } from './random-tools.ts';
 
@@ -17,11 +18,34 @@ const caches = [
   { name: 'a cache without indexes', bytesMax: 10_000_000, isWhole: true, isOff: true },
 ];
 
-test.each(caches)('$name answers as the database does', { timeout: Math.max(runs, 10) * 20_000 }, async (options) => {
-  const compared = { inMemory: 0, fromLagging: 0, afterChanges: 0 };
+/** Each makes the planner take one source wherever it can. */
+const forced = [
+  { source: 'edges', limits: { shortList: 100, edges: 100 } },
+  { source: 'columns', limits: { shortList: 0, few: 0, many: 0, tableRows: 100, largeType: 100, rowsPerSorted: 1e-9 } },
+  { source: 'index', limits: { shortList: 0, few: 0, many: 0, tableRows: 100, largeType: 100, rowsPerSorted: 1e9 } },
+  { source: 'index', limits: { shortList: 0, tableRows: 100, largeType: 0, keyedShare: 1 } },
+  { source: 'index', limits: { shortList: 0, tableRows: 0, edges: 100 } },
+  { source: 'backwards', limits: { few: 100, many: 100, listedPerLookup: 0.01, searchedShare: 9, rowsPerSplit: 0 } },
+  { source: 'columns', limits: { shortList: 0, few: 100, listedPerLookup: 100, marked: 100, rowsPerSplit: 100 } },
+] as const;
+
+const cases = [
+  ...caches.map((cache) => ({ isOff: false, ...cache, source: null, limits: {} })),
+  ...forced.map((each) => ({
+    ...each,
+    name: `the source ${each.source} by ${Object.keys(each.limits).join(', ')}`,
+    bytesMax: 10_000_000,
+    isWhole: true,
+    isOff: false,
+  })),
+];
+
+test.each(cases)('$name answers as the database does', { timeout: Math.max(runs, 10) * 20_000 }, async (options) => {
+  const compared = { inMemory: 0, fromLagging: 0, afterChanges: 0, fromForced: 0 };
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     const [tools, node] = [new RandomTools(seed), new IndexedNode(options)];
     const { cache } = node;
+    node.limits = { ...thresholds, ...options.limits };
     const change = (): void => node.commit((index) => tools.change(index));
     for (let nth = 0; nth < 40; nth++) change();
     node.meanwhile = () => void (tools.random() < 0.3 && change());
@@ -32,6 +56,7 @@ test.each(caches)('$name answers as the database does', { timeout: Math.max(runs
       const { query, result, reason } = answer;
       compared.afterChanges += held.filter((each) => !each.isTouched()).length;
       compared.inMemory += Number(reason === null);
+      compared.fromForced += Number(answer.source === options.source);
       compared.fromLagging += Number(reason !== null && node.lag > 0);
       held = [...held.filter((each) => each.query !== query), answer].filter((each) => !each.isTouched());
       const { results } = await node.sql({ queries: held.map((each) => each.query) });
@@ -50,6 +75,7 @@ test.each(caches)('$name answers as the database does', { timeout: Math.max(runs
     node.meanwhile = () => undefined;
   }
   if (!isFullLength) return;
-  expect(options.isOff === true ? compared.fromLagging : compared.inMemory).toBeGreaterThan(10 * runs);
+  expect(options.isOff ? compared.fromLagging : compared.inMemory).toBeGreaterThan(10 * runs);
+  if (options.source !== null) expect(compared.fromForced).toBeGreaterThan(0);
   expect(compared.afterChanges).toBeGreaterThan(5 * runs);
 });

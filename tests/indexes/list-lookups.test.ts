@@ -1,6 +1,7 @@
-// Goal: lists that name or exclude entities, and short ones, need no query. Method: each is compared with the same list under a further
-// condition that every entity meets and that only a query decides.
+// Goal: lists that name or exclude entities, and short ones, need neither an index nor the database. Method: each is compared with the same list under
+// a further condition that every entity meets, and that must be checked for each.
 import { expect, test, vi } from 'vitest';
+import { IndexRead } from '#server/cache/indexes/index-read.ts';
 import { NodeReadSession } from '#server/cluster/read-view/read-session.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
@@ -17,13 +18,13 @@ type Club @entity(key: "name") {
 
 const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
 const selection = '{ totalCount edges { cursor time node { handle } } pageInfo { hasNextPage hasPreviousPage } }';
-const byQuery = 'handle: { contains: "p" }';
+const byChecking = 'handle: { contains: "p" }';
 
 interface Answer {
   readonly club: { readonly members: { readonly edges: readonly { readonly cursor: string }[] } };
 }
 
-test('look-ups give the answer of a query', async () => {
+test('look-ups give the same answer as checking each entry', async () => {
   await using graph = await startPatiently({ schema, memory: true, social: false });
   const people = Array.from({ length: 40 }, (_, nth) => ({ handle: `p${nth}`, age: nth % 3, isHidden: nth % 5 === 4 }));
   const members = people.map((_, nth) => `#${nth}`);
@@ -42,7 +43,8 @@ test('look-ups give the answer of a query', async () => {
     { club: 'short', where: 'id: { isMe: false }', order: 'orderBy: { age: DESC }' },
     { club: 'short', where: '', order: 'orderBy: { age: DESC } thenBy: { handle: ASC }' },
   ];
-  using query = vi.spyOn(NodeReadSession.prototype, 'query');
+  using fetch = vi.spyOn(NodeReadSession.prototype, 'fetch');
+  using index = vi.spyOn(IndexRead.prototype, 'index');
   for (const caller of ['p7', 'p38', 'stranger'])
     for (const { club, where, order } of lists) {
       const read = (args: string) =>
@@ -50,12 +52,15 @@ test('look-ups give the answer of a query', async () => {
       const cursor = (await read('first: 3')).club.members.edges.at(-1)?.cursor;
       const fromCursor = order === '' ? [`first: 2 after: "${cursor}"`, `last: 1 before: "${cursor}"`] : [];
       for (const page of ['first: 2', 'last: 3', ...fromCursor]) {
-        const expected = await read(`where: { ${where} ${byQuery} } ${order} ${page}`);
-        expect(query).toHaveBeenCalled();
+        const expected = await read(`where: { ${where} ${byChecking} } ${order} ${page}`);
         const args = `where: { ${where} } ${order} ${page}`;
-        query.mockClear();
+        fetch.mockClear();
+        index.mockClear();
         expect(await read(args), `${caller} ${club} ${args}`).toEqual(expected);
-        expect(query, `${caller} ${club} ${args}`).not.toHaveBeenCalled();
+        expect(fetch, `${caller} ${club} ${args}`).not.toHaveBeenCalled();
+        // Later pages of a long list, and those from its end, are found in its index.
+        const isFromHead = club === 'short' || where.startsWith('id: { in') || page === 'first: 2';
+        if (isFromHead) expect(index, `${caller} ${club} ${args}`).not.toHaveBeenCalled();
       }
     }
 });

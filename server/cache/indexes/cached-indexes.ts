@@ -2,6 +2,8 @@ import { bound } from '#server/graph/bound.ts';
 import type { Dependency, OnDependency } from '#server/graph/dependencies.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
+import type { Cell } from './column-table.ts';
+import { positionOfColumn } from './index-shapes.ts';
 import { Memberships } from './memberships.ts';
 import { listName, OrderedIndex, type IndexDefinition } from './ordered-index.ts';
 import { postingBytesMax } from './posting-lists.ts';
@@ -17,6 +19,7 @@ const tooLargeFactor = 100;
 const costsMax = 10_000;
 
 const none: readonly OrderedIndex[] = [];
+const noTypes: ReadonlySet<EntityType> = new Set();
 
 /** The indexes that a node holds, bounded in bytes. It decides which ones are built and evicted. `index-changes.ts` keeps them true. */
 export class CachedIndexes {
@@ -30,7 +33,8 @@ export class CachedIndexes {
   /** For indexes that are not held: how many of their rows misses have not paid for yet. */
   readonly #costs = new Map<string, number>();
   readonly #dropped = new Set<Dependency>();
-  readonly #followed = new Set<AssociationType>();
+  /** For each association in an `IndexShape.followed`, the types of those shapes. */
+  readonly #followers = new Map<AssociationType, Set<EntityType>>();
   #lastSerial = 0;
   #rowBytes = 0;
 
@@ -54,12 +58,19 @@ export class CachedIndexes {
     return this.#allowedBytes();
   }
 
-  /** Undefined: it is not held, or not built yet. */
-  find({ name }: IndexDefinition): OrderedIndex | undefined {
-    const index = this.#byName.get(name);
+  /** Undefined: it is not held, is not built yet, or lacks a column. */
+  find(definition: IndexDefinition): OrderedIndex | undefined {
+    const index = this.named(definition);
     if (index === undefined) return undefined;
     index.isUsed = true;
-    return index.trueSince === null ? undefined : index;
+    const [wanted, held] = [definition.shape, index.definition.shape];
+    const isNarrower = wanted !== held && wanted.table?.columns.some((each) => positionOfColumn(held, each) < 0);
+    return index.trueSince === null || isNarrower === true ? undefined : index;
+  }
+
+  /** The index with this name, also while it is being built. */
+  named({ name }: IndexDefinition): OrderedIndex | undefined {
+    return this.#byName.get(name);
   }
 
   all(): Iterable<OrderedIndex> {
@@ -83,9 +94,12 @@ export class CachedIndexes {
     return this.#members.of(id);
   }
 
-  /** False: no index has this type in `IndexShape.followed`. */
-  isFollowed(type: AssociationType): boolean {
-    return this.#followed.has(type);
+  /** The indexes that change with these associations of an entity. */
+  following(from: EntityId, type: AssociationType): readonly OrderedIndex[] {
+    const types = this.#followers.get(type) ?? noTypes;
+    if (types.size === 0) return none;
+    const all = [...this.listing(from), ...types.values().flatMap((each) => this.ofType(each))];
+    return all.filter(({ definition }) => definition.shape.followed?.includes(type));
   }
 
   isListed(index: OrderedIndex, id: EntityId): boolean {
@@ -106,7 +120,8 @@ export class CachedIndexes {
 
   /** Adds an empty index, which entries change from now on. Give it all other entities with `put`, then call `finish` or `drop`. */
   begin(definition: IndexDefinition): OrderedIndex {
-    const owner = ownerOf(definition);
+    const [owner, narrower] = [ownerOf(definition), this.named(definition)];
+    if (narrower !== undefined) this.drop(narrower, 0);
     const others = this.#byOwner.get(owner) ?? none;
     const evicted = others.length < indexesMax ? undefined : (others.find(({ isUsed }) => !isUsed) ?? others[0]);
     if (evicted !== undefined) {
@@ -116,7 +131,8 @@ export class CachedIndexes {
     const index = new OrderedIndex(definition, ++this.#lastSerial);
     this.#byName.set(definition.name, index);
     this.#held.add(index);
-    for (const type of definition.shape.followed ?? []) this.#followed.add(type);
+    for (const type of definition.shape.followed ?? [])
+      this.#followers.set(type, (this.#followers.get(type) ?? new Set<EntityType>()).add(definition.shape.type));
     this.#byOwner.set(owner, [...(this.#byOwner.get(owner) ?? none), index]);
     this.#rowBytes += index.bytes;
     return index;
@@ -158,6 +174,18 @@ export class CachedIndexes {
     if (!this.holds(index)) return;
     this.#setListed(index, id, isListed, after.length > 0);
     this.resizing(index, () => index.change(id, before, after, touch));
+  }
+
+  /** Replaces the cells of an entity in a table. Null: it has none. */
+  setCells(
+    index: OrderedIndex,
+    id: EntityId,
+    { cells, isListed }: { readonly cells: readonly Cell[] | null; readonly isListed: boolean },
+    touch?: OnDependency,
+  ): void {
+    if (!this.holds(index)) return;
+    this.#setListed(index, id, isListed, cells !== null);
+    this.resizing(index, () => index.setCells(id, cells, touch));
   }
 
   /** Makes a change and accounts for its bytes, unless the index was dropped. */

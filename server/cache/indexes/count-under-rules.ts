@@ -13,6 +13,7 @@ import type {
   IndexedCountQuery,
 } from '#server/graph/query/indexed-query.ts';
 import { valueOfEntity, type IndexDeclarations } from '#server/graph/query/property-indexes.ts';
+import { foundBackwards } from '#server/graph/query/way-back.ts';
 import { leafConditions, namesIds, withoutIds } from '#server/graph/rules/logic.ts';
 import type { IndexRead } from './index-read.ts';
 import { columnOf, type IndexShape } from './index-shapes.ts';
@@ -29,9 +30,9 @@ export function countUnderRules(read: IndexRead, query: IndexedCountQuery, appli
   const { type, within: list, where } = query;
   const count = list === null ? undefined : read.graph.view.count(list.from, list.association);
   if (list === null || count === undefined || !read.graph.isWhole(type) || where.some(isAboutEdge)) return undefined;
-  const exceptions = new Exceptions(read, edgesPerEntityMax * count);
-  if (!exceptions.find(where)) return undefined;
-  const stranger = { where: withoutIds(where), steps: [...exceptions.steps] };
+  const exceptions = exceptionsOf(read, where, edgesPerEntityMax * count);
+  if (exceptions === null) return undefined;
+  const stranger = { where: withoutIds(where), steps: exceptions.steps };
   const index = read.index(
     defineIndex(publicShape(read.graph.declarations, type, stranger), { kind: 'list', list, count }),
   );
@@ -46,7 +47,7 @@ export function countUnderRules(read: IndexRead, query: IndexedCountQuery, appli
   read.ofValues.push(...ofOthers);
 
   let { total } = known;
-  for (const id of exceptions.among(known)) {
+  for (const id of new Set([...exceptions.named, ...exceptions.ends.flatMap((end) => known.leadingTo(end))])) {
     const isPublic = known.isPublic(id);
     if (isPublic !== undefined) total += Number(read.meets(id, where)) - Number(isPublic);
     if (!read.isAnswered) return undefined;
@@ -102,52 +103,31 @@ function decideRest(counting: IndexRead, known: PublicTotal, { where, steps }: S
 }
 
 /** At least the entities for which it matters which ids the conditions name. */
-class Exceptions {
-  readonly steps = new Set<AssociationType>();
-  readonly #read: IndexRead;
-  readonly #named: EntityId[] = [];
-  /** The entities at the end of `steps`. */
-  readonly #ends: EntityId[] = [];
-  #edgesLeft: number;
+interface Exceptions {
+  /** Single associations, and the entities at their ends. The index finds the listed entities by these. */
+  readonly steps: readonly AssociationType[];
+  readonly ends: readonly EntityId[];
+  readonly named: readonly EntityId[];
+}
 
-  constructor(read: IndexRead, edgesMax: number) {
-    this.#read = read;
-    this.#edgesLeft = edgesMax;
-  }
+/** Null: there is no way back, it is too long, or values are missing. */
+function exceptionsOf(read: IndexRead, where: Conditions, lengthMax: number): Exceptions | null {
+  const naming = leafConditions(where).filter(namesIds);
+  const single = naming.filter(isAssociated).filter(({ newest }) => newest === 1);
+  const others = naming.filter((each) => !single.some((one) => one === each));
+  const source = { graph: read, parameters: undefined };
+  const [ends, named] = [single.flatMap((each) => each.where), others].map((some) =>
+    foundBackwards(waysToIds(some), source, lengthMax),
+  );
+  return ends && named ? { steps: [...new Set(single.map(({ association }) => association))], ends, named } : null;
+}
 
-  /** False: there is no way back, or it is too long. */
-  find(where: Conditions): boolean {
-    return leafConditions(where).every((condition) => {
-      if (!isAssociated(condition) || condition.newest !== 1) return this.#collect([condition], this.#named);
-      if (namesIds(condition)) this.steps.add(condition.association);
-      return this.#collect(condition.where, this.#ends);
-    });
-  }
-
-  among(known: PublicTotal): ReadonlySet<EntityId> {
-    const ids = new Set(this.#named);
-    for (const end of new Set(this.#ends)) for (const id of known.leadingTo(end)) ids.add(id);
-    return ids;
-  }
-
-  #collect(where: Conditions, found: EntityId[]): boolean {
-    return leafConditions(where).every((condition) => {
-      if (condition.kind === 'ids') found.push(...condition.ids);
-      if (!isAssociated(condition)) return true;
-      const ends: EntityId[] = [];
-      return this.#collect(condition.where, ends) && ends.every((end) => this.#goBack(end, condition, found));
-    });
-  }
-
-  #goBack(end: EntityId, { inverse }: AssociatedCondition, found: EntityId[]): boolean {
-    if (inverse === null) return false;
-    // The count only chooses the way, so the answer does not depend on it.
-    const count = this.#read.graph.view.count(end, inverse) ?? Infinity;
-    this.#edgesLeft -= count;
-    const prefix = this.#edgesLeft < 0 ? undefined : this.#read.list(end, inverse, count + 1);
-    for (const { to } of prefix?.edges ?? []) found.push(to);
-    return prefix !== undefined;
-  }
+/** Met by each entity from which the associations of the conditions lead to an id that they name, whether that counts for or against it. */
+function waysToIds(where: Conditions): Conditions {
+  const ways = leafConditions(where).filter(namesIds);
+  return [
+    { kind: 'any', of: ways.map((each) => [isAssociated(each) ? { ...each, where: waysToIds(each.where) } : each]) },
+  ];
 }
 
 function isAssociated(condition: Condition): condition is AssociatedCondition {

@@ -5,13 +5,14 @@
 import { bound } from '#server/graph/bound.ts';
 import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
-import type { AssociatedCondition, Condition, Conditions } from '#server/graph/query/indexed-query.ts';
+import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
+import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { namesIds } from '#server/graph/rules/logic.ts';
 import type { IndexRead } from './index-read.ts';
 import type { Document, InvertedIndex } from './inverted-index.ts';
-import { isSingle } from './list-query.ts';
-import { verdicts } from './shared-verdicts.ts';
-import { namesIds } from '#server/graph/rules/logic.ts';
+import { outcomes } from './known-outcomes.ts';
+import { startsOf } from './planner.ts';
+import { restOf } from './starts.ts';
 
 /** The result means nothing if the read has missed a value. */
 export type DocumentTest = (document: Document) => boolean;
@@ -68,58 +69,37 @@ export class DocumentFilter {
     ofValues.push(...dependencies);
     const [version, { slots }] = [graph.versionOf(dependencies), this.#words];
     const bySlot =
-      version === null ? new Uint8Array(slots) : this.#words.verdicts.of(JSON.stringify(where), version, slots);
+      version === null ? new Uint8Array(slots) : this.#words.outcomes.of(JSON.stringify(where), version, slots);
     return (document) => this.#decide(document, where, bySlot);
   }
 
   #decide({ id, slot }: Document, where: Conditions, bySlot: Uint8Array): boolean {
-    const known = bySlot[slot] ?? verdicts.unknown;
-    if (known !== verdicts.unknown) return known === verdicts.met;
+    const known = bySlot[slot] ?? outcomes.unknown;
+    if (known !== outcomes.unknown) return known === outcomes.met;
     const isMet = this.#read.meets(id, where);
-    if (isMet !== undefined) bySlot[slot] = isMet ? verdicts.met : verdicts.unmet;
+    if (isMet !== undefined) bySlot[slot] = isMet ? outcomes.met : outcomes.unmet;
     return isMet !== false;
   }
 
-  /** The verdicts of all documents, or of none. */
+  /** The outcomes of all documents, or of none. */
   #backwards(where: Conditions): Uint8Array {
     const [bySlot, ids] = [new Uint8Array(this.#words.slots), this.#allMeeting(where)];
     if (ids === null) return bySlot;
-    bySlot.fill(verdicts.unmet);
+    bySlot.fill(outcomes.unmet);
     for (const id of ids) {
       const document = this.#words.document(id);
-      if (document !== undefined) bySlot[document.slot] = verdicts.met;
+      if (document !== undefined) bySlot[document.slot] = outcomes.met;
     }
     return bySlot;
   }
 
   /** Null: they cannot be found from the named entities, or are too many. */
   #allMeeting(where: Conditions): readonly EntityId[] | null {
-    for (const start of where) {
-      const ids = start.kind === 'ids' ? start.ids : start.kind === 'associated' ? this.#leadingTo(start) : null;
-      if (ids === null) continue;
-      const rest = where.filter((each) => each !== start || this.#ignoresEdges(each));
-      return ids.filter((id) => this.#read.meets(id, rest) !== false);
-    }
-    return null;
-  }
-
-  #ignoresEdges(condition: Condition): boolean {
-    if (condition.kind !== 'associated' || condition.newest === undefined) return false;
-    return !isSingle(this.#read, condition.association);
-  }
-
-  #leadingTo({ inverse, where }: AssociatedCondition): readonly EntityId[] | null {
-    if (inverse === null || where.some(isAboutEdge)) return null;
-    const ends = this.#allMeeting(where);
-    if (ends === null) return null;
-    const ids: EntityId[] = [];
-    for (const end of ends) {
-      // The count only chooses the way, so the answer does not depend on it.
-      const count = this.#read.graph.view.count(end, inverse) ?? Infinity;
-      if (count > this.#edgesLeft) return null;
-      this.#edgesLeft -= count;
-      for (const { to } of this.#read.list(end, inverse, count + 1)?.edges ?? []) ids.push(to);
-    }
-    return ids;
+    const starts = startsOf(this.#read, this.#edgesLeft);
+    const start = starts.of(this.#type, where, hasWayBack);
+    const size = start === null ? Infinity : starts.sizeOf(start);
+    if (start === null || size > this.#edgesLeft) return null;
+    this.#edgesLeft -= size;
+    return starts.meeting(start, restOf(where, start));
   }
 }

@@ -1,27 +1,26 @@
 /** Counts and adds up the entities of a list or a type in groups. It must agree with `groupsBranch` in `server/store/index-branches.ts`. */
-import { isOneOf } from '#server/graph/declarations.ts';
-import type { Entity } from '#server/graph/entity.ts';
-import { assert } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { Group, GroupsQuery, IndexedList } from '#server/graph/query/indexed-query.ts';
-import { absentValue, numberOf, valueOfEntity } from '#server/graph/query/property-indexes.ts';
-import { compareValues } from '#server/graph/query/scan.ts';
-import { reasons, type IndexRead } from './index-read.ts';
-import { columnOf } from './index-shapes.ts';
-import { countOfList, rowsOfList, type Plan } from './list-query.ts';
-import { idOf } from './ordered-index.ts';
-import { firstValues, valueInKey } from './sort-keys.ts';
-import { shortList } from './sorted-ranges.ts';
+import type { Group, GroupsQuery } from '#server/graph/query/indexed-query.ts';
+import { compareValues } from '#server/graph/query/operators.ts';
+import { absentValue, numberOf } from '#server/graph/query/property-indexes.ts';
+import type { Cell } from './column-table.ts';
+import type { IndexRead } from './index-read.ts';
+import type { ColumnName } from './index-shapes.ts';
+import { visitAllMatches } from './matching.ts';
+import { planOf, type Attempt } from './planner.ts';
 
-/** A larger type gets no index for its aggregates, which would mostly be too long to read. */
-const entitiesMax = 40_000;
-
-export function groupsOfList(read: IndexRead, query: GroupsQuery, plan: Plan): readonly Group[] {
-  const { within, length } = query;
-  // The count only chooses the way, so the answer does not depend on it.
-  const isShort = within !== null && (read.graph.view.count(within.from, within.association) ?? Infinity) <= shortList;
-  const tallies = isShort ? talliesOfEntities(read, query, within) : talliesOfRows(read, query, plan);
-  return tallies
+export function groupsOfList(read: IndexRead, query: GroupsQuery, attempt: Attempt): readonly Group[] {
+  const { type, within, where, length } = query;
+  const named = (property: string): ColumnName => ({ property, isOfAssociation: false });
+  const [by, added] = [query.by.map(named), query.of === null ? null : named(query.of)];
+  const columns = added === null ? by : [...by, added];
+  const plan = planOf(read, { type, within, where, order: null, after: null, length: Infinity, columns }, attempt);
+  const tallies = new Tallies();
+  visitAllMatches(read, plan, (source) => {
+    const [grouping, valueOf] = [by.map(source.cellsOf), added && source.cellsOf(added)];
+    return (id) => tallies.of(id, grouping).add(id, String(valueOf?.(id) ?? absentValue));
+  });
+  return tallies.all
     .map((each) => each.group())
     .sort(compareGroups)
     .slice(0, length);
@@ -34,68 +33,30 @@ function compareGroups(one: Group, other: Group): number {
   );
 }
 
-/** A short list has no index. */
-function talliesOfEntities(
-  read: IndexRead,
-  { type, where, by, of }: GroupsQuery,
-  { from, association }: IndexedList,
-): readonly Tally[] {
-  const tallies: Tally[] = [];
-  const readerOf = (key: string) => {
-    const column = columnOf({ declarations: read.graph.declarations, type, association }, { property: key });
-    assert(column !== undefined, 'each aggregated property has a declared index');
-    return (entity: Entity): string => column.form.valueOf(valueOfEntity(column.property, entity));
-  };
-  const [grouping, added] = [by.map(readerOf), of === null ? null : readerOf(of)];
-  for (const edge of read.list(from, association, shortList + 1)?.edges ?? []) {
-    const entity = read.entity(edge.to);
-    if (!entity || !isOneOf(type, entity.type) || read.meets(edge.to, where, edge) !== true) continue;
-    const values = grouping.map((valueOf) => valueOf(entity));
-    let tally = tallies.find((each) => each.isOf(values));
-    if (tally === undefined) tallies.push((tally = new Tally(values, edge.to)));
-    tally.add(edge.to, added?.(entity) ?? absentValue);
-  }
-  return tallies;
+/** The groups that have the same first values. */
+interface Branch {
+  readonly next: Map<Cell, Branch>;
+  tally: Tally | null;
 }
 
-/** Reads the list in the order of the grouped values and then of the added one. So the keys of the rows have all values. */
-function talliesOfRows(read: IndexRead, query: GroupsQuery, plan: Plan): readonly Tally[] {
-  const { type, within, where, by, of } = query;
-  if (
-    within === null &&
-    plan !== 'few' &&
-    countOfList(read, { kind: 'count-indexed', type, within, where: [] }, 'walk') > entitiesMax
-  )
-    read.giveUp(reasons.tooMany);
-  if (!read.isAnswered) return [];
-  const order = (of === null ? by : [...by, of]).map((property) => ({ property, isDescending: false }));
-  const { rows, ordersAt } = rowsOfList(
-    read,
-    { kind: 'indexed', type, within, where, order, after: null, length: Infinity },
-    plan,
-  );
-  const tallies: Tally[] = [];
-  let tally: Tally | undefined;
-  let [lastKey, prefix, value] = ['', '', absentValue];
-  for (const row of rows) {
-    const { key } = row;
-    if (tally === undefined || (key !== lastKey && !key.startsWith(prefix))) {
-      if (!read.charge(1 / 2)) return [];
-      prefix = firstValues(key, ordersAt + by.length);
-      tally = new Tally(
-        by.map((_, nth) => valueInKey(key, ordersAt + nth)),
-        idOf(row),
-      );
-      tallies.push(tally);
+class Tallies {
+  readonly all: Tally[] = [];
+  readonly #root: Branch = { next: new Map(), tally: null };
+
+  /** The tally of the group of an entity. */
+  of(id: EntityId, grouping: readonly ((id: EntityId) => Cell)[]): Tally {
+    let branch = this.#root;
+    for (const cellOf of grouping) {
+      const [cell, { next }] = [cellOf(id), branch];
+      const known = next.get(cell);
+      branch = known ?? { next: new Map(), tally: null };
+      if (known === undefined) next.set(cell, branch);
     }
-    if (of !== null && key !== lastKey) {
-      if (!read.charge(1 / 4)) return [];
-      value = valueInKey(key, ordersAt + by.length);
-    }
-    lastKey = key;
-    tally.add(idOf(row), value);
+    if (branch.tally !== null) return branch.tally;
+    const values = grouping.map((cellOf) => String(cellOf(id)));
+    this.all.push((branch.tally = new Tally(values, id)));
+    return branch.tally;
   }
-  return tallies;
 }
 
 /** The numbers of one group. */
@@ -113,10 +74,6 @@ class Tally {
   constructor(values: readonly string[], example: EntityId) {
     this.#values = values;
     this.#example = example;
-  }
-
-  isOf(values: readonly string[]): boolean {
-    return this.#values.every((value, nth) => value === values[nth]);
   }
 
   add(id: EntityId, value: string): void {

@@ -3,9 +3,10 @@ import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { EffectHead } from '#server/graph/payload/log-payload.ts';
+import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import type { IndexedValues } from './index-shapes.ts';
 import { charactersPerStep, type InvertedIndex } from './inverted-index.ts';
@@ -33,14 +34,14 @@ interface Change {
   replaced: { readonly edge: Association | null | undefined } | null;
   readonly wasListed: boolean;
   isListed: boolean;
+  /** The entry changes one of its associations that the index follows. */
+  isRelinked: boolean;
 }
 
 /** What one entry of the log changes in the indexes. An index that cannot follow is dropped. */
 export class IndexChanges {
   readonly #indexes: CachedIndexes;
   readonly #changes = new Map<OrderedIndex, Map<EntityId, Change>>();
-  /** The indexes whose `publicTotal` has forgotten an entity. */
-  readonly #outdatedTotals = new Set<OrderedIndex>();
   #steps = 0;
 
   constructor(indexes: CachedIndexes) {
@@ -61,15 +62,8 @@ export class IndexChanges {
         change.replaced ??= { edge: change.former && this.#edgeIn(index, to, valueOf) };
         change.isListed = effect.kind === 'association-put';
       }
-      if (this.#indexes.isFollowed(type)) this.#forgetInTotals(from, type);
-    }
-  }
-
-  #forgetInTotals(id: EntityId, type: AssociationType): void {
-    for (const index of this.#indexes.listing(id)) {
-      if (index.definition.shape.followed?.includes(type) !== true) continue;
-      index.publicTotal?.forget(id);
-      this.#outdatedTotals.add(index);
+      for (const index of this.#indexes.following(from, type))
+        this.#changeOf(index, from, true, valueOf).isRelinked = true;
     }
   }
 
@@ -79,7 +73,6 @@ export class IndexChanges {
       const isTrue = changes.entries().every(([id, change]) => this.#applyOne(index, id, change, { valueOf, touch }));
       if (!isTrue || hasDrifted(index)) this.#indexes.drop(index);
     }
-    for (const index of this.#outdatedTotals) touch(index.dependencyOnTotal);
     this.#indexes.makeSpace();
   }
 
@@ -91,6 +84,7 @@ export class IndexChanges {
       replaced: null,
       wasListed,
       isListed: wasListed,
+      isRelinked: false,
     };
     this.#changes.set(index, changes.set(id, change));
     return change;
@@ -99,20 +93,27 @@ export class IndexChanges {
   #applyOne(
     index: OrderedIndex,
     id: EntityId,
-    { former, replaced, wasListed, isListed }: Change,
+    { former, replaced, wasListed, isListed, isRelinked }: Change,
     { valueOf, touch }: { readonly valueOf: ValueOf; readonly touch: OnDependency },
   ): boolean {
     const entity = isListed ? this.#entityIn(index, id, valueOf) : null;
     // Most changes are about other properties. They need no edge, which is slow to find in a long list and may have been evicted.
-    const isOnlyEntity = replaced === null && index.trueSince !== null;
+    const isOnlyEntity = replaced === null && !isRelinked && index.trueSince !== null;
     if (isOnlyEntity && areEqual(valuesIn(index, former, null), valuesIn(index, entity, null))) return true;
     const edge = isListed ? this.#edgeIn(index, id, valueOf) : null;
     const before = valuesIn(index, former, replaced === null ? edge : replaced.edge);
     const after = valuesIn(index, entity, edge);
     if (after === undefined || this.#steps > stepsMax) return false;
-    if (before === undefined && index.size > searchedRowsMax) return false;
     if (index.trueSince === null) index.changed.add(id);
-    else if (isListed === wasListed && areEqual(before, after)) return true;
+    else if (isListed === wasListed && !isRelinked && areEqual(before, after)) return true;
+    const { table } = index.definition.shape;
+    if (table !== undefined) {
+      const cells = entity && table.cellsOf(entity, edge ?? null, listsIn(valueOf));
+      this.#steps += table.columns.length / 2;
+      if (cells !== undefined) this.#indexes.setCells(index, id, { cells, isListed }, touch);
+      return cells !== undefined;
+    }
+    if (before === undefined && index.size > searchedRowsMax) return false;
     const keysOf = (values: Values): readonly string[] => {
       const keys = values === undefined ? index.keysOf(id) : values && index.definition.shape.keysOf(values);
       this.#steps += values === undefined ? index.size / searchedRowsPerStep : (keys?.length ?? 0);
@@ -160,6 +161,15 @@ export class IndexChanges {
     this.#steps += stepsFor(found.association);
     return found.association;
   }
+}
+
+function listsIn(valueOf: ValueOf): Pick<ScannedGraph, 'list'> {
+  return {
+    list: (from, type, length) => {
+      const found = valueOf({ kind: 'list', from, type, length });
+      return found?.kind === 'list' ? found.prefix : undefined;
+    },
+  };
 }
 
 function valuesIn(

@@ -4,15 +4,33 @@ import { dependencyOnKey, type Dependency, type OnDependency } from '#server/gra
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
-import type { Conditions, UniquePair } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, IndexedList, UniquePair } from '#server/graph/query/indexed-query.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
-import type { IndexShape } from './index-shapes.ts';
-import { defineIndex, stepsFor, type IndexDefinition, type OrderedIndex } from './ordered-index.ts';
+import { positionOfColumn, tableShape, type ColumnName, type Holders, type IndexShape } from './index-shapes.ts';
+import { defineIndex, stepsFor, type IndexDefinition, type IndexScope, type OrderedIndex } from './ordered-index.ts';
+import { thresholds, type Thresholds } from './thresholds.ts';
 
 /** The most work for one plan of a query. It cannot pause. */
 const stepsMax = bound(4_000, { small: 40 });
+
+/** Unpacking so many edges of a list is one step. */
+const edgesPerStep = 8;
+
+/** Where the candidates of a list come from, as operators read it. */
+export const sources = {
+  stored: 'the stored count of the list',
+  named: 'the entities that its conditions name',
+  edges: 'the cached edges of the list',
+  index: 'an index in the order of the list',
+  columns: 'a table of the columns that it is filtered or grouped by',
+  backwards: 'the lists that its conditions lead back to',
+  total: 'the kept count for strangers, and the exceptions for this client',
+  words: 'the index of words',
+} as const;
+
+export type SourceName = keyof typeof sources;
 
 /** Why the database has to answer a query, as operators read it. */
 export const reasons = {
@@ -36,15 +54,20 @@ export interface IndexedGraph {
   readonly view: GraphView;
   /** Whether the cache has all entities of the type. */
   readonly isWhole: (type: EntityType) => boolean;
+  /** How many entities of the type the cache has. */
+  readonly countOfType: (type: EntityType) => number;
   /** Whether a single association may still have several edges. */
   readonly wasList: (type: AssociationType) => boolean;
   /** The last entry that may have touched one of the dependencies. Null: `view` is at an earlier one. */
   readonly versionOf: (dependencies: readonly Dependency[]) => LogIndex | null;
+  /** Default: `thresholds`. */
+  readonly limits?: Thresholds | undefined;
 }
 
 /** One attempt to answer a query in memory. It records what was read and what was missing. Its result counts only if it `isAnswered`. */
 export class IndexRead implements ScannedGraph {
   readonly graph: IndexedGraph;
+  readonly limits: Thresholds;
   /** The dependencies of the values that were looked up. */
   readonly ofValues: Dependency[] = [];
   /** The same for the indexes. Unlike values, they cannot be read as they were at an earlier log index. */
@@ -53,6 +76,8 @@ export class IndexRead implements ScannedGraph {
   readonly missingIndexes: IndexDefinition[] = [];
   /** Null: loading what is missing may help. */
   reason: Reason | null = null;
+  /** What the planner has chosen. */
+  source: SourceName = 'edges';
   /** The latest `trueSince` of the indexes. */
   trueSince = 0;
   steps = 0;
@@ -66,6 +91,7 @@ export class IndexRead implements ScannedGraph {
   constructor(graph: IndexedGraph, weight: number, stepsFactor = 1) {
     this.#stepsMax = stepsFactor * stepsMax;
     this.graph = graph;
+    this.limits = graph.limits ?? thresholds;
     this.#weight = weight;
   }
 
@@ -106,6 +132,31 @@ export class IndexRead implements ScannedGraph {
     return index;
   }
 
+  /** The table of a list or a type. One that lacks a column is replaced by a wider one, so each has only one. */
+  tableOf(holders: Holders, scope: IndexScope, columns: readonly ColumnName[]): OrderedIndex | undefined {
+    const definition = defineIndex(tableShape(holders, []), scope);
+    const held = this.graph.indexes.named(definition)?.definition.shape ?? definition.shape;
+    const lacking = columns.filter((column) => positionOfColumn(held, column) < 0);
+    const shape = lacking.length === 0 ? held : tableShape(holders, [...(held.table?.columns ?? []), ...lacking]);
+    return this.index({ ...definition, shape });
+  }
+
+  /** The length of a list, if the cache has it. It is no dependency, so it may only choose the way. */
+  cachedCount({ from, association }: IndexedList): number | undefined {
+    return this.graph.view.count(from, association);
+  }
+
+  storedCount({ from, association: type }: IndexedList): number | undefined {
+    this.source = 'stored';
+    return this.#read({ kind: 'count', from, type }, this.graph.view.count(from, type), 1);
+  }
+
+  /** Whether each entity has at most one such association. */
+  isSingle(association: AssociationType): boolean {
+    const { declarations, wasList } = this.graph;
+    return declarations.associations?.get(association)?.single === true && !wasList(association);
+  }
+
   /** An index of all entities of a type. Only a whole cache can build it. */
   indexOfType(shape: IndexShape): OrderedIndex | undefined {
     const definition = defineIndex(shape, { kind: 'type' });
@@ -139,7 +190,7 @@ export class IndexRead implements ScannedGraph {
     if (this.reason !== null) return undefined;
     const prefix = this.graph.view.list(from, type, length);
     const edges = Math.min(length, prefix?.edges.length ?? 0);
-    return this.#read({ kind: 'list', from, type, length }, prefix, 1 + edges / 2);
+    return this.#read({ kind: 'list', from, type, length }, prefix, 1 + edges / edgesPerStep);
   }
 
   holdersOf({ space }: UniquePair, key: string): readonly EntityId[] | undefined {

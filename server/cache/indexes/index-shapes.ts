@@ -6,11 +6,25 @@ import { hasAscendingIds, ordersOf } from '#server/graph/query/indexed-query.ts'
 import type { Conditions, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
+import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import { searchedTexts, searchedValue, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
-import { idValue, sortKey, wordKey } from './sort-keys.ts';
+import { noEnd, type Cell } from './column-table.ts';
+import { sortKey, wordKey } from './sort-keys.ts';
 
 export type IndexedValues = readonly (JsonValue | undefined)[];
+
+/** A column of a table: a property of the entities or of their edges, or a single association. */
+export type ColumnName =
+  | { readonly property: string; readonly isOfAssociation: boolean }
+  | { readonly association: AssociationType };
+
+/** Undefined: `graph` lacks an association. */
+type CellReader<Value = Cell> = (
+  entity: Entity,
+  edge: Association | null,
+  graph: Pick<ScannedGraph, 'list'>,
+) => Value | undefined;
 
 /** What a shape is made from, beside the schema. It can be sent to another node. */
 export type ShapeRecipe = { readonly type: string } & (
@@ -22,8 +36,10 @@ export type ShapeRecipe = { readonly type: string } & (
       readonly groups: readonly IndexOrder[];
       readonly order: IndexedQuery['order'];
       readonly isOldestFirst: boolean;
+      /** For mixed nodes of 0.5.0: they expect it. */
       readonly carried: readonly IndexOrder[];
     }
+  | { readonly kind: 'table'; readonly association: AssociationType; readonly columns: readonly ColumnName[] }
 );
 
 /** Which rows an entity has in an index. */
@@ -40,7 +56,9 @@ export interface IndexShape {
   readonly needsEdge: boolean;
   /** The index has an `InvertedIndex` of these texts. */
   readonly counted?: SearchedType;
-  /** The index has a `PublicTotal`, which also depends on these associations of its entities. */
+  /** The index has a `ColumnTable`. */
+  readonly table?: { readonly columns: readonly ColumnName[]; readonly cellsOf: CellReader<readonly Cell[]> };
+  /** Its table or its `PublicTotal` also depends on these associations of its entities. */
   readonly followed?: readonly AssociationType[];
   /** All that the keys depend on. Most changes of an entity leave these values as they are. */
   valuesOf(entity: Entity, edge: Association | null): IndexedValues;
@@ -68,32 +86,26 @@ export function columnOf(
   return declaredIndex(declarations, { type: isOfAssociation ? association : type, property, isOfAssociation });
 }
 
-/**
- * One row for each entity, sorted by its group and then by the orders. `carried`: ascending columns that are compared without reading the entity. In
- * the key they follow the id, so they leave the order as it is.
- */
+/** One row for each entity, sorted by its group and then by the orders. */
 export function sortedShape(
   holders: Holders,
   groups: readonly IndexOrder[],
   sorted: Pick<IndexedQuery, 'order' | 'isOldestFirst'>,
-  carried: readonly IndexOrder[] = [],
 ): IndexShape {
   const sign = hasAscendingIds(sorted) ? 1 : -1;
   const { association, type } = holders;
   const { order, isOldestFirst = false } = sorted;
   let name = isOldestFirst ? `${type} oldest` : type;
-  const columns: Column[] = [];
+  const columns: KeyColumn[] = [];
   const add = (column: IndexOrder, mark: string): void => {
     name += ` ${mark}${column.isOfAssociation ? '>' : ''}${column.property}`;
     columns.push(propertyColumn(holders, column));
   };
   for (const group of groups) add(group, '=');
   for (const each of ordersOf(sorted)) add(each, each.isDescending ? '-' : '+');
-  if (carried.length > 0) columns.push(idColumn(sign));
-  for (const each of carried) add(each, '?');
   return {
     name,
-    recipe: { kind: 'sorted', type, association, groups, order, isOldestFirst, carried },
+    recipe: { kind: 'sorted', type, association, groups, order, isOldestFirst, carried: [] },
     type,
     groupedBy: groups.length,
     sign,
@@ -106,32 +118,67 @@ export function sortedShape(
   };
 }
 
-interface Column {
+interface KeyColumn {
   readonly isDescending: boolean;
   readonly isOfAssociation: boolean;
   readonly read: (entity: Entity, edge: Association | null) => JsonValue | undefined;
   readonly encode: (value: JsonValue | undefined) => string;
 }
 
-function propertyColumn(holders: Holders, order: IndexOrder): Column {
-  const { isDescending, isOfAssociation = false } = order;
+function propertyColumn(holders: Holders, order: Pick<IndexOrder, 'property'> & Partial<IndexOrder>): KeyColumn {
+  const { isDescending = false, isOfAssociation = false } = order;
   const declared = columnOf(holders, order);
   assert(declared !== undefined, 'each column has a declared index');
   const { property, form } = declared;
-  const read: Column['read'] = (entity, edge) => {
+  const read: KeyColumn['read'] = (entity, edge) => {
     if (!isOfAssociation) return valueOfEntity(property, entity);
     return property === edgeTime ? edge?.time : valueIn(property, edge?.properties ?? {});
   };
   return { isDescending, isOfAssociation, read, encode: form.valueOf };
 }
 
-function idColumn(sign: 1 | -1): Column {
-  return {
-    isDescending: false,
-    isOfAssociation: false,
-    read: ({ id }) => id,
-    encode: (id) => idValue(Number(id), sign),
+/** A table of these columns, and no rows. All tables of a list have the same name, so a wider one replaces the other. */
+export function tableShape(holders: Holders, wanted: readonly ColumnName[]): IndexShape {
+  const { type, association } = holders;
+  const columns = wanted.filter((column, nth) => wanted.findIndex((other) => isSameColumn(column, other)) === nth);
+  const properties = columns.flatMap((column) => ('property' in column ? propertyColumn(holders, column) : []));
+  const readers = columns.map((column) => cellReader(holders, column));
+  const cellsOf: CellReader<readonly Cell[]> = (entity, edge, graph) => {
+    const cells = readers.map((cellOf) => cellOf(entity, edge, graph));
+    return cells.every((cell) => cell !== undefined) ? cells : undefined;
   };
+  return {
+    name: `${type} table`,
+    recipe: { kind: 'table', type, association, columns },
+    type,
+    groupedBy: 0,
+    sign: 1,
+    needsEdge: properties.some(({ isOfAssociation }) => isOfAssociation),
+    table: { columns, cellsOf },
+    followed: columns.flatMap((column) => ('association' in column ? column.association : [])),
+    valuesOf: (entity, edge) => properties.map(({ read }) => read(entity, edge)),
+    keysOf: () => [],
+  };
+}
+
+export function cellReader(holders: Holders, column: ColumnName): CellReader {
+  if ('association' in column)
+    return ({ id }, _, graph) => {
+      const prefix = graph.list(id, column.association, 1);
+      return prefix && (prefix.edges[0]?.to ?? noEnd);
+    };
+  const { read, encode } = propertyColumn(holders, column);
+  return (entity, edge) => encode(read(entity, edge));
+}
+
+/** -1: the shape has no such column. */
+export function positionOfColumn({ table }: IndexShape, column: ColumnName): number {
+  return table?.columns.findIndex((other) => isSameColumn(column, other)) ?? -1;
+}
+
+function isSameColumn(one: ColumnName, other: ColumnName): boolean {
+  if ('association' in one) return 'association' in other && one.association === other.association;
+  return 'property' in other && one.property === other.property && one.isOfAssociation === other.isOfAssociation;
 }
 
 /** A row for each word of an entity, and for each part of a word. */

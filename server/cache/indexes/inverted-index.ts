@@ -4,8 +4,8 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { longTextsOf, wordsInEntity, type WeightedText } from '#server/graph/query/counted-texts.ts';
 import { sectionsOf, WordCounts } from '#server/graph/query/word-counts.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
+import { KnownOutcomes } from './known-outcomes.ts';
 import { PostingLists } from './posting-lists.ts';
-import { SharedVerdicts } from './shared-verdicts.ts';
 import { SortedRows } from './sorted-rows.ts';
 
 /** An entity in the index. */
@@ -44,7 +44,7 @@ const deadPostingsMin = bound(100_000, { small: 100 });
 export class InvertedIndex {
   /** The long texts whose words are still to be added with `read`. */
   readonly unread = new Set<LongText>();
-  readonly verdicts = new SharedVerdicts();
+  readonly outcomes = new KnownOutcomes();
   readonly #searched: SearchedType;
   readonly #postings = new PostingLists();
   /** By word. */

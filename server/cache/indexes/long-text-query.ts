@@ -1,13 +1,13 @@
 /** Answers an unranked search of a type with long texts, from its inverted index. It must agree with `server/store/find-branches.ts`. */
-import { askedWords, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
-import { compareValues } from '#server/graph/query/scan.ts';
+import { askedWords, comparingPositions, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
+import { compareValues } from '#server/graph/query/operators.ts';
 import { partBeginning, partSign } from '#server/graph/query/search-words.ts';
-import { findStages, wordCandidatesMax } from '#server/graph/query/word-search.ts';
+import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
 import type { Document } from './inverted-index.ts';
-import { WordRead } from './word-read.ts';
+import { WordRead, type Narrowed } from './word-read.ts';
 
 /** The first of a document's words that match in one way, such as by a beginning. Its position depends on no later ones. */
 interface Matches {
@@ -27,7 +27,8 @@ export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: Se
   // The later stages often have no words at all.
   const needed = isNear ? 'near' : after?.stage === 'parts' ? 'parts' : null;
   if (needed !== null && ways.every((each) => each[needed].length === 0)) return [];
-  const matches = ways.map((each) => Object.values(each).map((words) => matchesOf(index, words)));
+  const narrowed = index.narrowedBy(query.where);
+  const matches = ways.map((each) => Object.values(each).map((words) => matchesOf(index, words, narrowed)));
   const counts = matches.map((all) => all.reduce((sum, { rows }) => sum + Math.min(rows, wordCandidatesMax + 1), 0));
   const rarest = counts.indexOf(Math.min(...counts));
   const by = after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : (query.by ?? rarest);
@@ -35,18 +36,17 @@ export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: Se
     (document) => matches.every((all) => all.some(({ firstWords }) => firstWords.has(document))),
   );
   if (by >= asked.length || !read.charge(candidates.length * stepsPerMatch)) return [];
-  const [search, all, compare] = [{ ...query, asked, by }, matches.flat(), comparing(query)];
+  const [search, all, compare] = [{ ...query, asked, by }, matches.flat(), comparingPositions(query)];
   const found = candidates.flatMap((document) => {
     const place = positionOfWords(wordsOf(document, all), search);
     const position = place && { stage: place.stage, by: place.by, word: place.word, id: document.id };
     return position !== null && (after === null || compare(position, after) > 0) ? { position, document } : [];
   });
-  const meets = index.testOf(query.where);
   const first = firstSorted(
     found,
     length,
     (one, other) => compare(one.position, other.position),
-    ({ document }) => meets(document),
+    ({ document }) => narrowed.meets(document),
   );
   return first.map(({ position }) => position);
 }
@@ -67,13 +67,13 @@ function waysToMatch(read: IndexRead, { words }: WordRead, { hasParts, isNear }:
   };
 }
 
-function matchesOf(index: WordRead, words: readonly string[]): Matches {
+function matchesOf(index: WordRead, words: readonly string[], { isCandidate }: Narrowed): Matches {
   const firstWords = new Map<Document, string>();
   let rows = 0;
   words.toSorted(compareValues).every((word) =>
     index.visit(word, (document) => {
       rows += 1;
-      if (!firstWords.has(document)) firstWords.set(document, word);
+      if (isCandidate(document) && !firstWords.has(document)) firstWords.set(document, word);
     }),
   );
   return { firstWords, rows };
@@ -86,12 +86,4 @@ function wordsOf(document: Document, all: readonly Matches[]) {
     if (word !== undefined) (word.startsWith(partSign) ? parts : words).push(word);
   }
   return { words: words.sort(compareValues), parts: parts.sort(compareValues) };
-}
-
-function comparing({ ofPosts = false }: FindQuery) {
-  return (one: FindPosition, other: FindPosition): number =>
-    findStages.indexOf(one.stage) - findStages.indexOf(other.stage) ||
-    one.by - other.by ||
-    compareValues(one.word, other.word) ||
-    (ofPosts && one.stage === 'words' ? other.id - one.id : one.id - other.id);
 }

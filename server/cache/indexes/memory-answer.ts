@@ -4,17 +4,20 @@ import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
 import type { AnyIndexedQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
+import { operators } from '#server/graph/query/operators.ts';
 import { pageInPrefix, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
 import { edgesHeldAfterCut, edgesHeldMax } from '../edge-lists.ts';
+import { countOfList } from './count-query.ts';
 import { countUnderRules } from './count-under-rules.ts';
 import { groupsOfList } from './group-query.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
-import { countOfList, idsOfList, plans, type Plan } from './list-query.ts';
 import { foundInLongTexts } from './long-text-query.ts';
+import { firstMatches } from './matching.ts';
+import { attempts, planOf, type Attempt } from './planner.ts';
 import { rankedPositions } from './rank-query.ts';
 import { foundPositions } from './word-query.ts';
 
@@ -26,8 +29,8 @@ export interface MemoryAnswer {
   readonly steps: number;
 }
 
-/** The steps of a condition for each entity. `contains` folds a whole text. */
-const weights = { comparison: 1 / 4, contains: 4 };
+/** The steps of a condition for each entity. A whole text must be folded. */
+const weights = { comparison: 1 / 4, wholeText: 4 };
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 16;
 /** A count, an aggregate and a search of an inverted index may take more steps than a page, since the database takes much longer for them. */
@@ -79,6 +82,7 @@ export function answerByPublicTotal(graph: IndexedGraph, query: IndexedCountQuer
   const weight = weightOf(graph, query);
   if (weight === null) return refused(graph, reasons.undeclared);
   const read = new IndexRead(graph, weight);
+  read.source = 'total';
   const value = countUnderRules(read, query, applied);
   return { result: value === undefined ? undefined : { kind: 'number', value }, read, steps: read.steps };
 }
@@ -87,22 +91,20 @@ function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {
   const weight = weightOf(graph, query);
   if (weight === null) return refused(graph, reasons.undeclared);
   let steps = 0;
-  const usual: readonly Plan[] = query.where.length === 0 ? ['walk'] : plans;
-  const attempts = usual.length + (query.kind === 'indexed' ? 0 : 1);
-  for (let nth = 0; nth < attempts; nth++) {
-    const plan = usual[nth] ?? 'walk';
+  const usual: readonly Attempt[] = query.where.length === 0 ? ['own'] : attempts;
+  for (let nth = 0; nth < usual.length + (query.kind === 'indexed' ? 0 : 1); nth++) {
     const read = new IndexRead(graph, weight, nth < usual.length ? 1 : longStepsFactor);
-    const result = resultOfList(read, query, plan);
+    const result = resultOfList(read, query, usual[nth] ?? 'own');
     steps += read.steps;
     if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
   }
   return { ...refused(graph, reasons.tooMany), steps };
 }
 
-function resultOfList(read: IndexRead, query: AnyIndexedQuery, plan: Plan): StoreResult {
-  if (query.kind === 'indexed') return { kind: 'ids', ids: idsOfList(read, query, plan) };
-  if (query.kind === 'groups') return { kind: 'groups', groups: groupsOfList(read, query, plan) };
-  return { kind: 'number', value: countOfList(read, query, plan) };
+function resultOfList(read: IndexRead, query: AnyIndexedQuery, attempt: Attempt): StoreResult {
+  if (query.kind === 'groups') return { kind: 'groups', groups: groupsOfList(read, query, attempt) };
+  if (query.kind === 'count-indexed') return { kind: 'number', value: countOfList(read, query, attempt) };
+  return { kind: 'ids', ids: firstMatches(read, planOf(read, query, attempt), query.length) };
 }
 
 /** A page far from the head of its list. So long a prefix is used if it is cached, but it is not loaded. */
@@ -130,6 +132,7 @@ function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): Memory
     query.kind === 'rank'
       ? { kind: 'ranked', places: rankedPositions(read, query, searched) }
       : { kind: 'found', places: find(read, query, searched), isPartial: false };
+  read.source = 'words';
   return { result: read.isAnswered ? result : undefined, read, steps: read.steps };
 }
 
@@ -140,7 +143,7 @@ function weightOf({ declarations }: IndexedGraph, query: AnyIndexedQuery): numbe
   for (const each of touchedBy(query)) {
     if (each.kind !== 'property' || each.property === edgeTime.name) continue;
     if (declaredIndex(declarations, each) === undefined) return null;
-    weight += each.operator === 'contains' ? weights.contains : weights.comparison;
+    weight += each.operator && operators[each.operator].needsWholeText ? weights.wholeText : weights.comparison;
   }
   return Math.max(1, weight);
 }

@@ -3,6 +3,7 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { unparsedProperties } from '#server/graph/payload/large-properties.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { ColumnTable, type Cell } from './column-table.ts';
 import type { IndexShape } from './index-shapes.ts';
 import { InvertedIndex } from './inverted-index.ts';
 import { PublicTotal } from './public-total.ts';
@@ -27,6 +28,9 @@ const indexBytes = 1_200;
 const anyChunk = -1;
 const wordsChunk = -2;
 const totalChunk = -3;
+const slotsChunk = -4;
+/** That of the first column. Those of the others count down from it. */
+const columnChunk = -5;
 /** Dropped indexes are remembered until the next entry. They share so many dependencies, which bounds that memory. */
 const dropDependencies = 2 ** 16;
 
@@ -56,6 +60,7 @@ export class OrderedIndex {
   /** Change it only within `CachedIndexes.resizing`. */
   readonly words: InvertedIndex | null;
   readonly publicTotal: PublicTotal | null;
+  readonly table: ColumnTable | null;
   /** The entities that entries have changed while the index is built. */
   readonly changed = new Set<EntityId>();
   /** Listed entities that have no row: they are gone, have another type, or are still to be added by the build. */
@@ -72,7 +77,8 @@ export class OrderedIndex {
   constructor(definition: IndexDefinition, serial: number) {
     const { scope, shape } = definition;
     this.words = shape.counted === undefined ? null : new InvertedIndex(shape.counted);
-    this.publicTotal = shape.followed === undefined ? null : new PublicTotal();
+    this.publicTotal = shape.recipe.kind === 'public' ? new PublicTotal() : null;
+    this.table = shape.table === undefined ? null : new ColumnTable(shape.table.columns.length);
     this.definition = definition;
     this.serial = serial;
     this.dependency = dependencyOnRows(serial % dropDependencies, anyChunk, null);
@@ -80,11 +86,11 @@ export class OrderedIndex {
   }
 
   get size(): number {
-    return this.words?.size ?? this.#rows.size;
+    return this.words?.size ?? this.table?.size ?? this.#rows.size;
   }
 
   get bytes(): number {
-    return indexBytes + this.#rows.bytes + (this.words?.bytes ?? 0) + (this.publicTotal?.bytes ?? 0);
+    return indexBytes + this.#rows.bytes + ((this.words ?? this.publicTotal ?? this.table)?.bytes ?? 0);
   }
 
   /** Touched by every change of `words`. */
@@ -100,6 +106,11 @@ export class OrderedIndex {
   /** Touched by every entry that changes `publicTotal`. */
   get dependencyOnTotal(): Dependency {
     return dependencyOnRows(this.serial, totalChunk, null);
+  }
+
+  /** Touched when a cell of this column of `table` changes. Null: when an entity comes or goes. */
+  dependencyOnColumn(nth: number | null): Dependency {
+    return dependencyOnRows(this.serial, nth === null ? slotsChunk : columnChunk - nth, null);
   }
 
   /** Whether it is a head that more entities follow. */
@@ -125,7 +136,7 @@ export class OrderedIndex {
   }
 
   ids(): Iterable<EntityId> {
-    return this.#rows.within(this.#known).map(idOf);
+    return this.table?.ids ?? this.#rows.within(this.#known).map(idOf);
   }
 
   /** Replaces the rows of an entity. */
@@ -140,6 +151,11 @@ export class OrderedIndex {
       const row = { key, id: signed };
       if (isWithin(this.#known, row)) this.#rows.add(row, touch && this.#touching(key, touch));
     }
+  }
+
+  /** Replaces the cells of an entity in `table`. Null: it has none. */
+  setCells(id: EntityId, cells: readonly Cell[] | null, touch?: OnDependency): void {
+    this.table?.set(id, cells, touch && ((column) => touch(this.dependencyOnColumn(column))));
   }
 
   /** Adds rows with one key to an index that is being built. */

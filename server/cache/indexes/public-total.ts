@@ -63,10 +63,6 @@ export class PublicTotal {
     else this.undecided.delete(id);
   }
 
-  forget(id: EntityId): void {
-    if (this.#arePublic.has(id)) this.change(id, true);
-  }
-
   forgetAll(): void {
     for (const id of this.#arePublic.keys()) this.undecided.add(id);
     this.#arePublic.clear();

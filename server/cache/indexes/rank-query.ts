@@ -3,11 +3,10 @@ import { compareRanks, sampleSize, scorerOf, shareOfLonger } from '#server/graph
 import type { RankPosition, RankQuery, Sample } from '#server/graph/query/relevance.ts';
 import { queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
-import type { DocumentTest } from './document-filter.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
 import type { Document } from './inverted-index.ts';
-import { WordRead } from './word-read.ts';
+import { WordRead, type Narrowed } from './word-read.ts';
 
 /** The documents that have one word of the query, and how often. */
 interface Matches {
@@ -23,12 +22,12 @@ export function rankedPositions(read: IndexRead, query: RankQuery, searched: Sea
   const { after, length } = query;
   const index = WordRead.of(read, searched);
   if (index === undefined) return [];
-  const all = queryWords(query.text, query).map((word) => matchesOf(index, word));
+  const narrowed = index.narrowedBy(query.where);
+  const all = queryWords(query.text, query).map((word) => matchesOf(index, word, narrowed));
   const [rarest, ...others] = all.toSorted((one, other) => one.documents.length - other.documents.length);
   const found = others.reduce(having, rarest?.documents ?? []);
   if (found.length === 0 || !read.charge(found.length * stepsPerMatch)) return [];
-  const meets = index.testOf(query.where);
-  const sample = after?.sample ?? sampleOf(read, index, meets, all);
+  const sample = after?.sample ?? sampleOf(read, narrowed, all);
   const scoreOf = scorerOf(sample);
   const ranked = found.map((document) => {
     const frequencies = all.map((each) => each.frequencies[document.slot] ?? 0);
@@ -38,17 +37,18 @@ export function rankedPositions(read: IndexRead, query: RankQuery, searched: Sea
     ranked,
     length,
     compareRanks,
-    (each) => (after === null || compareRanks(each, after) > 0) && meets(each.document),
+    (each) => (after === null || compareRanks(each, after) > 0) && narrowed.meets(each.document),
   );
   return first.map(({ score, id }) => ({ score, id, sample }));
 }
 
-function matchesOf(index: WordRead, asked: QueryWord): Matches {
+function matchesOf(index: WordRead, asked: QueryWord, { isCandidate }: Narrowed): Matches {
   const documents: Document[] = [];
   const frequencies = new Float64Array(index.words.slots).fill(-1);
   index.words.wordsBeginning(asked.text).every((word) => {
     const share = word === asked.text ? 1 : shareOfLonger(asked);
     return index.visit(word, (document, count) => {
+      if (!isCandidate(document)) return;
       const before = frequencies[document.slot] ?? -1;
       if (before < 0) documents.push(document);
       frequencies[document.slot] = Math.max(0, before) + count * share;
@@ -61,9 +61,9 @@ function having(documents: readonly Document[], { frequencies }: Matches): reado
   return documents.filter(({ slot }) => frequencies[slot] !== -1);
 }
 
-function sampleOf(read: IndexRead, { words }: WordRead, meets: DocumentTest, all: readonly Matches[]): Sample {
+function sampleOf(read: IndexRead, { newestFirst, meets }: Narrowed, all: readonly Matches[]): Sample {
   const documents: Document[] = [];
-  for (const document of words.newestFirst())
+  for (const document of newestFirst())
     if (!read.charge(stepsPerSampled) || (meets(document) && documents.push(document) === sampleSize)) break;
   return {
     entities: documents.length,

@@ -34,15 +34,6 @@ export function firstValues(key: string, count: number): string {
   return key.slice(0, end);
 }
 
-/** One value of a key. It and all before it must be ascending. */
-export function valueInKey(key: string, position: number): string {
-  const start = firstValues(key, position).length;
-  const length = key.indexOf('\0', start) - start;
-  const bytes = length <= scratch.length ? scratch : Buffer.alloc(length);
-  for (let at = 0; at < length; at++) bytes[at] = key.charCodeAt(start + at) - 1;
-  return bytes.toString('utf8', 0, length);
-}
-
 /** The rows whose keys begin like this. */
 export function rangeOfPrefix(prefix: string): Range {
   return { from: { key: prefix, id: -Infinity }, to: { key: prefix + afterAllBytes, id: -Infinity } };
@@ -51,31 +42,4 @@ export function rangeOfPrefix(prefix: string): Range {
 /** A word is a key by itself, so its UTF-8 is enough. From 13 characters on it is always copied: V8 would keep the whole text that it was cut from. */
 export function wordKey(word: string): string {
   return /^[ -~]{0,12}$/.test(word) ? word : Buffer.from(word).toString('latin1');
-}
-
-/** Digits to the base 128, which are enough for the 53 bits of an id. */
-const idDigits = Array.from({ length: 8 }, () => 0);
-
-/** A value that sorts as the ids do if they are multiplied by `sign`. */
-export function idValue(id: number, sign: 1 | -1): string {
-  for (let nth = idDigits.length - 1, rest = id; nth >= 0; nth--, rest = Math.floor(rest / 128))
-    idDigits[nth] = sign > 0 ? rest % 128 : 127 - (rest % 128);
-  return String.fromCharCode(...idDigits);
-}
-
-/**
- * Compares one of the last values of a key with the key of one value. `later`: how many values follow it. These, the value itself and the one before
- * it must be ascending.
- */
-export function compareFromEnd(key: string, later: number, other: string): number {
-  let start = key.length;
-  for (let nth = 0; nth <= later; nth++) {
-    do start--;
-    while (start > 0 && key.charCodeAt(start - 1) !== 0);
-  }
-  for (let at = 0; at < other.length; at++) {
-    const difference = key.charCodeAt(start + at) - other.charCodeAt(at);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }

@@ -4,7 +4,7 @@ import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts'
 import { searchedType } from '#server/graph/query/word-search.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { publicShape } from './count-under-rules.ts';
-import { columnOf, documentsShape, sortedShape, wordsShape } from './index-shapes.ts';
+import { columnOf, documentsShape, sortedShape, tableShape, wordsShape } from './index-shapes.ts';
 import type { IndexShape, ShapeRecipe } from './index-shapes.ts';
 import type { IndexScope } from './ordered-index.ts';
 
@@ -20,8 +20,7 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
   const byShape = new Map<string, { recipe: ShapeRecipe; scopes: IndexScope[] }>();
   for (const { definition } of largest) {
     const { scope, shape } = definition;
-    // The name of a shape lacks the association that its columns belong to.
-    const name = scope.kind === 'list' ? `${shape.name}, ${scope.list.association}` : shape.name;
+    const name = JSON.stringify(shape.recipe);
     const used = byShape.get(name) ?? { recipe: shape.recipe, scopes: [] };
     used.scopes.push(scope);
     byShape.set(name, used);
@@ -34,10 +33,15 @@ export function shapeOf(declarations: IndexDeclarations, recipe: ShapeRecipe): I
   const { type } = recipe;
   if (recipe.kind === 'public') return publicShape(declarations, type, recipe);
   if (recipe.kind === 'sorted') {
-    const { association, carried, groups } = recipe;
+    const { association, groups } = recipe;
     const holders = { declarations, type, association };
-    const isDeclared = [...groups, ...ordersOf(recipe), ...carried].every((column) => columnOf(holders, column));
-    return isDeclared ? sortedShape(holders, groups, recipe, carried) : undefined;
+    const isDeclared = [...groups, ...ordersOf(recipe)].every((column) => columnOf(holders, column));
+    return isDeclared ? sortedShape(holders, groups, recipe) : undefined;
+  }
+  if (recipe.kind === 'table') {
+    const holders = { declarations, type, association: recipe.association };
+    const isDeclared = recipe.columns.every((column) => 'association' in column || columnOf(holders, column));
+    return isDeclared ? tableShape(holders, recipe.columns) : undefined;
   }
   const searched = searchedType(declarations, type);
   return searched && (recipe.kind === 'words' ? wordsShape(searched) : documentsShape(searched));

@@ -1,13 +1,15 @@
 /** Answers a search from the index of words. It must agree with `server/store/find-branches.ts`. */
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { askedWords, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
-import { compareValues } from '#server/graph/query/scan.ts';
+import { askedWords, comparingPositions, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
+import { compareValues } from '#server/graph/query/operators.ts';
 import { indexParts, partBeginning } from '#server/graph/query/search-words.ts';
 import { searchedTexts, searchedWords, wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, FindStage, SearchedType } from '#server/graph/query/word-search.ts';
+import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
 import { wordsShape } from './index-shapes.ts';
 import { idOf, type OrderedIndex } from './ordered-index.ts';
+import { searchedAmong } from './planner.ts';
 import { rangeOfPrefix, wordKey } from './sort-keys.ts';
 import { narrowed, rangeOfKey, type Range } from './sorted-rows.ts';
 
@@ -19,10 +21,10 @@ interface Source {
 }
 
 /** Reading so many rows, or splitting so many characters into words, is one step. */
-const perStep = { rows: 4, characters: 20 };
+const perStep = { rows: 8, characters: 20 };
 
 export function foundPositions(read: IndexRead, query: FindQuery, searched: SearchedType): readonly FindPosition[] {
-  const { after, length, where = [], ofPosts = false } = query;
+  const { after, length, ofPosts = false } = query;
   const index = read.indexOfType(wordsShape(searched));
   if (index === undefined || length === 0) return [];
   const asked = askedWords(query);
@@ -31,15 +33,29 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
       ? after.by
       : (query.by ?? rarest(read, index, query, asked));
   const sources = sourcesOf(query, asked, by);
+  const among = searchedAmong(read, query.type, query.where ?? []);
+  const where = among?.where ?? query.where ?? [];
+  const positionOf = (id: EntityId): FindPosition | null => {
+    const position = positionOfWords(wordsOf(read, query, searched, id), { ...query, asked, by });
+    return position && { ...position, id };
+  };
+  const ranges = sources.flatMap((source) => source.ranges);
+  const rowCount = (): number => ranges.reduce((sum, range) => sum + index.count(range, () => undefined), 0);
+  if (among !== null && by < asked.length && among.ids.length * read.limits.rowsPerSplit <= rowCount()) {
+    const compare = comparingPositions(query);
+    const all = among.ids.flatMap((id) => positionOf(id) ?? []).filter((each) => !after || compare(each, after) > 0);
+    return firstSorted(all, length, compare, ({ id }) => read.meets(id, where) !== false);
+  }
+  const candidates = among && new Set(among.ids);
   const first = after === null ? 0 : sources.findIndex((each) => each.stage === after.stage && each.by === after.by);
   const [only] = asked.length === 1 && !query.isNear ? asked : [];
   const onlyKey = only && wordKey(only.text);
   /** An entity may have several rows in the ranges. It is listed at the one that is its position. */
   const positionAt = (source: Source, key: string, id: EntityId): FindPosition | null => {
     if (only !== undefined && key === onlyKey) return { stage: source.stage, by, word: only.text, id };
-    const position = positionOfWords(wordsOf(read, query, searched, id), { ...query, asked, by });
+    const position = positionOf(id);
     const isHere = position?.stage === source.stage && position.by === source.by && wordKey(position.word) === key;
-    return isHere ? { ...position, id } : null;
+    return isHere ? position : null;
   };
   const found: FindPosition[] = [];
   for (const [nth, source] of sources.slice(first < 0 ? sources.length : first).entries()) {
@@ -49,8 +65,10 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
       const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
       for (const row of index.within(rest, read.note, step)) {
         if (!read.charge(1 / perStep.rows)) return found;
-        const position = positionAt(source, row.key, idOf(row));
-        if (position && read.meets(position.id, where) !== false && found.push(position) === length) return found;
+        const id = idOf(row);
+        if (candidates?.has(id) === false || read.meets(id, where) === false) continue;
+        const position = positionAt(source, row.key, id);
+        if (position && found.push(position) === length) return found;
       }
     }
   }
@@ -96,7 +114,7 @@ function sourcesOf(
 
 function wordsOf(read: IndexRead, { hasParts }: FindQuery, searched: SearchedType, id: EntityId) {
   const entity = read.entity(id);
-  const texts = entity ? searchedTexts(searched, entity) : [];
+  const texts = entity?.type === searched.type ? searchedTexts(searched, entity) : [];
   read.charge(texts.reduce((sum, text) => sum + text.length, 0) / perStep.characters);
   const words = searchedWords(searched, texts);
   const parts = hasParts === true ? indexParts(words, searched) : [];

@@ -6,10 +6,21 @@ import type { IndexRead } from './index-read.ts';
 import { documentsShape } from './index-shapes.ts';
 import type { Document, InvertedIndex } from './inverted-index.ts';
 import type { OrderedIndex } from './ordered-index.ts';
+import { searchedAmong } from './planner.ts';
 
 const postingsPerStep = 32;
 /** For the arrays that a search makes. */
 const slotsPerStep = 256;
+
+/** The documents that a search may find. */
+export interface Narrowed {
+  /** All candidates. */
+  readonly newestFirst: () => readonly Document[];
+  /** It takes no look-up, so it comes before any other work on a document. */
+  readonly isCandidate: DocumentTest;
+  /** Whether a candidate meets the conditions. */
+  readonly meets: DocumentTest;
+}
 
 /** What one search reads of an inverted index. It charges the steps. */
 export class WordRead {
@@ -38,7 +49,23 @@ export class WordRead {
     return this.#read.charge(1 / 4 + postings / postingsPerStep);
   }
 
-  testOf(where: Conditions = []): DocumentTest {
+  /** What the conditions of the search leave. */
+  narrowedBy(where: Conditions = []): Narrowed {
+    const { words } = this;
+    const among = searchedAmong(this.#read, this.#index.definition.shape.type, where);
+    const meets = this.#testOf(among?.where ?? where);
+    if (among === null) return { newestFirst: () => words.newestFirst(), isCandidate: () => true, meets };
+    const [documents, bySlot] = [new Array<Document>(), new Uint8Array(words.slots)];
+    for (const id of among.ids) {
+      const document = words.document(id);
+      if (document !== undefined) bySlot[document.slot] = Math.sign(documents.push(document));
+    }
+    const newestFirst = () => documents.sort((one, other) => other.id - one.id);
+    return { newestFirst, isCandidate: ({ slot }) => bySlot[slot] === 1, meets };
+  }
+
+  #testOf(where: Conditions): DocumentTest {
+    if (where.length === 0) return () => true;
     const test = new DocumentFilter(this.#read, this.words, this.#index.definition.shape.type).testOf(where);
     const steps = leafCount(where) / 64;
     return (document) => this.#read.charge(steps) && test(document);

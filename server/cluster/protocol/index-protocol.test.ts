@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CachedIndexes } from '#server/cache/indexes/cached-indexes.ts';
 import { publicShape } from '#server/cache/indexes/count-under-rules.ts';
-import { documentsShape, sortedShape, wordsShape } from '#server/cache/indexes/index-shapes.ts';
+import { documentsShape, sortedShape, tableShape, wordsShape } from '#server/cache/indexes/index-shapes.ts';
 import { defineIndex } from '#server/cache/indexes/ordered-index.ts';
 import { shapeOf, usedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -22,7 +22,8 @@ test('each kind of index arrives as the same index, and an unknown kind is left 
   const where = [{ kind: 'value', property: 'pages', operator: '=', values: ['1'] }] as const;
   const definitions = [
     defineIndex(sortedShape(holders, [], query), { kind: 'head', group: '', query }),
-    defineIndex(sortedShape(holders, [order], { order: null, isOldestFirst: true }, [order]), list),
+    defineIndex(sortedShape(holders, [order], { order: null, isOldestFirst: true }), list),
+    defineIndex(tableShape(holders, [{ property: 'pages', isOfAssociation: false }, { association: 'on' }]), list),
     defineIndex(wordsShape({ type, properties: [title] }), { kind: 'type' }),
     defineIndex(documentsShape({ type, properties: [title] }), { kind: 'type' }),
     defineIndex(publicShape(declarations, type, { where, steps: ['on'] }), list),

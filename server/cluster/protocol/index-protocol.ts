@@ -18,6 +18,13 @@ const isUsedIndexes: is.Check<UsedIndexes> = is.fields({
       isOldestFirst: is.flag,
       carried: is.listOf(isOrder),
     },
+    table: {
+      type: is.string,
+      association: is.string,
+      columns: is.listOf(
+        is.either(is.fields({ property: is.string, isOfAssociation: is.flag }), is.fields({ association: is.string })),
+      ),
+    },
     words: { type: is.string },
     documents: { type: is.string },
     public: { type: is.string, where: isWhere, steps: is.listOf(is.string) },

@@ -1,7 +1,8 @@
 /** Conditions in messages. */
 import * as is from '#consensus/collections/checks.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { indexOperators, type Condition, type Conditions } from '#server/graph/query/indexed-query.ts';
+import { indexOperators } from '#server/graph/query/operators.ts';
+import { type Condition, type Conditions } from '#server/graph/query/indexed-query.ts';
 
 const deletingType = '__Deleting';
 

@@ -4,6 +4,7 @@ import { stepsFor, type IndexDefinition, type OrderedIndex } from '#server/cache
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
+import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -258,9 +259,20 @@ export class IndexBuilds {
     this.#options.cache.indexes.expect(rows.index, id);
     for (const key of keys) rows.add(key, id);
     this.#steps += stepsFor(entity) + keys.length;
+    this.#gatherCells(rows.index, entity, edge);
     const { words } = rows.index;
     if (words !== null && entity !== null)
       this.#options.cache.indexes.resizing(rows.index, () => (this.#steps += words.put(entity).steps));
+  }
+
+  #gatherCells(index: OrderedIndex, entity: Entity | null, edge: Association | null): void {
+    const { cache } = this.#options;
+    const { table, type } = index.definition.shape;
+    if (table === undefined || entity === null || !isOneOf(type, entity.type) || index.changed.has(entity.id)) return;
+    const cells = table.cellsOf(entity, edge, cache);
+    if (cells === undefined) throw interrupted();
+    cache.indexes.setCells(index, entity.id, { cells, isListed: true });
+    this.#steps += cells.length / 2;
   }
 
   #mustPause(rows: RowsByKey): boolean {

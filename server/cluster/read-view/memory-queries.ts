@@ -1,4 +1,10 @@
-import { reasons, type IndexedGraph, type IndexRead, type Reason } from '#server/cache/indexes/index-read.ts';
+import {
+  reasons,
+  type IndexedGraph,
+  type IndexRead,
+  type Reason,
+  type SourceName,
+} from '#server/cache/indexes/index-read.ts';
 import { answerByPublicTotal, answerInMemory, type MemoryAnswer } from '#server/cache/indexes/memory-answer.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
@@ -25,6 +31,8 @@ const dependenciesMax = 2_000;
 
 /** The queries of one operation that indexes in memory answer. Once a query is left to the database, it stays there, so that the runs come to an end. */
 export class MemoryQueries {
+  /** Where the last result came from. Null: memory had none. */
+  lastSource: SourceName | null = null;
   readonly #graph: IndexedGraph;
   readonly #view: PinnedValues;
   readonly #builds: NodeIndexes['builds'];
@@ -39,13 +47,13 @@ export class MemoryQueries {
   #hasGivenUp = false;
 
   constructor(shared: NodeIndexes, view: PinnedValues, touched: LastTouched) {
-    const { builds, declarations, indexes, isWhole, wasList, isOff = false } = shared;
+    const { builds, countOfType, declarations, indexes, isWhole, limits, wasList, isOff = false } = shared;
     this.#isOff = isOff;
     const versionOf: IndexedGraph['versionOf'] = (dependencies) => {
       const version = touched.lastTouch(dependencies);
       return version > view.index ? null : version;
     };
-    this.#graph = { declarations, indexes, isWhole, wasList, view, versionOf };
+    this.#graph = { countOfType, declarations, indexes, isWhole, limits, wasList, view, versionOf };
     this.#view = view;
     this.#builds = builds;
     this.#touched = touched;
@@ -58,6 +66,7 @@ export class MemoryQueries {
 
   /** `past`: the index of the run, if that is before P. `isLoading`: the run loads what is missing at that index. */
   answer(query: StoreQuery, past: LogIndex | null, note?: OnDependencies, isLoading = false): StoreResult | undefined {
+    this.lastSource = null;
     const answer = this.#attempt(query);
     // What is missing at an earlier index may be known at P, so loading it after the run would not help.
     if (answer !== null && past !== null && answer.result === undefined && !isLoading) this.#noteOutdated();
@@ -148,6 +157,7 @@ export class MemoryQueries {
     if (past !== null && (read.trueSince > past || this.#touched.isTouched(read.ofRanges, past)))
       return this.#noteOutdated();
     if (note !== undefined) this.#noteRead(query, read, note);
+    this.lastSource = read.source;
     return result;
   }
 

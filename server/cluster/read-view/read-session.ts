@@ -3,6 +3,7 @@ import { checkHistory, type HistoryGap } from '#server/graph/cluster-identity.ts
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
+import type { SourceName } from '#server/cache/indexes/index-read.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
@@ -278,12 +279,13 @@ export class NodeReadSession implements ReadSession {
     return this.#inMemory.answerIfIndexed(query, missRows, this.#pastIndex, note);
   }
 
-  cachedCount(from: EntityId, type: AssociationType): number | undefined {
-    return this.#options.indexes.isOff === true ? undefined : this.#pinned.count(from, type);
-  }
-
   holdsAll(type: EntityType): boolean {
     return this.#options.indexes.isWhole(type);
+  }
+
+  /** Where the result of the last query came from. Null: from the database. */
+  lastSource(): SourceName | null {
+    return this.#inMemory.lastSource;
   }
 
   reasonFor(query: StoreQuery): string | null {

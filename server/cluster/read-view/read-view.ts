@@ -249,6 +249,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
       indexes: cache.indexes,
       builds: this.#builds,
       isWhole: (type) => cache.coverage.coversType(type),
+      countOfType: (type) => cache.countOfType(type),
       wasList: this.wasList,
       isOff: config.limits.memoryIndexes === 0,
     };

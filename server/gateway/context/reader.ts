@@ -320,11 +320,6 @@ export class Reader {
     return found === undefined ? this.#load(session, find, { query }) : found;
   }
 
-  /** See `ReadSession`. It is no dependency. */
-  cachedCount(from: EntityId, type: AssociationType): number | undefined {
-    return this.#session?.cachedCount(from, type);
-  }
-
   /** See `ReadSession`. */
   holdsAll(type: EntityType): boolean {
     return this.#session?.holdsAll(type) === true;

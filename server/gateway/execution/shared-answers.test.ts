@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { PublicEntities } from '../rules/public-entities.ts';
 import { ReadAuthorizer } from '../rules/read-authorizer.ts';
+import { VisibleGraph } from '../rules/visible-graph.ts';
 import { ask, forum, logins, queries as withParts, randomHistory } from '../testing/changing-rights.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import type { TestGateway } from '../testing/test-gateway.ts';
@@ -56,7 +57,7 @@ test('everybody gets their own answer, however rights change', async () => {
 
 test.each([
   ['a private entity counts as public', () => vi.spyOn(PublicEntities.prototype, 'has').mockReturnValue(true)],
-  ['denials are skipped', () => vi.spyOn(ReadAuthorizer.prototype, 'seesPublic').mockReturnValue(true)],
+  ['denials are skipped', () => vi.spyOn(VisibleGraph.prototype, 'isPublicVisible').mockReturnValue(true)],
 ])('the comparison notices if %s', async (_, plant) => {
   plant();
   expect(await differing([best])).toEqual(new Set([best]));
@@ -70,7 +71,7 @@ test('a public page is shared without reading its entities, until one is blocked
   const allows = vi.spyOn(ReadAuthorizer.prototype, 'allows');
   onTestFinished(() => allows.mockRestore());
   for (const subject of ['ada', 'cyd', null]) expect(await ask(shared, subject, query)).toEqual({ isShared: true });
-  expect(allows).not.toHaveBeenCalled();
+  expect(allows.mock.calls.filter(([, at]) => at !== 'everywhere')).toEqual([]);
   expect(await ask(shared, undefined, query)).toEqual({ notes: { nodes: [{ stars: 0 }] } });
 
   await change({ addAssociation: { from: people[2], type: 'bars', to: people[0] } });

@@ -8,7 +8,8 @@ import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { formsOf } from '#server/graph/query/property-indexes.ts';
-import { compareValues, indexedValue } from '#server/graph/query/scan.ts';
+import { compareValues } from '#server/graph/query/operators.ts';
+import { indexedValue } from '#server/graph/query/scan.ts';
 import { ordersIn, type Filterable } from '#server/graph/query/where.ts';
 import { edgeOrders, type ThroughField } from '#server/graph/through-fields.ts';
 import { operatorName } from '#schema/logical-operators.ts';

@@ -14,6 +14,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
+import { compareValues, isScattered } from '#server/graph/query/operators.ts';
 import { edgeTime, formsOf, indexValue, listOrder, numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
@@ -24,7 +25,6 @@ import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } 
 import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
 import { indexedListOf, type SchemaOfList } from './filterable.ts';
 import { withFormerCursors } from './former-cursors.ts';
-import { compareSorted, ListLookups, type Match } from './list-lookups.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { PagingArguments, TwoWayList } from './paging.ts';
@@ -32,12 +32,6 @@ import type { PagingArguments, TwoWayList } from './paging.ts';
 interface Answer {
   readonly result: StoreResult;
   readonly plan: ListPlan;
-}
-
-/** The list of one entity. */
-interface Within {
-  readonly list: IndexedList;
-  readonly lookups: ListLookups;
 }
 
 /** All entities of a type. */
@@ -61,10 +55,9 @@ export function filteredAssociations(
 ): (from: EntityId) => Connection {
   const plan = planList(context, { type: association.toType, association }, args, schema);
   if (plan.isPlain) return (from) => associationConnection(context, { from, type: association.type }, args);
-  const lookups = new ListLookups(context, plan, association.inverse);
   return (from) => {
     const list = indexedListOf(context, from, association);
-    const filtered = new FilteredList(context, plan, { list, lookups });
+    const filtered = new FilteredList(context, plan, list);
     const connect = (paging: PagingArguments): Connection => twoWayConnection(filtered, paging);
     return plan.orders.length > 0 ? connect(args) : withFormerCursors(context, list, args, connect);
   };
@@ -74,9 +67,9 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   readonly #context: OperationContext;
   readonly #plan: ListPlan;
   /** Null: it lists a whole type. */
-  readonly #within: Within | null;
+  readonly #within: IndexedList | null;
 
-  constructor(context: OperationContext, plan: ListPlan, within: Within | null) {
+  constructor(context: OperationContext, plan: ListPlan, within: IndexedList | null) {
     this.#context = context;
     this.#plan = plan;
     this.#within = within;
@@ -102,23 +95,19 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     if (orders.length === 0) return comparePositions(edge, inListOrder(position));
     const own = decodeIndexCursor(this.cursor(edge));
     if (own.order !== position.order) throw ofAnotherOrder('the end of the page');
-    const sorted = ({ id, value }: IndexCursor) => ({ id, values: [value ?? []].flat() });
-    return compareSorted(orders, sorted(own), sorted(position));
+    return compareSorted(orders, own, position);
   }
 
   forwards(length: number, after: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return andThen(this.#lookedUp(length, after, false), (page) => page ?? this.#queried(length, after, false));
+    return this.#page(length, after, false);
   }
 
   backwards(length: number, before: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return andThen(this.#lookedUp(length, before, true), (page) => page ?? this.#queried(length, before, true));
+    return this.#page(length, before, true);
   }
 
-  readonly count = (): MaybePromise<number | null> =>
-    andThen(this.#within?.lookups.count(this.#within.list), (count) => count ?? this.#queriedCount());
-
-  #queriedCount(): MaybePromise<number | null> {
-    const within = this.#within?.list ?? null;
+  readonly count = (): MaybePromise<number | null> => {
+    const within = this.#within;
     const countOf = (plan: ListPlan): StoreQuery => {
       const { type } = plan;
       const where = plan.isGuarded ? readable(plan) : plan.where;
@@ -127,28 +116,10 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
         : { kind: 'count-indexed', type, within, where };
     };
     return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
-  }
+  };
 
-  /** Null: the page needs a query. */
-  #lookedUp(first: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge> | null> {
-    const isSorted = this.#plan.orders.length > 0;
-    // The cursor of a sorted list may belong to a former order.
-    if (this.#within === null || (isSorted && start !== null)) return null;
-    const { list, lookups } = this.#within;
-    const after = start && inListOrder(start);
-    const ofOthers = isSorted ? null : lookups.pageOfOthers(list, { first, after }, isBackwards);
-    if (ofOthers !== null) return ofOthers;
-    return andThen(lookups.matches(list), (matches) => {
-      if (matches === null) return null;
-      const isAfter = ({ edge }: Match) => after === null || (isBackwards ? -1 : 1) * comparePositions(edge, after) > 0;
-      const rest = (isBackwards ? matches.toReversed() : matches).filter(isAfter);
-      const edges = rest.slice(0, first).map(({ edge, entity }) => listedEdge(this.#plan, entity, edge));
-      return { edges, hasNextPage: rest.length > first, hasPreviousPage: after !== null };
-    });
-  }
-
-  #queried(length: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge>> {
-    const within = this.#within?.list ?? null;
+  #page(length: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge>> {
+    const within = this.#within;
     const after = start && { value: start.value, id: start.id };
     const queryOf = ({ type, where, orders }: ListPlan): IndexedQuery => {
       const order = orders.length > 1 ? orders : (orders[0] ?? (within && listOrder));
@@ -185,17 +156,29 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     return ask(isByValue ? byValue() : sorted);
   }
 
-  /** Without the entities that have left the list in the meantime. */
+  /** Without the entities that have left the list in the meantime. The query has applied the rules of the edges. */
   #edgesOf(entities: readonly (Entity | null)[], plan: ListPlan): MaybePromise<readonly Edge[]> {
-    const list = this.#within?.list;
+    const list = this.#within;
     const edgeOf = (entity: Entity): MaybePromise<Edge | null> =>
       andThen<Edge | null, Edge | null>(
-        list ? this.#context.reader.association(list.from, list.association, entity.id) : edgeTo(entity),
+        list ? this.#context.unfiltered.association(list.from, list.association, entity.id) : edgeTo(entity),
         (edge) => edge && listedEdge(plan, entity, edge),
       );
     const edges = allOf(entities.map((entity) => entity && edgeOf(entity)));
     return andThen(edges, (all) => all.filter((edge) => edge !== null));
   }
+}
+
+/** Entities with the same values are sorted by id, in the direction of the last order. */
+function compareSorted(orders: readonly IndexOrder[], left: IndexCursor, right: IndexCursor): number {
+  const [ofLeft, ofRight] = [[left.value ?? []].flat(), [right.value ?? []].flat()];
+  let sign = 1;
+  for (const [nth, { isDescending }] of orders.entries()) {
+    sign = isDescending ? -1 : 1;
+    const order = compareValues(ofLeft[nth] ?? '', ofRight[nth] ?? '');
+    if (order !== 0) return sign * order;
+  }
+  return sign * (left.id - right.id);
 }
 
 function inListOrder({ value, id }: IndexCursor): ListPosition {
@@ -273,7 +256,7 @@ export function tooMany(checked: number, where: Conditions): GraphError {
 function reasonsOf(condition: Conditions[number]): readonly string[] {
   switch (condition.kind) {
     case 'value':
-      return condition.operator === 'contains'
+      return isScattered(condition)
         ? ['no index finds what a string contains, but @search finds its words and their parts']
         : [];
     case 'ids':

@@ -6,6 +6,7 @@ import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { shortenedRule, variantsOf } from '#server/graph/rules/compiled-rules.ts';
 import type { CompiledRule, LastStep, LeadingToClient } from '#server/graph/rules/compiled-rules.ts';
 import type { Situation } from '#server/graph/rules/clause-conditions.ts';
+import { holdsUnread, type Place } from '#server/graph/rules/restricted-list.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { ScannedReader, type RuleReader } from './scanned-reader.ts';
@@ -49,10 +50,14 @@ export class ClientRules {
     if (situation.subject !== null) this.#parameters.set(clientParameter, [situation.subject]);
   }
 
-  allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
+  allows(rule: Rule, at: Place): MaybePromise<boolean> {
     const compiled = this.compiled(rule);
-    if (!isPromise(compiled)) return this.#scanned.holdsFor(id, compiled.where);
-    return andThen(compiled, ({ where }) => this.#scanned.holdsFor(id, where));
+    if (!isPromise(compiled)) return this.#holds(compiled, at);
+    return andThen(compiled, (ready) => this.#holds(ready, at));
+  }
+
+  #holds({ where }: CompiledRule, at: Place): MaybePromise<boolean> {
+    return typeof at === 'number' ? this.#scanned.holdsFor(at, where) : holdsUnread(where, at);
   }
 
   namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {

@@ -1,13 +1,15 @@
 /** What the rules have decided within a cached part. A decision outlives its operation, so it must not refer to anything of it. */
-import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { StoreResult } from '#server/graph/cache-key.ts';
+import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import type { Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import type { FindQuery } from '#server/graph/query/word-search.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
+import type { Place } from '#server/graph/rules/restricted-list.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { VisibleEntity } from './read-authorizer.ts';
 import { unreadableOf } from './visible-entities.ts';
-import type { PagePlan, VisibleGraph } from './visible-graph.ts';
+import type { VisibleGraph } from './visible-graph.ts';
+import type { QueryWithConditions } from './visible-queries.ts';
 
 export interface Decision {
   readonly bytes: number;
@@ -32,22 +34,17 @@ const idBytes = 12;
 
 const itself = (value: Outcome): Outcome => value;
 const shownOf = (entity: VisibleEntity | null): Outcome => entity !== null && unreadableOf(entity);
-const endsOf = ({ edges, complete }: ListPrefix): Outcome =>
-  edges.length === 0 ? complete : [Number(complete), ...edges.map(({ to }) => to)];
+const endsOf = (edges: readonly Association[] | null): Outcome => edges !== null && edges.map(({ to }) => to);
 const bytesOf = (value: object): number => 4 * JSON.stringify(value).length;
 
 export const questions = {
   entity: (id: EntityId): Question<VisibleEntity | null> => ({ ask: (graph) => graph.entity(id), outcomeOf: shownOf }),
-  allows: (rule: Rule, id: EntityId): Question<boolean> => ({
-    ask: (graph) => graph.allows(rule, id),
+  countUnderRules: (from: EntityId, type: AssociationType): Question<number> => ({
+    ask: (graph) => graph.countUnderRules(from, type),
     outcomeOf: itself,
   }),
-  count: (from: EntityId, type: AssociationType): Question<number> => ({
-    ask: (graph) => graph.count(from, type),
-    outcomeOf: itself,
-  }),
-  list: (from: EntityId, type: AssociationType, length: number): Question<ListPrefix> => ({
-    ask: (graph) => graph.list(from, type, length),
+  namedEdges: (from: EntityId, type: AssociationType): Question<readonly Association[] | null> => ({
+    ask: (graph) => graph.namedEdges(from, type),
     outcomeOf: endsOf,
   }),
   asSeen: (where: Conditions): Question<Conditions> => ({
@@ -55,21 +52,12 @@ export const questions = {
     outcomeOf: JSON.stringify,
     bytes: bytesOf(where),
   }),
-  planOf: (query: IndexedQuery | FindQuery): Question<PagePlan> => ({
-    ask: (graph) => graph.planOf(query),
-    outcomeOf: itself,
-    bytes: bytesOf(query),
-  }),
-  withRules: (query: IndexedQuery | FindQuery): Question<StoreResult> => ({
+  withRules: (query: QueryWithConditions): Question<StoreResult> => ({
     ask: (graph) => graph.withRules(query),
     outcomeOf: JSON.stringify,
     bytes: bytesOf(query),
   }),
-  query: (query: StoreQuery): Question<StoreResult> => ({
-    ask: (graph) => graph.query(query),
-    outcomeOf: JSON.stringify,
-    bytes: bytesOf(query),
-  }),
+  allows: (rule: Rule, at: Place): Question<boolean> => ({ ask: (graph) => graph.allows(rule, at), outcomeOf: itself }),
 };
 
 export class ValueDecision<Value> implements Decision {
@@ -94,9 +82,10 @@ export class ValueDecision<Value> implements Decision {
   }
 }
 
-/** How an entity is checked: by itself, as a public one, or with its association from the owner of a list. */
+/** How an entity is checked: by itself, as a public one, by a part of its rule, or with its association from the owner of a list. */
 export type VisibilityCheck =
   | { readonly kind: 'entity' | 'public'; readonly type: EntityType; readonly from: null }
+  | { readonly kind: 'rule'; readonly type: Rule; readonly from: null }
   | { readonly kind: 'listed'; readonly type: AssociationType; readonly from: EntityId };
 
 export function isVisibleBy(check: VisibilityCheck, id: EntityId, graph: VisibleGraph): MaybePromise<boolean> {
@@ -105,6 +94,8 @@ export function isVisibleBy(check: VisibilityCheck, id: EntityId, graph: Visible
       return graph.isVisible(id, check.type);
     case 'public':
       return graph.isPublicVisible(id, check.type);
+    case 'rule':
+      return graph.allows(check.type, id);
     case 'listed':
       return graph.sees({ from: check.from, type: check.type, to: id });
   }

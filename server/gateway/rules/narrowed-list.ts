@@ -44,7 +44,10 @@ export function narrowedInList(
       if (each.kind === 'not') return andThen(narrowed(each.where), not);
       return each.kind === 'associated' ? ofAssociation(each) : [each];
     });
-    return andThen(allOf(parts), (known) => (known.some(isNever) ? never : known.flat()));
+    return andThen(allOf(parts), (known) => {
+      if (known.some(isNever)) return never;
+      return known.every((each, nth) => each.length === 1 && each[0] === all[nth]) ? all : known.flat();
+    });
   };
   return narrowed(where);
 }

@@ -13,7 +13,7 @@ import { ScannedReader } from './scanned-reader.ts';
 
 /**
  * An entity is _public_ if its rule grants it to everybody, whatever the rule denies. That depends on no client. So a shared answer depends on it
- * like on its data, and only clients whom a denial concerns must check such an entity (`ReadAuthorizer.seesPublic`).
+ * like on its data, and only clients whom a denial concerns must check such an entity (`VisibleGraph.isPublicVisible`).
  */
 export class PublicEntities {
   readonly #scanned: ScannedReader;

@@ -5,15 +5,15 @@
  * The rules read their values outside of the part, which therefore depends on nothing about its first client. A decision that is not recorded here
  * keeps the part from being cached, since it goes through a `RunMemo`.
  */
-import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { StoreResult } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import type { Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import type { FindQuery } from '#server/graph/query/word-search.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
+import type { Place } from '#server/graph/rules/restricted-list.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Reader, ReadPart } from '../context/reader.ts';
 import { isVisibleBy, questions, ValueDecision, VisibilityDecision } from './decisions.ts';
@@ -21,7 +21,8 @@ import type { Decision, Question, VisibilityCheck } from './decisions.ts';
 import { PublicEntities } from './public-entities.ts';
 import type { AuthorizerOptions, VisibleEntity } from './read-authorizer.ts';
 import { RecordingAuthorizer, type OnVerdicts } from './verdicts.ts';
-import { emptyForAll, VisibleGraph, type PagePlan } from './visible-graph.ts';
+import { VisibleGraph } from './visible-graph.ts';
+import type { QueryWithConditions } from './visible-queries.ts';
 
 interface RecordedPart {
   readonly decisions: Decision[];
@@ -132,43 +133,37 @@ export class RecordingGraph extends VisibleGraph {
     return isVisible;
   }
 
-  override allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
-    return this.#reader.isInPart && !isOpen(rule) ? this.#recorded(questions.allows(rule, id)) : super.allows(rule, id);
+  override allows(rule: Rule, at: Place): MaybePromise<boolean> {
+    if (!this.#reader.isInPart || isOpen(rule)) return super.allows(rule, at);
+    if (typeof at !== 'number') return this.#recorded(questions.allows(rule, at));
+    return this.#checked({ kind: 'rule', type: rule, from: null }, at);
+  }
+
+  /** The decisions that have led to the entities are recorded, so these need none of their own. */
+  override noteReadable(ids: readonly EntityId[], type: EntityType): void {
+    if (!this.#reader.isInPart || this.#rights.isOpen(type)) return super.noteReadable(ids, type);
+    for (const id of ids) this.noteVisible(id, type);
+    this.#reader.outsidePart(() => super.noteReadable(ids, type));
   }
 
   override asSeen(where: Conditions): MaybePromise<Conditions> {
     return this.#reader.isInPart ? this.#recorded(questions.asSeen(where)) : super.asSeen(where);
   }
 
-  override count(from: EntityId, type: AssociationType): MaybePromise<number> {
-    return this.#records(type) ? this.#recorded(questions.count(from, type)) : super.count(from, type);
-  }
-
-  override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
-    if (!this.#records(type)) return super.list(from, type, length);
-    this.#reader.noteRead([dependencyOnKey({ kind: 'list', from, type, length })]);
-    const prefix = this.#outsidePart(() => super.list(from, type, length));
-    if (!isPromise(prefix) && prefix !== emptyForAll) this.#record(questions.list(from, type, length), prefix);
-    return prefix;
-  }
-
-  /** A page of a type is read within the part, so that the next client repeats only the decisions about its entities. */
-  override query(query: StoreQuery): MaybePromise<StoreResult> {
-    const isOneDecision = this.#reader.isInPart && !isPageOfType(query);
-    return isOneDecision ? this.#recorded(questions.query(query)) : super.query(query);
-  }
-
-  override planOf(query: IndexedQuery | FindQuery): MaybePromise<PagePlan> {
-    return this.#reader.isInPart ? this.#recorded(questions.planOf(query)) : super.planOf(query);
-  }
-
-  override withRules(query: IndexedQuery | FindQuery): MaybePromise<StoreResult> {
+  override withRules(query: QueryWithConditions): MaybePromise<StoreResult> {
     return this.#reader.isInPart ? this.#recorded(questions.withRules(query)) : super.withRules(query);
   }
 
-  /** Of a list whose entries have no rules, only the owner is decided on. */
-  #records(type: AssociationType): boolean {
-    return this.#reader.isInPart && !this.#rights.listOf(type).hasOpenEntries;
+  override countUnderRules(from: EntityId, type: AssociationType): MaybePromise<number> {
+    if (!this.#reader.isInPart) return super.countUnderRules(from, type);
+    return this.#recorded(questions.countUnderRules(from, type));
+  }
+
+  /** The part depends on the list, since the decision has only the ends of the edges. */
+  override namedEdges(from: EntityId, type: AssociationType): MaybePromise<readonly Association[] | null> {
+    if (!this.#reader.isInPart) return super.namedEdges(from, type);
+    this.#reader.noteRead([dependencyOnKey({ kind: 'list', from, type, length: 0 })]);
+    return this.#recorded(questions.namedEdges(from, type));
   }
 
   #recorded<Value>(question: Question<Value>): MaybePromise<Value> {
@@ -207,8 +202,4 @@ export class RecordingGraph extends VisibleGraph {
       throw error;
     }
   }
-}
-
-function isPageOfType(query: StoreQuery): boolean {
-  return query.kind === 'indexed' ? query.within === null : query.kind === 'entities-of-type' || query.kind === 'find';
 }

@@ -1,5 +1,7 @@
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
+import type { ReadRights } from '#server/graph/rules/read-rights.ts';
+import type { ListHistory } from '#server/graph/rules/restricted-list.ts';
 
 /** What earlier schemas have left in the graph. It decides whether an association can be read from its other end. */
 export type SchemaHistory = Pick<NodeService, 'isPaired' | 'wasList' | 'storedSchema'>;
@@ -11,4 +13,17 @@ export function isIntact(
 ): boolean {
   const hadOtherTypes = (history.storedSchema()?.associations.get(type)?.toType ?? toType) !== toType;
   return inverse !== null && history.isPaired(type) && !hadOtherTypes;
+}
+
+export function listHistoryOf(history: SchemaHistory, rights: ReadRights): ListHistory {
+  return {
+    leadsBack: (type) => {
+      const { inverse } = rights.listOf(type);
+      return inverse !== null && history.isPaired(type) && !history.wasList(inverse);
+    },
+    hasDeclaredOwners: (type) => {
+      const { fromType } = rights.listOf(type);
+      return (history.storedSchema()?.associations.get(type)?.fromType ?? fromType) === fromType;
+    },
+  };
 }

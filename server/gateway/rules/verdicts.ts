@@ -8,14 +8,15 @@ import { hash, randomUUID } from 'node:crypto';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { dependencyOnKey, type Dependency } from '#server/graph/dependencies.ts';
-import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
+import { denialsOf, isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
+import type { Place } from '#server/graph/rules/restricted-list.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { PublicEntities } from './public-entities.ts';
-import { ReadAuthorizer, type Authorizer, type AuthorizerOptions, type Share } from './read-authorizer.ts';
+import { ReadAuthorizer, type Authorizer, type AuthorizerOptions } from './read-authorizer.ts';
 import type { RuleReader } from './scanned-reader.ts';
 
 /** All verdicts of one run. They hold for its client until an entry touches one of their dependencies. */
@@ -68,39 +69,20 @@ export class RecordingAuthorizer implements Authorizer {
     });
   }
 
-  allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
-    const decide = () => this.#recorded(`${id} ${nameOf(rule)}`, () => this.#authorizer.allows(rule, id));
-    return isOpen(rule) || andThen(this.#allowsAsPublic(rule, id), (isAllowed) => isAllowed || decide());
+  allows(rule: Rule, at: Place): MaybePromise<boolean> {
+    if (isOpen(rule)) return true;
+    const decide = () => this.#recorded(`${at} ${nameOf(rule)}`, () => this.#authorizer.allows(rule, at));
+    return typeof at === 'number' ? andThen(this.#allowsAsPublic(rule, at), (yes) => yes || decide()) : decide();
   }
 
   /** All public entities have one verdict. So the verdicts stay the same when such an entity enters the page. */
   #allowsAsPublic(rule: Rule, id: EntityId): MaybePromise<boolean> {
     if (!this.#ofRun.isUsable || !this.#public.mayHaveSome(rule)) return false;
-    return andThen(this.#public.has(rule, id), (isPublic) => isPublic && this.seesPublic(rule));
+    return andThen(this.#public.has(rule, id), (isPublic) => isPublic && this.allows(denialsOf(rule), 'everywhere'));
   }
 
   namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
     return rule.grants && this.#recorded(`namedBy ${nameOf(rule)}`, () => this.#authorizer.namedBy(rule));
-  }
-
-  seesAll(types: string): MaybePromise<boolean> {
-    return this.#recorded(`seesAll ${types}`, () => this.#authorizer.seesAll(types));
-  }
-
-  seesPublic(rule: Rule): MaybePromise<boolean> {
-    return this.#recorded(`seesPublic ${nameOf(rule)}`, () => this.#authorizer.seesPublic(rule));
-  }
-
-  maySeeSome(types: string): MaybePromise<boolean> {
-    return this.#recorded(`maySeeSome ${types}`, () => this.#authorizer.maySeeSome(types));
-  }
-
-  shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
-    return this.#recorded(`shareOf ${from} ${type}`, () => this.#authorizer.shareOf(from, type));
-  }
-
-  ofListed(from: EntityId, type: AssociationType): MaybePromise<Rule> {
-    return this.#recorded(`ofListed ${from} ${type}`, () => this.#authorizer.ofListed(from, type));
   }
 
   asSeen(where: Conditions): MaybePromise<Conditions> {

@@ -1,8 +1,8 @@
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
-import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
-import type { GuardedProperty, ListRules, ReadRights } from '#server/graph/rules/read-rights.ts';
+import { isOpen } from '#server/graph/rules/access-rules.ts';
+import type { GuardedProperty, ReadRights } from '#server/graph/rules/read-rights.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { policyOf } from '../context/run-policy.ts';
@@ -22,8 +22,6 @@ export class VisibleEntities {
   readonly #decisions: RunMemo<EntityId, boolean>;
   /** The client may read these entities if they have this type. An older association may lead to another one. */
   readonly #allowed: RunMemo<EntityId, EntityType>;
-  /** The rules of a list that has the entity, and whose share is `unless-denied`. */
-  readonly #granted: RunMemo<EntityId, ListRules>;
   readonly #readable: RunMemo<EntityId, VisibleEntity>;
 
   constructor(reader: MemoReader, rights: ReadRights, authorizer: Authorizer) {
@@ -32,7 +30,6 @@ export class VisibleEntities {
     this.#authorizer = authorizer;
     this.#decisions = new RunMemo(reader);
     this.#allowed = new RunMemo(reader);
-    this.#granted = new RunMemo(reader);
     this.#readable = new RunMemo(reader);
   }
 
@@ -51,27 +48,12 @@ export class VisibleEntities {
 
   #mayRead({ id, type }: Entity): MaybePromise<boolean> {
     const rule = this.#rights.ruleOf(type);
-    return isOpen(rule) || (this.known(id, type) ?? this.#decisions.set(id, this.#decide(id, type, rule)));
+    return isOpen(rule) || (this.known(id, type) ?? this.#decisions.set(id, this.#authorizer.allows(rule, id)));
   }
 
-  #decide(id: EntityId, type: EntityType, rule: Rule): MaybePromise<boolean> {
-    const granted = this.#granted.known(id);
-    if (granted === undefined) return this.#authorizer.allows(rule, id);
-    return andThen(granted, ({ toType, pastOwner }) => this.#authorizer.allows(toType === type ? pastOwner : rule, id));
-  }
-
-  /** Records that an entity is in a list whose share is `unless-denied`. */
-  allowUnlessDenied(id: EntityId, list: ListRules): void {
-    this.#remember(this.#granted, id, list);
-  }
-
-  /** Records that the client may read an entity, because it may read all of a list. */
+  /** Records that the client may read an entity, because its list has shown that. */
   allow(id: EntityId, type: EntityType): void {
-    this.#remember(this.#allowed, id, type);
-  }
-
-  #remember<Value>(shortcuts: RunMemo<EntityId, Value>, id: EntityId, value: Value): void {
-    if (policyOf(this.#reader.run).skipsChecks) void shortcuts.set(id, value);
+    if (policyOf(this.#reader.run).skipsChecks) void this.#allowed.set(id, type);
     // The present part must not be shared: it depends on a decision about this client that it does not record.
     else this.#reader.dropPart();
   }

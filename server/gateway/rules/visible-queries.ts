@@ -1,4 +1,4 @@
-/** Asks the database for what a client may read: the rules become further conditions of the query. */
+/** Asks memory or the database for what a client may read: the rules that are left become further conditions of the query. */
 import { bound } from '#server/graph/bound.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -10,21 +10,22 @@ import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { followsAssociation, isNever, never, not, withoutIds } from '#server/graph/rules/logic.ts';
+import { isNever, namedIds, never, not, withoutIds } from '#server/graph/rules/logic.ts';
+import type { Restriction } from '#server/graph/rules/restricted-list.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
-import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { allOf, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { narrowedInList } from './narrowed-list.ts';
 import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
 import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
 
-type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery | RankQuery;
+export type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery | RankQuery;
 
-/** How the rules restrict one query. */
-interface Restriction {
+/** The conditions of a query for one client. */
+interface ForClient {
   readonly conditions: RuleConditions;
-  /** The conditions of the client, as they hold in the graph that it sees. */
+  /** Its own, as they hold in the graph that it sees. */
   readonly where: Conditions;
-  /** The rule of the entities, if they have one type. */
+  /** What is left of the rule of the entities, if they have one type. */
   readonly rule: Rule;
   /** All other rules that concern the query. */
   readonly others: Conditions;
@@ -49,38 +50,57 @@ export class VisibleQueries {
     this.#authorizer = authorizer;
   }
 
-  /** `ofEdges`: for a list, the rule that its associations leave to the listed entities. */
-  *answer(query: QueryWithConditions, ofEdges = noRule): Waiting<StoreResult> {
-    const restriction = yield* this.#restriction(query, ofEdges);
-    if (query.kind === 'count-indexed') return yield* this.#count(query, restriction);
-    const { conditions, where, rule, others } = restriction;
+  /** Leaves out the rules of the entries. It asks nothing about the client. */
+  *plain(query: QueryWithConditions, left: Restriction): Waiting<StoreResult> {
+    const asked = yield* this.withoutRules(query, left);
+    return asked === null ? nothingFor(query) : yield* this.#read(asked, left.hidesOthers);
+  }
+
+  /** The query that `plain` asks. Null: nothing can meet its conditions. */
+  *withoutRules<Query extends QueryWithConditions>(query: Query, { where }: Restriction): Waiting<Query | null> {
+    const narrowed = yield* waitFor(this.#narrowed(query, where));
+    if (isNever(narrowed)) return null;
+    return narrowed === query.where || narrowed.length + (query.where?.length ?? 0) === 0
+      ? query
+      : { ...query, where: narrowed };
+  }
+
+  *withRules(query: QueryWithConditions, left: Restriction): Waiting<StoreResult> {
+    const forClient = yield* this.#forClient(query, left);
+    if (query.kind === 'count-indexed') return yield* this.#count(query, forClient);
+    const { conditions, where, rule, others } = forClient;
     const asked = query.kind === 'groups' ? this.#withAllGroups(query) : query;
-    return yield* this.#ask(asked, where, [...others, ...conditions.ofRule(rule)]);
+    return yield* this.#ask(asked, where, [...others, ...conditions.ofRule(rule)], left.hidesOthers);
   }
 
-  /** Whether the conditions and orders of a query are about nothing that rules may hide. */
-  isPlain(query: QueryWithConditions): MaybePromise<boolean> {
-    const { where = [] } = query;
-    if (this.#rights.guardsOf(query).length > 0) return false;
-    return !followsAssociation(where) || andThen(this.#authorizer.asSeen(where), (seen) => isSame(seen, where));
+  /** Undefined: no index in memory has the count now. `length`: of the list, with its hidden entries. */
+  *countIfIndexed(query: IndexedCountQuery, left: Restriction, length: number): Waiting<number | undefined> {
+    const { conditions, rule, others } = yield* this.#forClient(query, left);
+    const where = yield* waitFor(this.#narrowed(query, [...others, ...conditions.ofRule(rule)]));
+    // A query starts at the named entries, and needs no index.
+    const result =
+      namedIds(where) === null
+        ? this.#reader.queryIfIndexed({ ...query, where, ruleConditions: where.length }, length)
+        : yield* this.#ask(query, [], where);
+    return result?.kind === 'number' ? result.value : undefined;
   }
 
-  *#restriction(query: QueryWithConditions, ofEdges: Rule): Waiting<Restriction> {
-    const { type, where = [] } = query;
-    const hasOneType = this.#declarations.entities.has(type);
+  *#forClient({ type }: QueryWithConditions, left: Restriction): Waiting<ForClient> {
+    const { where, unseen, ofEdges, ofEntries, guards } = left;
+    const stated = ofEntries ?? (this.#declarations.entities.has(type) ? this.#rights.ruleOf(type) : null);
     const conditions = yield* waitFor(this.#authorizer.conditions());
-    const rule = hasOneType ? yield* waitFor(this.#authorizer.inForce(this.#rights.ruleOf(type))) : noRule;
+    const rule = stated === null ? noRule : yield* waitFor(this.#authorizer.inForce(stated));
     // A result would tell about the values by which its entities were found, so the client must be able to read these.
-    const ofOthers = [ofEdges, ...this.#rights.guardsOf(query)].flatMap((each) => conditions.ofRule(each));
-    const others = hasOneType ? ofOthers : [...ofOthers, ...conditions.ofTypes(type)];
-    return { conditions, where: conditions.asSeen(where), rule, others };
+    const ofOthers = [ofEdges, ...guards].flatMap((each) => conditions.ofRule(each));
+    const others = stated === null ? [...ofOthers, ...conditions.ofTypes(type)] : ofOthers;
+    return { conditions, where: [...where, ...conditions.asSeen(unseen)], rule, others };
   }
 
   /**
    * Most entities may be open to everybody. To check each of them for paths to the client would be slow, so they are counted without. The exceptions
    * are few, and are found from the end of the client.
    */
-  *#count(query: IndexedCountQuery, { conditions, where, rule, others }: Restriction): Waiting<StoreResult> {
+  *#count(query: IndexedCountQuery, { conditions, where, rule, others }: ForClient): Waiting<StoreResult> {
     const { grants, denials } = rule;
     if (isOpen(rule)) return yield* this.#ask(query, where, others);
     const { within } = query;
@@ -111,32 +131,35 @@ export class VisibleQueries {
     return isGuarded && query.by.length > 0 ? { ...query, length: groupsMax } : query;
   }
 
-  /** For a query that the rules do not restrict. */
-  withoutRules(query: AnyIndexedQuery): Waiting<StoreResult> {
-    return this.#ask(query, query.where, []);
-  }
-
-  *#ask(query: QueryWithConditions, ...parts: [ofClient: Conditions, ofRules: Conditions]): Waiting<StoreResult> {
-    const list = 'within' in query ? query.within : null;
-    const [ofClient = never, ofRules = never] =
-      list === null ? parts : yield* waitFor(allOf(parts.map((part) => narrowedInList(this.#options, list, part))));
-    const read = (asked: StoreQuery) => waitFor(this.#reader.query(asked));
+  /** `hidesOthers`: see `Restriction`. */
+  *#ask(query: QueryWithConditions, stated: Conditions, rules: Conditions, hidesOthers = true): Waiting<StoreResult> {
+    const narrowed = allOf([this.#narrowed(query, stated), this.#narrowed(query, rules)]);
+    const [ofClient = never, ofRules = never] = yield* waitFor(narrowed);
     const where = [...ofClient, ...ofRules];
     if (isNever(where)) return nothingFor(query);
-    if ('text' in query && isSame(where, query.where ?? [])) return yield* read(query);
-    if (query.kind === 'rank') return yield* read({ ...query, where });
-    if ('text' in query) {
-      const result = yield* read({ ...query, where, by: longestWordOf(query) });
-      // An empty page has no cursor to go on from, and would look like the end.
-      if (result.kind === 'found' && result.isPartial && result.places.length === 0) throw tooManyHidden();
-      return result;
-    }
+    if ('text' in query)
+      return yield* this.#read({ ...query, where }, hidesOthers || !isSame(where, query.where ?? []));
     // A stored count lags during a deletion. With exact ones subtracted from it, it would include hidden entities.
     if (query.kind !== 'count-indexed' || where.length > 0 || (yield* waitFor(this.#reader.isDeleting())))
-      return yield* read({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) });
+      return yield* this.#read(
+        { ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) },
+        true,
+      );
     const { type, within } = query;
-    if (within === null) return yield* read({ kind: 'count-of-type', type });
+    if (within === null) return yield* waitFor(this.#reader.query({ kind: 'count-of-type', type }));
     return { kind: 'number', value: yield* waitFor(this.#reader.count(within.from, within.association)) };
+  }
+
+  *#read(query: QueryWithConditions, hidesSome: boolean): Waiting<StoreResult> {
+    if (!hidesSome || !('text' in query) || query.kind === 'rank') return yield* waitFor(this.#reader.query(query));
+    const result = yield* waitFor(this.#reader.query({ ...query, by: longestWordOf(query) }));
+    // An empty page has no cursor to go on from, and would look like the end.
+    if (result.kind === 'found' && result.isPartial && result.places.length === 0) throw tooManyHidden();
+    return result;
+  }
+
+  #narrowed(query: QueryWithConditions, where: Conditions): MaybePromise<Conditions> {
+    return 'within' in query && query.within !== null ? narrowedInList(this.#options, query.within, where) : where;
   }
 }
 

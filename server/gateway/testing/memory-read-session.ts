@@ -86,10 +86,6 @@ export class MemoryReadSession implements ReadSession {
     return this.#look(`list ${from} ${type}`, length, () => this.#state.graph.list(from, type, length));
   }
 
-  cachedCount(): undefined {
-    return undefined;
-  }
-
   holdsAll(): boolean {
     return false;
   }

@@ -1,3 +1,4 @@
+import type { Declarations } from '../declarations.ts';
 import type { DeletionScope } from '../deletion/doomed.ts';
 import { remainingView } from '../deletion/remaining-graph.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
@@ -7,8 +8,9 @@ import { Scan, some, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { isOpen, type Clause, type Rule } from '../rules/access-rules.ts';
 import { callersOf, type MetCallers } from '../rules/callers.ts';
 import { variantsOf } from '../rules/compiled-rules.ts';
-import { isNever, never, not } from '../rules/logic.ts';
-import { inParts, rightsOf, type EdgeClause } from '../rules/read-rights.ts';
+import { isNever, never } from '../rules/logic.ts';
+import { inParts, rightsOf } from '../rules/read-rights.ts';
+import { holdsUnread, ListRestrictions, wholeList, type ListHistory, type Place } from '../rules/restricted-list.ts';
 import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
@@ -97,29 +99,21 @@ export class RuleCheck {
     return truths.get(id);
   }
 
-  /** Met by the entries of a list that the client may read. What depends only on its owner is decided, unless values are missing. */
+  /** Met by the entries of a list that the client may read. It must be allowed to read the owner. The result means nothing if values are missing. */
   ofEntries(owner: EntityId, type: AssociationType): Conditions {
-    const conditions = this.#conditions;
-    const atEntry = (clauses: readonly EdgeClause[]): Conditions =>
-      conditions.ofAny(
-        clauses.flatMap(({ from, to }) => (this.#graph.scan.holdsFor(owner, conditions.ofClause(from)) ? to : [])),
-      );
-    const { grants, denials } = conditions.edgeRuleOf(type);
-    return [...(grants === null ? [] : atEntry(grants)), ...not(atEntry(denials)), ...this.#ofListed(owner, type)];
-  }
-
-  /** The rule of the listed entities often leads through the owner, as that of messages does through their channel. */
-  #ofListed(owner: EntityId, type: AssociationType): Conditions {
     const { declarations } = this.#graph;
-    const rights = rightsOf(declarations);
-    const { inverse, toType, ofOwner, pastOwner, ofAny } = rights.listOf(type);
-    const [forth, back] = [declarations.associations.get(type), declarations.associations.get(inverse ?? '')];
-    const leadsBack = forth?.formerInverses === undefined && back !== undefined && back.wasList !== true;
-    if (leadsBack) {
-      if (ofOwner !== null && this.allows(ofOwner, owner)) return this.#conditions.ofRule(pastOwner);
-      if (!this.allows(ofAny, owner)) return never;
-    }
-    return this.#conditions.ofTypes(toType);
+    const list = wholeList(rightsOf(declarations), owner, type);
+    const asking = new ListRestrictions(declarations, historyOf(declarations)).of(list);
+    const holds = (rule: Rule, at: Place): boolean =>
+      typeof at === 'number' ? this.allows(rule, at) === true : holdsUnread(this.compiled(rule), at);
+    let step = asking.next([]);
+    while (step.done !== true) step = asking.next(step.value.at.map(holds.bind(null, step.value.rule)));
+    if (step.value === null) return never;
+    const [{ ofEdges, ofEntries }, conditions] = [step.value, this.#conditions];
+    return [
+      ...conditions.ofRule(ofEdges),
+      ...(ofEntries ? conditions.ofRule(ofEntries) : conditions.ofTypes(list.type)),
+    ];
   }
 
   /** All conditions that `allowsEdge` may decide, each with its end. */
@@ -139,4 +133,14 @@ export class RuleCheck {
     const [isGranted, isDenied] = [grants === null || some(grants, holds), some(denials, holds)];
     return isDenied === undefined ? undefined : !isDenied && isGranted;
   }
+}
+
+/** The leader's declarations say what earlier schemas have left. They do not tell whether the owners of a list had another type. */
+function historyOf({ associations }: Declarations): ListHistory {
+  const leadsBack = (type: AssociationType): boolean => {
+    const forth = associations.get(type);
+    const back = associations.get(forth?.inverse ?? '');
+    return forth?.formerInverses === undefined && back !== undefined && back.wasList !== true;
+  };
+  return { leadsBack, hasDeclaredOwners: () => false };
 }

@@ -1,7 +1,8 @@
 /** Where an entity is in the results of a search, by its words. */
 import { nearWords } from './near-words.ts';
+import { compareValues } from './operators.ts';
 import { partBeginning, queryWords, type QueryWord } from './search-words.ts';
-import type { FindPosition, FindQuery } from './word-search.ts';
+import { findStages, type FindPosition, type FindQuery } from './word-search.ts';
 
 export interface AskedWord extends QueryWord {
   /** The words that differ from it by a typing error, if the search is for those. */
@@ -76,4 +77,13 @@ function nearPosition(
 
 export function beginsWith(text: string): (word: string) => boolean {
   return (word) => word.startsWith(text);
+}
+
+/** The order of the results of a search. */
+export function comparingPositions({ ofPosts = false }: Search) {
+  return (one: FindPosition, other: FindPosition): number =>
+    findStages.indexOf(one.stage) - findStages.indexOf(other.stage) ||
+    one.by - other.by ||
+    compareValues(one.word, other.word) ||
+    (ofPosts && one.stage === 'words' ? other.id - one.id : one.id - other.id);
 }

@@ -1,7 +1,6 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
 import type { AssociationType, EntityId, EntityType, TimeMs } from '../identifiers.ts';
-
-export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
+import type { IndexOperator } from './operators.ts';
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
@@ -10,7 +9,7 @@ export interface IndexCondition {
   readonly property: string;
   /** The property is that of the association by which the entity is in its list. */
   readonly isOfAssociation?: boolean;
-  readonly operator: (typeof indexOperators)[number];
+  readonly operator: IndexOperator;
   /** One; for `=` also several, of which one must be the entity's. */
   readonly values: readonly string[];
   /** For stored data of 0.4.0, in a rule: the same condition on the former order of texts (`former-texts.ts`). */

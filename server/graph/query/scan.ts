@@ -15,6 +15,7 @@ import type {
   TimeCondition,
   UniquePair,
 } from './indexed-query.ts';
+import { operators } from './operators.ts';
 import { namedEnd, pairKey } from './pair-keys.ts';
 import { foundBackwards, hasWayBack } from './way-back.ts';
 import { declaredIndex, valueOfEntity } from './property-indexes.ts';
@@ -55,8 +56,6 @@ const beforeDatabaseMax = bound(associatedMax, { small: 2 });
 const headLength = bound(16, { small: 1 });
 /** If both a list and the way back are longer than was tried, the next try reads so many times as much. */
 const growth = 8;
-/** How many arrays of conditions one `Scan` keeps compiled. */
-const checksMax = 256;
 
 type AskedValue = Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>;
 
@@ -92,7 +91,7 @@ function comparedForm(
   { valueOf, wholeOf = valueOf }: IndexForm,
   operator?: IndexCondition['operator'],
 ): IndexForm['valueOf'] {
-  return operator === 'contains' ? wholeOf : valueOf;
+  return operator && operators[operator].needsWholeText ? wholeOf : valueOf;
 }
 
 /** An entity that conditions are about. It is only loaded if one of them needs more than its id. */
@@ -148,7 +147,6 @@ type Check = (candidate: Candidate, source: Source) => Truth;
  */
 export class Scan {
   readonly #source: Source;
-  readonly #checks = new Map<Conditions, Check>();
 
   constructor(
     declarations: IndexDeclarations,
@@ -175,11 +173,8 @@ export class Scan {
   }
 
   #compiled(where: Conditions): Check {
-    let check = this.#checks.get(where);
-    if (check !== undefined) return check;
-    if (this.#checks.size === checksMax) this.#checks.clear();
-    check = precompiledChecks.get(where) ?? checkOfAll(this.#source.decided ? withJoinedSteps(where) : where);
-    this.#checks.set(where, check);
+    let check = precompiledChecks.get(where);
+    if (check === undefined) precompiledChecks.set(where, (check = checkOfAll(withJoinedSteps(where))));
     return check;
   }
 }
@@ -245,7 +240,7 @@ function checkOfEntity(isMet: (entity: Entity) => boolean): Check {
 
 function checkOfValue(condition: IndexCondition): Check {
   const { isOfAssociation = false, operator, property } = condition;
-  const key = `${operator === 'contains'} ${isOfAssociation} ${property}`;
+  const key = `${operators[operator].needsWholeText} ${isOfAssociation} ${property}`;
   let last: { declarations: IndexDeclarations; type: string; index: IndexedProperty | undefined } | undefined;
   return (candidate, { declarations, graph }) => {
     const { id, edge, values: earlier } = candidate;
@@ -441,30 +436,5 @@ function isInTime(edge: Association | null, { since, until }: TimeCondition): bo
 }
 
 function isInRange(value: string | undefined, { operator, values }: IndexCondition): boolean {
-  if (value === undefined) return false;
-  const bound = values[0] ?? '';
-  switch (operator) {
-    case '=':
-      return values.includes(value);
-    case 'contains':
-      return value.includes(bound);
-    case '<':
-      return compareValues(value, bound) < 0;
-    case '<=':
-      return compareValues(value, bound) <= 0;
-    case '>':
-      return compareValues(value, bound) > 0;
-    case '>=':
-      return compareValues(value, bound) >= 0;
-  }
+  return value !== undefined && operators[operator].holds(value, values);
 }
-
-/** As databases compare them: by their UTF-8. */
-export function compareValues(left: string, right: string): number {
-  if (left === right) return 0;
-  // Below the surrogates, UTF-16 has the same order.
-  if (!highUnits.test(left) || !highUnits.test(right)) return left < right ? -1 : 1;
-  return Buffer.compare(Buffer.from(left), Buffer.from(right));
-}
-
-const highUnits = /[\ud800-\uffff]/;

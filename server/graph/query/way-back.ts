@@ -2,10 +2,12 @@
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { ListPrefix } from '../cache-key.ts';
 import { boundIds, type IdParameters } from './id-parameters.ts';
-import type { Condition, Conditions } from './indexed-query.ts';
+import type { Condition, Conditions, IndexedList } from './indexed-query.ts';
 
 interface Lists {
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
+  /** Spares reading a list that is too long. */
+  cachedCount?(list: IndexedList): number | undefined;
 }
 
 /** Whether inverses lead from named entities to all that meet the condition. */
@@ -26,7 +28,10 @@ export function foundBackwards(
   if (start?.kind === 'any') return united(start.of, (each) => foundBackwards(each, source, lengthMax), lengthMax);
   if (start?.kind !== 'associated' || start.inverse === null) return null;
   const { inverse } = start;
-  const leadingTo = (end: EntityId) => source.graph.list(end, inverse, lengthMax + 1)?.edges.map(({ to }) => to);
+  const leadingTo = (from: EntityId) => {
+    const count = source.graph.cachedCount?.({ from, association: inverse }) ?? lengthMax;
+    return count > lengthMax ? null : source.graph.list(from, inverse, count + 1)?.edges.map(({ to }) => to);
+  };
   const ends = foundBackwards(start.where, source, lengthMax);
   return ends && united(ends, leadingTo, lengthMax);
 }
@@ -43,7 +48,7 @@ function united<Part>(
     const ids = idsOf(part);
     if (ids === undefined) isKnown = false;
     else if (ids === null || all.length + ids.length > lengthMax) return null;
-    else all.push(...ids);
+    else for (const id of ids) all.push(id);
   }
   if (!isKnown) return undefined;
   return parts.length > 1 ? [...new Set(all)] : all;

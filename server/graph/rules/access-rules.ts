@@ -64,6 +64,9 @@ export function isOpen({ grants, denials }: Rule): boolean {
   return grants === null && denials.length === 0;
 }
 
+/** The rule without its grants. */
+export const denialsOf = oncePer(({ denials }: Rule): Rule => ({ grants: null, denials }));
+
 export function clausesOf({ grants, denials }: Rule): readonly Clause[] {
   return [...(grants ?? []), ...denials];
 }

@@ -1,7 +1,7 @@
 import type { StoreResult } from '../cache-key.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import { compareValues } from '../query/scan.ts';
+import { compareValues } from '../query/operators.ts';
 import { valueIn } from '../schema-names.ts';
 import { findStages } from '../query/word-search.ts';
 import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from '../query/word-search.ts';

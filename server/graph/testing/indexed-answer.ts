@@ -20,7 +20,8 @@ import {
   numberOf,
   type IndexDeclarations,
 } from '../query/property-indexes.ts';
-import { compareValues, indexedValue, Scan, type Scanned, type ScannedGraph } from '../query/scan.ts';
+import { compareValues } from '../query/operators.ts';
+import { indexedValue, Scan, type Scanned, type ScannedGraph } from '../query/scan.ts';
 
 const noOthers: ScannedGraph = {
   entity: () => null,

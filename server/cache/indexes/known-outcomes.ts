@@ -2,13 +2,13 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 
 const conditionsMax = 16;
 
-export const verdicts = { unknown: 0, met: 1, unmet: 2 };
+export const outcomes = { unknown: 0, met: 1, unmet: 2 };
 
 /** Which documents meet the conditions that are the same for all clients, such as that the author is public. It keeps the last used ones. */
-export class SharedVerdicts {
+export class KnownOutcomes {
   readonly #byConditions = new Map<string, { readonly version: LogIndex; readonly bySlot: Uint8Array }>();
 
-  /** The caller fills in the `verdicts`. `version`: the last entry that may have changed one of them. */
+  /** The caller fills in the `outcomes`. `version`: the last entry that may have changed one of them. */
   of(conditions: string, version: LogIndex, slots: number): Uint8Array {
     const all = this.#byConditions;
     const known = all.get(conditions);

@@ -1,0 +1,322 @@
+/**
+ * Chooses where the entities of a list come from, by the counts that the cache has. `thresholds.ts` has the sizes. Counts only choose the
+ * way, so no answer depends on them.
+ */
+import type { EntityId } from '#server/graph/identifiers.ts';
+import {
+  isAboutEdge,
+  ordersOf,
+  type Condition,
+  type Conditions,
+  type IndexCondition,
+} from '#server/graph/query/indexed-query.ts';
+import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { edgeTime } from '#server/graph/query/property-indexes.ts';
+import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
+import { ColumnRead, columnsFor } from './column-read.ts';
+import { reasons, type IndexRead, type SourceName } from './index-read.ts';
+import { columnOf, sortedShape, type ColumnName, type Holders } from './index-shapes.ts';
+import { firstMatches, type Plan } from './matching.ts';
+import { defineIndex, type IndexScope } from './ordered-index.ts';
+import { ascending, isAbout, isComparison, isEquality, SortedRanges } from './sorted-ranges.ts';
+import { columnsSource, edgesIn, edgesSource, entriesSource, rangeSource } from './sources.ts';
+import type { Source, SourceContext } from './sources.ts';
+import { restOf, Starts, type Start } from './starts.ts';
+
+/**
+ * The attempts at a list, in their order. Each has its own bound on steps. `few` and `many` start from what a condition leads back to, such as the
+ * posts of my communities. `own` reads the list or type of the query.
+ */
+export const attempts = ['few', 'own', 'many'] as const;
+export type Attempt = (typeof attempts)[number];
+
+/** A list, and what is wanted of it. With the length `Infinity` that is all entities in any order, for a count or for groups. */
+export interface WantedList extends Omit<IndexedQuery, 'kind'> {
+  /** The columns that are read of each entity. */
+  readonly columns?: readonly ColumnName[];
+}
+
+const noPlan: Plan = { sources: [], mayOverlap: false, where: [], within: null };
+
+/** `read` says why if the attempt fails, or what it lacks. */
+export function planOf(read: IndexRead, list: WantedList, attempt: Attempt): Plan {
+  const start = attempt === 'own' ? null : startOf(read, list, attempt);
+  if (start !== null || attempt === 'own') return planFrom(read, list, start);
+  read.giveUp(reasons.tooMany);
+  return noPlan;
+}
+
+/**
+ * The entities among which a search looks, such as the issues of the project that it names, and the conditions that they may still fail. Null: they
+ * are not few enough, so the search checks each entity that has its words.
+ */
+export function searchedAmong(read: IndexRead, type: string, where: Conditions) {
+  const starts = startsOf(read, read.limits.few);
+  const start = starts.of(type, where, namesIds);
+  const sizeMax = Math.min(read.limits.marked, read.graph.countOfType(type) * read.limits.searchedShare);
+  if (start === null || starts.sizeOf(start) > sizeMax) return null;
+  return { ids: starts.meeting(start, []), where: restOf(where, start) };
+}
+
+/** Follows conditions backwards, through at most so many entities at each step. */
+export function startsOf(read: IndexRead, lengthMax: number): Starts {
+  return new Starts(read, lengthMax, (list, start) => firstMatches(read, planFrom(read, list, start), list.length));
+}
+
+function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): Start | null {
+  const { type, within, where } = list;
+  const starts = startsOf(read, read.limits[attempt]);
+  if (within !== null && !where.some(({ kind }) => kind === 'ids')) return startWithin(read, list, within, attempt);
+  // The type's own index finds values as well, unless the matches are rare in its order.
+  const [order] = ordersOf(list);
+  return starts.of(type, where, (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)));
+}
+
+/** The entities of a long list that a condition leads back to, such as those that I like or that have a label. */
+function startWithin(read: IndexRead, list: WantedList, within: IndexedList, attempt: 'few' | 'many'): Start | null {
+  const { limits } = read;
+  const count = read.cachedCount(within) ?? 0;
+  if (count <= limits.shortList) return null;
+  const hasTable = attempt === 'few' && read.graph.isWhole(list.type);
+  const mayLookUpMany = attempt === 'many' || (!hasTable && list.length === Infinity);
+  const lookedUpMax = Math.min(count / limits.listedPerLookup, mayLookUpMany ? limits.many : limits.shortList);
+  const markedMax = hasTable ? Math.min(count * limits.listedPerLookup, limits.marked) : 0;
+  const starts = startsOf(read, attempt === 'few' ? limits.few : limits.many);
+  for (const condition of list.where) {
+    if (isAboutEdge(condition) || !(hasWayBack(condition) || (attempt === 'many' && condition.kind === 'associated')))
+      continue;
+    const start = starts.at(list.type, condition, list.where);
+    if (start === null) continue;
+    const size = starts.sizeOf(start);
+    if (size <= lookedUpMax) return { ...start, lists: [], ids: starts.idsOf(start) };
+    // A single association needs no marks, since it is a column of the table.
+    const isColumn = leafConditions([condition]).every((each) => each.kind === 'associated' && each.newest === 1);
+    if (size <= markedMax && !isColumn) return { ...start, lists: [], ids: starts.idsOf(start), isMarked: true };
+  }
+  return null;
+}
+
+/** `start`: null for the list or the type of the query. */
+function planFrom(read: IndexRead, wanted: WantedList, start: Start | null): Plan {
+  if (!read.isAnswered) return noPlan;
+  const planner = new Planner(read, { ...wanted, where: restOf(wanted.where, start) }, start);
+  const { lists = [], ids = [], met } = start ?? {};
+  const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
+  return {
+    sources: planner.sources(),
+    mayOverlap: !hasOneOwner && lists.length + Math.sign(ids.length) > 1,
+    where: planner.rest,
+    within: wanted.within,
+  };
+}
+
+/** Which conditions are decided by the key of an index, by its range, and by a table. */
+interface Split {
+  readonly keyed: readonly IndexCondition[];
+  readonly bounds: readonly IndexCondition[];
+  readonly tested: Conditions;
+}
+
+class Planner implements SourceContext {
+  readonly read: IndexRead;
+  readonly holders: Holders;
+  readonly within: IndexedList | null;
+  /** The conditions that no source decides. */
+  readonly rest: Conditions;
+  readonly #list: WantedList;
+  readonly #start: Start | null;
+  readonly #columns: readonly ColumnName[];
+  #split: Split;
+  #ranges: SortedRanges | undefined;
+
+  constructor(read: IndexRead, list: WantedList, start: Start | null) {
+    const { type, within, where } = list;
+    this.read = read;
+    this.holders = { declarations: read.graph.declarations, type, association: within?.association ?? '' };
+    this.within = within;
+    this.#start = start;
+    const isOfType = within === null && start === null;
+    const hasTable = this.#mayHaveTable(list, isOfType);
+    // Without a table, the matches of a comparison are one range in the order of its property.
+    const compared = hasTable || list.length < Infinity ? undefined : where.filter(isComparison).find(this.#isIndexed);
+    this.#list = compared === undefined ? list : { ...list, order: ascending(compared) };
+    const [first] = ordersOf(this.#list);
+    const bounds = where.filter(isComparison).filter((each) => isAbout(each, first));
+    const others = where.filter((each) => !bounds.some((one) => one === each));
+    const keyed = hasTable ? [] : this.#keysAmong(others.filter(isEquality).filter(this.#isIndexed));
+    const tested = hasTable ? others.filter((each) => this.#isTested(each)) : [];
+    const decided: Conditions = [...keyed, ...bounds, ...tested];
+    this.#split = { keyed, bounds, tested };
+    this.#columns = [...tested.flatMap((each) => columnsFor(this.holders, each) ?? []), ...(list.columns ?? [])];
+    this.rest = decided.length === 0 ? where : where.filter((each) => !decided.includes(each));
+  }
+
+  ranges(): SortedRanges {
+    return (this.#ranges ??= new SortedRanges(this.read, this.holders, this.#list, this.#split));
+  }
+
+  sources(): readonly Source[] {
+    const [start, within] = [this.#start, this.within];
+    if (start === null || start.isMarked === true) return within === null ? this.#ofType() : this.#ofList(within);
+    const named = start.ids.length === 0 ? [] : [this.#ofIds(start.ids)];
+    const sources = [...named, ...start.lists.flatMap((list) => this.#ofList(list))];
+    return this.#from(start.met?.kind === 'ids' ? 'named' : 'backwards', sources);
+  }
+
+  /** Without a whole cache, a page would have to load all entities of its list twice: for its index and for the table. */
+  #mayHaveTable({ type, length, columns }: WantedList, isOfType: boolean): boolean {
+    const { graph, limits } = this.read;
+    if (graph.isWhole(type)) return !isOfType || graph.countOfType(type) <= limits.tableRows;
+    return !isOfType && length === Infinity && columns !== undefined;
+  }
+
+  readonly #isIndexed = (condition: IndexCondition): boolean => columnOf(this.holders, condition) !== undefined;
+
+  /** A page checks few entities, so what it asks about their ends is not worth a column, unless it names them. */
+  #isTested(condition: Condition): boolean {
+    if (columnsFor(this.holders, condition) === null) return false;
+    const ends = leafConditions([condition]).flatMap((each) => (each.kind === 'associated' ? [each.where] : []));
+    if (ends.length > 0 && !this.read.graph.isWhole(this.holders.type)) return false;
+    return this.#list.length === Infinity || ends.flat().every(({ kind }) => kind === 'ids');
+  }
+
+  /** They are sorted, so that queries share an index however they are written. */
+  #keysAmong(equalities: readonly IndexCondition[]): readonly IndexCondition[] {
+    const { keyedProperties, keyedGroups } = this.read.limits;
+    const taken: IndexCondition[] = [];
+    let groups = 1;
+    for (const each of equalities.toSorted((one, other) => (one.property < other.property ? -1 : 1))) {
+      if (taken.length === keyedProperties || groups * each.values.length > keyedGroups) continue;
+      groups *= each.values.length;
+      taken.push(each);
+    }
+    return taken;
+  }
+
+  #ofIds(ids: readonly EntityId[]): Source {
+    const edgeTo = edgesIn(this);
+    const entries = [...new Set(ids)].map((id) => ({ id, edge: this.#isKnownUnlisted(id) ? null : edgeTo(id) }));
+    return this.#ofEntries(this.within === null ? entries : entries.filter(({ edge }) => edge !== null));
+  }
+
+  /** Most posts are not liked by me. My own list shows that for all of them, and is more likely to be cached than each of theirs. */
+  #isKnownUnlisted(id: EntityId): boolean {
+    const { read, within } = this;
+    const inverse = within?.isIntact === true && read.graph.declarations.associations?.get(within.association)?.inverse;
+    if (!inverse || read.graph.view.association(id, inverse, within.from) !== null) return false;
+    return read.association(id, inverse, within.from) === null;
+  }
+
+  /** A page gets its bounds from the ranges, which also know the time of an edge. */
+  #ofEntries(entries: Parameters<typeof entriesSource>[1]): Source {
+    const { keyed, bounds, tested } = this.#split;
+    const decided = this.#list.length === Infinity ? [...keyed, ...bounds, ...tested] : tested;
+    return entriesSource(this, entries, decided);
+  }
+
+  #ofList(list: IndexedList): readonly Source[] {
+    const { read } = this;
+    const { from, association: type } = list;
+    const { shortList } = read.limits;
+    const count = read.cachedCount(list);
+    if (count !== undefined && count <= shortList && this.#start?.isMarked !== true) {
+      const entries = read.list(from, type, shortList + 1)?.edges.map((edge) => ({ id: edge.to, edge })) ?? [];
+      return this.#from('edges', [this.#ofEntries(entries)]);
+    }
+    if (this.#isInOwnOrder(list)) return this.#from('edges', [edgesSource(this, list, this.#list.length)]);
+    const scope = { kind: 'list', list, count: count ?? 0 } as const;
+    if (count !== undefined || read.graph.indexes.ofList(list).length > 0) {
+      const missing = read.missingIndexes.length;
+      const sources = this.#ofScope(scope);
+      if (count !== undefined || read.missingIndexes.length === missing) return sources;
+      read.missingIndexes.length = missing;
+    }
+    // Only its count tells whether the list needs an index.
+    read.missingKeys.push({ kind: 'count', from, type }, { kind: 'list', from, type, length: shortList + 1 });
+    return [];
+  }
+
+  /** Whether the edges at the head of the list are enough. Later pages and the other direction take an index. */
+  #isInOwnOrder({ isIntact }: IndexedList): boolean {
+    const [order, other] = ordersOf(this.#list);
+    const isNewestFirst = order?.property === edgeTime.name && order.isDescending && other === undefined;
+    const isUnfiltered = this.#start === null && this.rest === this.#list.where;
+    return isNewestFirst && isUnfiltered && isIntact === true && this.#list.after === null;
+  }
+
+  #ofType(): readonly Source[] {
+    const { read } = this;
+    const { type, order, isOldestFirst } = this.#list;
+    if (read.graph.isWhole(type)) this.#keySelective();
+    const ranges = this.ranges();
+    if (read.graph.isWhole(type) || read.graph.indexes.find(defineIndex(ranges.shape, { kind: 'type' })))
+      return this.#ofScope({ kind: 'type' });
+    const head = { kind: 'indexed', type, order, ...(isOldestFirst && { isOldestFirst }), within: null } as const;
+    const heads = ranges.groups.flatMap((group) => {
+      const query = { ...head, where: group.where, after: null, length: read.limits.head };
+      const index = read.index(defineIndex(ranges.shape, { kind: 'head', group: group.prefix, query }));
+      return ranges.ofIndex(index, [group]).map((range) => rangeSource(this, range));
+    });
+    return this.#from('index', heads);
+  }
+
+  /** A table is read as a whole. So that a page costs no more when other people's entities become more, an index finds those with a rare value. */
+  #keySelective(): void {
+    const { graph, limits } = this.read;
+    const [{ tested }, scope] = [this.#split, { kind: 'type' } as const];
+    const equalities = tested.filter(isEquality);
+    if (equalities.length === 0 || graph.countOfType(this.holders.type) <= limits.largeType) return;
+    const columns = tested.length === 1 ? undefined : this.#table(scope);
+    const shareOf = (each: Condition): number => (tested.length === 1 ? 0 : (columns?.shareOf(each) ?? 1));
+    const [rarest] = equalities.toSorted((one, other) => shareOf(one) - shareOf(other));
+    if (rarest === undefined || shareOf(rarest) > limits.keyedShare || rarest.values.length > limits.keyedGroups)
+      return;
+    const isHeld = graph.indexes.named(defineIndex(sortedShape(this.holders, [ascending(rarest)], this.#list), scope));
+    if (isHeld === undefined && graph.indexes.ofType(this.holders.type).length >= limits.keyedIndexes) return;
+    this.#split = { ...this.#split, keyed: [rarest], tested: tested.filter((each) => each !== rarest) };
+  }
+
+  /** A long list or a type: its table if that leaves few entities or all are wanted, and otherwise its index in the order of the query. */
+  #ofScope(scope: IndexScope): readonly Source[] {
+    const { read } = this;
+    const { length, columns: wanted } = this.#list;
+    const { keyed, tested } = this.#split;
+    const marked = this.#start?.isMarked === true ? this.#start.ids : null;
+    const rangesOf = () => this.ranges().ofIndex(read.index(defineIndex(this.ranges().shape, scope)));
+    const needsCells = wanted !== undefined && keyed.length === 0;
+    if (tested.length === 0 && marked === null && !needsCells)
+      return this.#from(
+        'index',
+        rangesOf().map((range) => rangeSource(this, range)),
+      );
+    const columns = this.#table(scope);
+    if (columns === undefined) return [];
+    const byShare = tested.map((each) => ({ each, share: columns.shareOf(each) })).sort((a, b) => a.share - b.share);
+    const tests = byShare.map(({ each }) => columns.testOf(each));
+    if (marked !== null) tests.unshift(columns.testOfIds(marked));
+    const { size } = columns.table;
+    const expected = byShare.reduce((left, { share }) => left * share, Math.min(size, marked?.length ?? size));
+    // A page passes over `length * size / matches` rows of an index.
+    const sortedMax = Math.max(length, Math.sqrt((length * size) / read.limits.rowsPerSorted));
+    const all = keyed.length === 0 && expected <= sortedMax ? columnsSource(this, columns, tests) : null;
+    if (all !== null && all.count() <= 2 * sortedMax) return this.#from('columns', [all]);
+    return this.#from(
+      'index',
+      rangesOf().map((range) => rangeSource(this, range, { columns, tests })),
+    );
+  }
+
+  #table(scope: IndexScope): ColumnRead | undefined {
+    const { read, holders } = this;
+    if (scope.kind === 'type' && read.graph.countOfType(holders.type) > read.limits.tableRows)
+      return read.giveUp(reasons.tooMany);
+    const index = read.tableOf(holders, scope, this.#columns);
+    return index && new ColumnRead(read, index, holders);
+  }
+
+  #from(name: SourceName, sources: readonly Source[]): readonly Source[] {
+    this.read.source = name;
+    return sources;
+  }
+}

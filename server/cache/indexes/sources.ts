@@ -1,0 +1,137 @@
+/** The sources from which the planner takes the candidates of a list. */
+import { isOneOf } from '#server/graph/declarations.ts';
+import type { Association } from '#server/graph/entity.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import type { ColumnRead, SlotTest } from './column-read.ts';
+import type { Cell } from './column-table.ts';
+import { reasons, type IndexRead } from './index-read.ts';
+import { cellReader, type ColumnName, type Holders } from './index-shapes.ts';
+import { idOf } from './ordered-index.ts';
+import type { RowsOfRange, SortedRanges } from './sorted-ranges.ts';
+import type { Row } from './sorted-rows.ts';
+
+/** Some candidates of a list. */
+export interface Source {
+  /** In the order of the query, after its cursor. */
+  rows(): IteratorObject<Row>;
+  /** In any order. */
+  ids(): Iterable<EntityId>;
+  count(): number;
+  /** Reads one column of its candidates. */
+  readonly cellsOf: (column: ColumnName) => (id: EntityId) => Cell;
+}
+
+/** What the sources of one list share. */
+export interface SourceContext {
+  readonly read: IndexRead;
+  readonly holders: Holders;
+  /** The list of the query. Conditions and orders may be about its edges. */
+  readonly within: IndexedList | null;
+  readonly ranges: () => SortedRanges;
+}
+
+/** Passing over so many rows that a table excludes is one step. */
+const skippedPerStep = 12;
+/** If the head of a list has too few matches, so many times as much is read. */
+const growth = 4;
+
+/** A few entities, each of which is read. `edge`: by which it is in the list of the query. It yields those that meet `where`. */
+export function entriesSource(
+  context: SourceContext,
+  entries: readonly { readonly id: EntityId; readonly edge: Association | null }[],
+  where: Conditions,
+): Source {
+  const { read, holders, within } = context;
+  const hasType = (id: EntityId): boolean =>
+    within?.isIntact === true || isOneOf(holders.type, read.entity(id)?.type ?? '');
+  const met = entries.filter(({ id, edge }) => hasType(id) && read.meets(id, where, edge) !== false);
+  const ids = met.map(({ id }) => id);
+  const edgeTo = (to: EntityId) => met.find(({ id }) => id === to)?.edge ?? null;
+  return {
+    rows: () => (ids.length === 0 ? [] : context.ranges().sorted(ids, edgeTo)).values(),
+    ids: () => ids,
+    count: () => ids.length,
+    cellsOf: cellsOfEntities(context),
+  };
+}
+
+/** A list in its own order, from the cached edges at its head. It gives up after the most that the planner allows. */
+export function edgesSource(context: SourceContext, list: IndexedList, wanted: number): Source {
+  const rows = () => rowsOfEdges(context.read, list, wanted);
+  return sourceOfRows(context, { rows, count: () => rows().toArray().length });
+}
+
+/** It is the only source of its query, so its rows need no key. */
+function* rowsOfEdges(read: IndexRead, { from, association }: IndexedList, wanted: number): Generator<Row, void> {
+  const lengthMax = read.limits.edges;
+  for (let [passed, length] = [0, Math.min(wanted + 1, lengthMax)]; passed < length;) {
+    const prefix = read.list(from, association, length);
+    for (const { to } of prefix?.edges.slice(passed, length) ?? []) yield { key: '', id: to };
+    if (prefix === undefined || (prefix.complete && prefix.edges.length <= length)) return;
+    [passed, length] = [length, Math.min(growth * length, lengthMax)];
+  }
+  read.giveUp(reasons.tooMany);
+}
+
+/** A range of an index. With a table, it yields only the entities that pass its tests. */
+export function rangeSource(
+  context: SourceContext,
+  range: RowsOfRange,
+  filter?: { readonly columns: ColumnRead; readonly tests: readonly SlotTest[] },
+): Source {
+  if (filter === undefined) return sourceOfRows(context, range);
+  const rows = () => passing(context.read, range.rows(), filter.columns, filter.tests);
+  return sourceOfRows(context, { rows, count: () => rows().toArray().length });
+}
+
+function* passing(
+  read: IndexRead,
+  rows: Iterable<Row>,
+  { table }: ColumnRead,
+  tests: readonly SlotTest[],
+): Generator<Row, void> {
+  for (const row of rows) {
+    if (!read.charge(1 / skippedPerStep)) return;
+    const slot = table.slotOf(idOf(row));
+    if (slot !== undefined && tests.every((test) => test(slot))) yield row;
+  }
+}
+
+/** The entities of a table that pass its tests. Only for `rows` are they read, so these should be few. */
+export function columnsSource(context: SourceContext, columns: ColumnRead, tests: readonly SlotTest[]): Source {
+  const { table } = columns;
+  const slots = columns.slotsPassing(tests);
+  const ids = () => columns.idsAt(slots);
+  return {
+    rows: () => context.ranges().sorted(ids(), edgesIn(context)).values(),
+    ids,
+    count: () => slots.length,
+    cellsOf: (name) => {
+      const column = columns.column(name);
+      return (id) => column.cellAt(table.slotOf(id) ?? 0);
+    },
+  };
+}
+
+function sourceOfRows(context: SourceContext, range: RowsOfRange): Source {
+  return { ...range, ids: () => range.rows().map(idOf), cellsOf: cellsOfEntities(context) };
+}
+
+/** Finds the edge by which an entity is in the list of the query. */
+export function edgesIn({ read, within }: Pick<SourceContext, 'read' | 'within'>) {
+  return (id: EntityId): Association | null =>
+    (within && read.association(within.from, within.association, id)) ?? null;
+}
+
+function cellsOfEntities(context: SourceContext): Source['cellsOf'] {
+  const { read, holders } = context;
+  return (name) => {
+    const cellOf = cellReader(holders, name);
+    const edgeTo = 'property' in name && name.isOfAssociation ? edgesIn(context) : () => null;
+    return (id) => {
+      const entity = read.entity(id);
+      return (entity && cellOf(entity, edgeTo(id), read)) ?? '';
+    };
+  };
+}

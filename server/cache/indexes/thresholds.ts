@@ -1,0 +1,36 @@
+import { bound } from '#server/graph/bound.ts';
+
+/** The sizes at which the planner chooses another source. Tests replace them, to force each source. */
+export const thresholds = {
+  /** Up to so many entities are read and sorted one by one. A longer list gets indexes. */
+  shortList: bound(32, { small: 1 }),
+  /** A list starts from the lists that a condition leads back to: at once if they are `few`, and up to `many` if its own order has failed. */
+  few: bound(32, { small: 2 }),
+  many: bound(1_000, { small: 8 }),
+  /** Within a list, the entities that a condition leads back to are looked up if the list has so many times more. */
+  listedPerLookup: bound(4, { small: 1 }),
+  /** Otherwise up to so many of them are marked in the table of the list. */
+  marked: bound(16_000, { small: 12 }),
+  /** A search looks only among that many, too, if they are at most this share of its type. */
+  searchedShare: 3 / 4,
+  /** It splits their texts into words, if that is less work than passing over so many rows of the index for each. */
+  rowsPerSplit: bound(32, { small: 1 }),
+  /** So many edges are read of a list in its own order, before an index is. */
+  edges: bound(2_000, { small: 6 }),
+  /** Reading and sorting an entity costs as much as passing over so many rows of an index. */
+  rowsPerSorted: 20,
+  /** In a type with more entities, an equality that excludes nearly all of them gets an index of its own. */
+  largeType: bound(1_000, { small: 12 }),
+  keyedShare: 1 / 16,
+  /** It gets none if the type has so many indexes already. So they do not multiply with the filters. */
+  keyedIndexes: bound(12, { small: 2 }),
+  /** A larger type gets no table. */
+  tableRows: bound(200_000, { small: 24 }),
+  /** Without a table, the key of an index has up to so many compared properties, and a query reads up to so many of its groups. */
+  keyedProperties: 3,
+  keyedGroups: 128,
+  /** Without a whole cache, so many entities are loaded for the head of a type. */
+  head: bound(500, { small: 6 }),
+};
+
+export type Thresholds = typeof thresholds;

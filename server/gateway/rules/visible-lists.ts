@@ -1,0 +1,420 @@
+/**
+ * The lists of a client that rules restrict. `ListRestrictions` decides what it can for a list as a whole, and the list is then read in one of three ways:
+ *
+ * 1. No rule is left. The list is read as for an operator.
+ * 2. The entries at its head, or all of a short list, are checked one by one. Such an answer depends only on these, so people can share it.
+ * 3. The rules become conditions of a query (`visible-queries.ts`).
+ */
+import { bound } from '#server/graph/bound.ts';
+import { idsIn, withOnly, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { typesIn } from '#server/graph/declarations.ts';
+import type { Association } from '#server/graph/entity.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
+import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
+import type { IndexedCountQuery, IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { pageOfList } from '#server/graph/query/page-of-list.ts';
+import { listOrder } from '#server/graph/query/property-indexes.ts';
+import { queryWords } from '#server/graph/query/search-words.ts';
+import type { FindQuery } from '#server/graph/query/word-search.ts';
+import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
+import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { namedIds } from '#server/graph/rules/logic.ts';
+import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
+import { askedList, isPlain, type Restriction } from '#server/graph/rules/restricted-list.ts';
+import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { firstVisible, type Head } from './first-visible.ts';
+import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
+import type { UnfilteredReader } from './scanned-reader.ts';
+import { isIntact } from './schema-history.ts';
+import type { VisibleGraph } from './visible-graph.ts';
+import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithConditions } from './visible-queries.ts';
+
+const limits = {
+  /** The most entries of a list that are checked one by one. */
+  checked: bound(10_000, { small: 8 }),
+  /** In shorter lists, no query looks for the visible entries. */
+  longList: bound(1_000, { small: 1 }),
+  /** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
+  namedHead: bound(16, { small: 1 }),
+  /** A list of up to so many entries gets no index for its count. */
+  shortList: bound(64, { small: 1 }),
+  /** The checks for the counts of one operation may take about so many look-ups. Queries count the other lists. */
+  countLookups: 50_000,
+  /** For a page of a query, so many times its length is checked at most. That is enough unless most entities are hidden. */
+  headFactor: 4,
+  /** An index in memory is cheap to ask again, so it is asked for only so many times as much as is needed. */
+  spareFactor: 1.4,
+};
+/** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
+const edgesPerLookup = 16;
+
+const emptyPrefix: ListPrefix = { edges: [], complete: true };
+
+type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
+type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
+
+interface Listed {
+  readonly type: string;
+  readonly within?: IndexedList | null;
+}
+
+/** Everything that depends on the client is asked of `graph`, which may record it. */
+export class VisibleLists {
+  readonly #graph: VisibleGraph;
+  readonly #options: AuthorizerOptions;
+  readonly #reader: UnfilteredReader;
+  readonly #rights: ReadRights;
+  readonly #authorizer: Authorizer;
+  readonly #queries: VisibleQueries;
+  /** By their lists, whether counts check each entry. All runs of the operation must choose alike, or each would miss other values. */
+  #areChecked: Map<string, boolean> | undefined;
+  #countLookups = 0;
+
+  constructor(graph: VisibleGraph, options: AuthorizerOptions, authorizer: Authorizer) {
+    this.#graph = graph;
+    this.#options = options;
+    this.#reader = options.reader;
+    this.#rights = rightsOf(options.declarations);
+    this.#authorizer = authorizer;
+    this.#queries = new VisibleQueries(options, authorizer);
+  }
+
+  count(from: EntityId, type: AssociationType): MaybePromise<number> {
+    return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
+      if (left === null) return 0;
+      const isStored = isPlain(left) && this.takesStoredCount(type);
+      return isStored ? this.#reader.count(from, type) : this.#graph.countUnderRules(from, type);
+    });
+  }
+
+  /** A stored count lags during a deletion. It must not tell of entries that were hidden until then. */
+  takesStoredCount(type: AssociationType): boolean {
+    return !this.#rights.listOf(type).opensByRemoval || this.#reader.isDeleting() === false;
+  }
+
+  list(from: EntityId, association: AssociationType, length: number): MaybePromise<ListPrefix> {
+    return andThen(this.#graph.restrictionOfEdges(from, association), (left) => {
+      if (left === null) return emptyPrefix;
+      const read = (wanted: number) => this.#reader.list(from, association, wanted);
+      if (!isPlain(left)) return perform(this.#firstEdges({ from, association }, left, length, read, (all) => all));
+      return andThen(read(length), (prefix) => {
+        const ends = prefix.edges.slice(0, length).map(({ to }) => to);
+        this.#graph.noteReadable(ends, this.#rights.listOf(association).toType);
+        return prefix;
+      });
+    });
+  }
+
+  *query(query: StoreQuery): Waiting<StoreResult> {
+    switch (query.kind) {
+      case 'page':
+        return yield* this.#pageOfEdges(query);
+      case 'entities-of-type':
+        return answered(yield* this.#answer(asIndexed(query), query));
+      case 'search': {
+        const result = answered(yield* this.#answer(asFind(query), query));
+        return result.kind === 'found' ? { kind: 'ids', ids: idsIn(result), isPartial: result.isPartial } : result;
+      }
+      case 'count-of-type':
+        return answered(yield* this.#answer(asIndexedCount(query), query));
+      case 'indexed':
+      case 'count-indexed':
+      case 'groups':
+      case 'find':
+      case 'count-found':
+      case 'rank':
+        return yield* this.#answer(query);
+      case 'random':
+        return yield* this.#ranked(query, query.type, (ids) => {
+          const start = Math.floor(query.seed * ids.length);
+          return [...ids.slice(start), ...ids.slice(0, start)];
+        });
+      case 'most-connected':
+        return yield* this.#ranked(query, this.#rights.listOf(query.type).fromType, (ids) =>
+          this.#byCount(ids, query.type),
+        );
+      // Not for clients.
+      case 'deleting':
+      case 'table-page':
+      case 'lists-page':
+        return nothingFor(query);
+    }
+  }
+
+  /** `special`: the same query as it was asked, in a form that takes no conditions (`general-queries.ts`). */
+  *#answer(
+    query: QueryWithConditions,
+    special?: QueryOf<'entities-of-type' | 'search' | 'count-of-type'>,
+  ): Waiting<StoreResult> {
+    const left = yield* waitFor(this.#graph.restrictionOf(askedList(this.#rights, query)));
+    if (left === null) return nothingFor(query);
+    if (isPlain(left)) {
+      const result = yield* special ? waitFor(this.#reader.query(special)) : this.#queries.plain(query, left);
+      this.#graph.noteReadable(idsIn(result), query.type);
+      return result;
+    }
+    if ((query.kind === 'indexed' || query.kind === 'find') && hasCheckableHead(query, left)) {
+      const asked = special?.kind === 'count-of-type' ? undefined : special;
+      const page = yield* this.#fromHead(query, asked, left);
+      if (page !== null) return page;
+    }
+    return yield* waitFor(this.#graph.withRules(query));
+  }
+
+  /** Null: the head has too few visible entities. */
+  *#fromHead(query: IndexedQuery | FindQuery, special: PageQuery | undefined, left: Restriction) {
+    const wanted = query.length;
+    const lengthMax = Math.max(wanted, Math.min(limits.headFactor * wanted, limits.longList));
+    const asked = special ?? (yield* this.#queries.withoutRules(query, left));
+    if (asked === null) return nothingFor(query);
+    let head: { readonly result: StoreResult; readonly length: number } | undefined;
+    const ask = (length: number): MaybePromise<NonNullable<typeof head>> => {
+      if (head !== undefined && head.length >= length) return head;
+      // Denials seldom hide anything.
+      const isFirstEnough = head === undefined && left.ofEntries?.grants === null;
+      const short = Math.min(Math.ceil(limits.spareFactor * length), lengthMax);
+      const known = isFirstEnough
+        ? undefined
+        : this.#reader.queryIfIndexed({ ...asked, length: short }, lengthMax - short);
+      const long = known !== undefined || isFirstEnough ? short : lengthMax;
+      return andThen(
+        known ?? this.#reader.query({ ...asked, length: long }),
+        (result) => (head = { result, length: long }),
+      );
+    };
+    const read = (length: number) => andThen(ask(length), headOf);
+    const visible = (ids: readonly EntityId[]) => this.#visible(query, left, ids, (id) => id);
+    const { items, isAll } = yield* firstVisible(wanted, { read, visible, lengthMax });
+    return head && (isAll || items.length >= wanted) ? withOnly(head.result, items.slice(0, wanted)) : null;
+  }
+
+  /** The result of a query that depends on who the client is. */
+  *withRules(query: QueryWithConditions): Waiting<StoreResult> {
+    const left = yield* this.#leftForClient(this.#graph.restrictionOf(askedList(this.#rights, query)));
+    if (left === null) return nothingFor(query);
+    if (isPlain(left)) return yield* this.#queries.plain(query, left);
+    if (query.kind !== 'count-indexed' || !isCheckable(left)) return yield* this.#queries.withRules(query, left);
+    const { within, type } = query;
+    const length = namedIds(left.where)?.length ?? (within && (yield* waitFor(this.#lengthOf(within)))) ?? Infinity;
+    if (length > limits.shortList || !this.#affordsChecks(query, left, length))
+      return yield* this.#queries.withRules(query, left);
+    const all = { ...query, kind: 'indexed', order: within && listOrder, after: null, length: length + 1 } as const;
+    const found = yield* this.#queries.plain(all, left);
+    if (found.kind !== 'ids') return found;
+    const ids = yield* waitFor(this.#visible({ type, within }, left, found.ids, (id) => id));
+    return { kind: 'number', value: ids.length };
+  }
+
+  /** The number of visible edges of a list that is not plain. */
+  *countUnderRules(from: EntityId, association: AssociationType): Waiting<number> {
+    const [within, { toType: type }] = [{ from, association }, this.#rights.listOf(association)];
+    const left = yield* this.#leftForClient(this.#graph.restrictionOfEdges(from, association));
+    if (left === null) return 0;
+    const named = yield* this.#namedEdges(within, left);
+    if (named !== null) return named.length;
+    const length = yield* waitFor(this.#lengthOf(within));
+    if (length === 0 || (isPlain(left) && this.takesStoredCount(association))) return length;
+    const query = { kind: 'count-indexed', type, within, where: [] } as const;
+    const mayHaveTotal = length > limits.shortList && this.#hasOneType(query);
+    const known = mayHaveTotal ? yield* this.#queries.countIfIndexed(query, left, length) : undefined;
+    if (known !== undefined) return known;
+    const lengthMax = this.#reader.holdsAll(type) ? limits.checked : limits.longList;
+    if (length > lengthMax || !this.#affordsChecks(query, left, length)) {
+      const result = answered(yield* this.#queries.withRules(query, left));
+      return result.kind === 'number' ? result.value : 0;
+    }
+    const { edges } = yield* waitFor(this.#reader.list(from, association, length + 1));
+    // The entries are not shown, so they need not be read.
+    const ofEntries = left.ofEntries ?? this.#rights.ruleOf(type);
+    return (yield* waitFor(this.#visible(query, { ...left, ofEntries }, edges, endOf))).length;
+  }
+
+  /** Most people are concerned by no denial, and nothing is then left of it. */
+  *#leftForClient(restriction: MaybePromise<Restriction | null>): Waiting<Restriction | null> {
+    const left = yield* waitFor(restriction);
+    const rule = left?.ofEntries;
+    return left && rule && (yield* waitFor(this.#graph.allows(rule, 'everywhere')))
+      ? { ...left, ofEntries: noRule }
+      : left;
+  }
+
+  #lengthOf({ from, association }: IndexedList): MaybePromise<number> {
+    return this.#reader.count(from, association);
+  }
+
+  #affordsChecks({ type, within, where }: IndexedCountQuery, { ofEdges }: Restriction, length: number): boolean {
+    if (length <= 1) return true;
+    const key = `${within?.from} ${within?.association ?? type} ${where.length}`;
+    const chosen = (this.#areChecked ??= new Map<string, boolean>()).get(key);
+    if (chosen !== undefined) return chosen;
+    const rules = [ofEdges, ...typesIn(type).map((each) => this.#rights.ruleOf(each))];
+    const lookups = rules.reduce((sum, rule) => sum + variantsOf(this.#options.declarations, rule).lookups, 1) * length;
+    const fits = this.#countLookups + lookups <= limits.countLookups;
+    if (fits) this.#countLookups += lookups;
+    this.#areChecked.set(key, fits);
+    return fits;
+  }
+
+  *#pageOfEdges(query: QueryOf<'page'>): Waiting<StoreResult> {
+    const list = { from: query.from, association: query.type };
+    const left = yield* waitFor(this.#graph.restrictionOfEdges(list.from, list.association));
+    if (left === null) return nothingFor(query);
+    if (isPlain(left)) return yield* waitFor(this.#reader.query(query));
+    const read = (length: number): MaybePromise<ListPrefix> =>
+      andThen(this.#reader.query({ ...query, length }), (result) => (result.kind === 'page' ? result : emptyPrefix));
+    const partOf = (all: readonly Association[]) => pageOfList(all, { ...query, length: all.length }).edges;
+    const { edges, complete } = yield* this.#firstEdges(list, left, query.length, read, partOf);
+    if (edges.length === 0 && !complete) throw tooManyHidden();
+    return { kind: 'page', edges: edges.slice(0, query.length), complete: complete && edges.length <= query.length };
+  }
+
+  /** `read`: the edges that are checked. `partOf`: the same part of all visible edges. */
+  *#firstEdges(
+    within: IndexedList,
+    left: Restriction,
+    wanted: number,
+    read: (length: number) => MaybePromise<ListPrefix>,
+    partOf: (all: readonly Association[]) => readonly Association[],
+  ): Waiting<ListPrefix> {
+    const { from, association } = within;
+    if (left.ofEdges.grants !== null) {
+      // A list without any edges is the same for all clients.
+      const { edges, complete } = yield* waitFor(this.#reader.list(from, association, limits.namedHead));
+      const named = complete && edges.length === 0 ? [] : yield* waitFor(this.#graph.namedEdges(from, association));
+      if (named !== null) return { edges: partOf(named), complete: true };
+    }
+    const { toType: type } = this.#rights.listOf(association);
+    const { items, isAll } = yield* firstVisible<Association>(wanted, {
+      read: (length) => andThen(read(length), ({ edges, complete }) => ({ items: edges, isAll: complete })),
+      visible: (edges) => this.#visible({ type, within }, left, edges, endOf),
+      allVisible: () => andThen(perform(this.#allEdges(within, type)), (all) => all && partOf(all)),
+      lengthMax: limits.checked,
+    });
+    return { edges: items, complete: isAll };
+  }
+
+  /** All visible edges of a list, if its rule names their ends, as `read: ["target"]` does. Null: it does not. */
+  *namedEdges(from: EntityId, association: AssociationType): Waiting<readonly Association[] | null> {
+    const left = yield* waitFor(this.#graph.restrictionOfEdges(from, association));
+    return left === null ? [] : yield* this.#namedEdges({ from, association }, left);
+  }
+
+  *#namedEdges(within: IndexedList, left: Restriction): Waiting<readonly Association[] | null> {
+    const ends = left.ofEdges.grants && (yield* waitFor(this.#authorizer.namedBy(left.ofEdges)));
+    if (ends === null || ends.length === 0) return ends && [];
+    const head = yield* waitFor(this.#reader.list(within.from, within.association, limits.namedHead));
+    const found = head.complete ? head.edges.filter(({ to }) => ends.includes(to)) : this.#lookedUp(within, ends);
+    const { toType: type } = this.#rights.listOf(within.association);
+    return yield* waitFor(this.#visible({ type, within }, left, yield* waitFor(found), endOf));
+  }
+
+  /** All visible edges of a list, as a query finds them. Null: they are many, or the list is short. */
+  *#allEdges(within: IndexedList, type: string): Waiting<readonly Association[] | null> {
+    const isLong = (yield* waitFor(this.#lengthOf(within))) > limits.longList;
+    const ids = isLong ? yield* this.#allIds(type, within) : null;
+    return ids && (yield* waitFor(this.#lookedUp(within, ids)));
+  }
+
+  /** Null if there are too many. */
+  *#allIds(type: string, within: IndexedList | null): Waiting<readonly EntityId[] | null> {
+    const length = limits.checked + 1;
+    const query: IndexedQuery = { kind: 'indexed', type, within, where: [], order: null, after: null, length };
+    const result = yield* waitFor(this.#graph.withRules(query));
+    return result.kind === 'ids' && result.isPartial !== true && result.ids.length < length ? result.ids : null;
+  }
+
+  /** The edges to these entities, hidden ones too, in the order of the list. */
+  #lookedUp({ from, association }: IndexedList, ends: readonly EntityId[]): MaybePromise<readonly Association[]> {
+    const found = this.#reader.work.map(ends, (to) => this.#reader.association(from, association, to));
+    return andThen(found, (edges) => edges.filter((edge) => edge !== null).sort(comparePositions));
+  }
+
+  /** Entities in an order that takes no conditions. `inOrder`: puts all visible ones into it. */
+  *#ranked(
+    query: QueryOf<'random' | 'most-connected'>,
+    type: EntityType,
+    inOrder: (ids: readonly EntityId[]) => MaybePromise<readonly EntityId[]>,
+  ): Waiting<StoreResult> {
+    const firstIds = (length: number) => andThen(this.#reader.query({ ...query, length }), idsIn);
+    const { items, isAll } = yield* firstVisible(query.length, {
+      read: (length) => andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length })),
+      visible: (ids) => this.#kept(ids, (id) => this.#graph.isVisible(id, type)),
+      allVisible: () => andThen(perform(this.#allIds(type, null)), (ids) => ids && inOrder(ids)),
+      lengthMax: limits.checked,
+    });
+    return { kind: 'ids', ids: items.slice(0, query.length), isPartial: !isAll && items.length < query.length };
+  }
+
+  /** Those with associations of the type, the one with the most first. */
+  #byCount(ids: readonly EntityId[], type: AssociationType): MaybePromise<readonly EntityId[]> {
+    const counted = this.#reader.work.map(ids, (id) =>
+      andThen(this.#reader.count(id, type), (count) => ({ id, count })),
+    );
+    return andThen(counted, (all) =>
+      all
+        .filter(({ count }) => count > 0)
+        .sort((one, other) => other.count - one.count || one.id - other.id)
+        .map(({ id }) => id),
+    );
+  }
+
+  /** The entries of a list that pass what is left of its rules. */
+  #visible<Item>(
+    list: Listed,
+    { ofEdges, ofEntries }: Restriction,
+    items: readonly Item[],
+    idOf: (item: Item) => EntityId,
+  ): MaybePromise<readonly Item[]> {
+    const graph = this.#graph;
+    this.#reader.charge(Math.floor(items.length / edgesPerLookup));
+    const rule = this.ruleOfEntries(list, ofEntries);
+    const sees = (id: EntityId) => (rule === null ? graph.isVisible(id, list.type) : graph.allows(rule, id));
+    const kept = this.#kept(items, (item) => {
+      const id = idOf(item);
+      return isOpen(ofEdges) ? sees(id) : andThen(graph.allows(ofEdges, id), (isAllowed) => isAllowed && sees(id));
+    });
+    if (rule === null) return kept;
+    return andThen(kept, (visible) => (graph.noteReadable(visible.map(idOf), list.type), visible));
+  }
+
+  /** The rule that is enough for an entry, without reading it. Null: it must be read, and checked by the rule of its own type. */
+  ruleOfEntries(list: Listed, left: Rule | null): Rule | null {
+    return left !== null && (isOpen(left) || this.#hasOneType(list)) ? left : null;
+  }
+
+  /** Whether the list shows that its entries exist and have its type, so that they need not be read. */
+  #hasOneType({ type, within = null }: Listed): boolean {
+    const { declarations, history } = this.#options;
+    if (within === null || !declarations.entities.has(type)) return within === null;
+    const { inverse } = this.#rights.listOf(within.association);
+    return isIntact(history, { type: within.association, inverse, toType: type });
+  }
+
+  #kept<Item>(items: readonly Item[], isKept: (item: Item) => MaybePromise<boolean>): MaybePromise<readonly Item[]> {
+    return andThen(this.#reader.work.map(items, isKept), (results) =>
+      results.includes(false) ? items.filter((_, position) => results[position]) : items,
+    );
+  }
+}
+
+/** Whether the rules that are left are only about the entries themselves. */
+function isCheckable({ unseen, guards }: Restriction): boolean {
+  return unseen.length + guards.length === 0;
+}
+
+/** The order of a search for several words would depend on hidden entities. */
+function hasCheckableHead(query: IndexedQuery | FindQuery, left: Restriction): boolean {
+  const hasWords = 'text' in query && queryWords(query.text, query).length > 1;
+  return isCheckable(left) && left.ofEdges.grants === null && !hasWords;
+}
+
+function headOf({ result, length }: { readonly result: StoreResult; readonly length: number }): Head<EntityId> {
+  const items = idsIn(result);
+  const isComplete = (result.kind === 'ids' || result.kind === 'found') && result.isPartial !== true;
+  return { items, isAll: isComplete && items.length < length };
+}
+
+function endOf({ to }: Association): EntityId {
+  return to;
+}
