@@ -1,4 +1,4 @@
-// A whole app: an issue tracker with rules, sorted and filtered lists, counts and search. A different person sends each request, and one in twenty
+// A whole app: an issue tracker with mostly private projects, a filter bar, counts and searches. A different person sends each request, and one in twenty
 // is a write. A node is compared with mercurius by the CPU time of server and database, which share a core. The client has the other core.
 // Nothing is measured unless both give the same answers.
 import { deepStrictEqual } from 'node:assert';
@@ -24,7 +24,7 @@ import { writeToNode, writeToTables, type Ids } from './tracker/write-contents.t
 
 const clients = 32;
 const writeShare = 0.05;
-const comparedRequests = 400;
+const comparedRequests = 800;
 const warmUpMs = { ofAll: 6_000, ofEach: 500 };
 const waitMsMax = 120_000;
 const cores = { servers: '0', client: '1' };
@@ -33,11 +33,15 @@ const schema = fileURLToPath(new URL('tracker/tracker.graphql', import.meta.url)
 /** The CPU time of mercurius, divided by that of a node. */
 const kinds = [
   { name: 'the open tickets of a project by priority, with their count', draw: pages.board, goal: 1.5, bound: 1 },
+  { name: 'the tickets of a project by a filter bar, with their count', draw: pages.filtered, goal: 2, bound: 1 },
+  { name: 'the members of a project, with a count for each', draw: pages.workload, goal: 1.5, bound: 0.75 },
   { name: 'a ticket with its notes', draw: pages.ticket, goal: 1.5, bound: 1 },
   { name: 'my tickets by due date', draw: pages.assigned, goal: 1.5, bound: 1 },
   { name: 'my projects, with a count for each', draw: pages.projects, goal: 1.5, bound: 1 },
   { name: 'the open tickets with the most stars', draw: pages.wanted, goal: 1.5, bound: 1 },
   { name: 'search', draw: pages.search, goal: 1.5, bound: 1 },
+  { name: 'search within a project', draw: pages.searchInProject, goal: 1, bound: 0.5 },
+  { name: 'the members of a project by the beginning of a name', draw: pages.picker, goal: 1.2, bound: 0.6 },
   { name: 'the mix of all pages', draw: anyPage, goal: 2, bound: 1.2 },
   { name: 'only writes', draw: anyWrite, goal: 1, bound: 0.5 },
 ];
@@ -114,7 +118,7 @@ export async function run(): Promise<readonly BenchRow[]> {
 /** Sends the next request of a server. Resolves to its data. */
 async function send({ name, url, ids, posts, random }: Server, draw: Draw): Promise<unknown> {
   const { documents, person, variables } = draw(random, ids);
-  const body = JSON.stringify({ query: documents[name], variables });
+  const body = JSON.stringify({ query: documents[name], variables: variables[name] });
   const { data, errors } = (await posts.send(
     `${url}/graphql`,
     body,

@@ -1,7 +1,8 @@
 // The app of `../tracker/tracker.graphql`, written by hand for mercurius: a prepared statement and an index for each list, the rules in SQL,
-// a stored count of stars, and a table of words. It caches no data, and its search finds only whole words.
+// a stored count of stars, and tables of words. It caches no data, and its search of tickets finds only whole words.
 import type { IResolvers } from 'mercurius';
-import type { ResultSetHeader } from 'mysql2/promise';
+import type { ResultSetHeader, RowDataPacket } from 'mysql2/promise';
+import type { FilterBar } from '../tracker/filter-bar.ts';
 import { pool, rowsOf, serve } from './serve.ts';
 
 declare module 'mercurius' {
@@ -14,29 +15,39 @@ declare module 'mercurius' {
 const schema = `
   type Query {
     project(slug: String!): Project person(login: String!): Person ticket(id: ID!): Ticket tickets: Tickets! searchTickets(text: String!): Tickets!
+    searchProject(text: String!, project: ID!): Tickets! searchPeople(text: String!, project: ID!): People!
   }
-  type Mutation { addNote(id: ID!, text: String!): Payload! move(id: ID!, stage: Stage!): Payload! star(id: ID!): Payload! }
+  type Mutation {
+    addNote(id: ID!, text: String!): Payload! move(id: ID!, stage: Stage!): Payload! star(id: ID!): Payload!
+    assign(id: ID!, assignee: ID!): Payload! edit(id: ID!, title: String!, priority: Int!): Payload!
+  }
+  input FilterBar { order: Order! stages: [Stage!] priorityMin: Int dueBefore: Int assignee: ID label: ID }
   type Payload { note: Note ticket: Ticket }
-  type Person { login: String! name: String! assigned: Tickets! projects: Projects! }
-  type Project { slug: String! tickets: Tickets! }
+  type Person { login: String! name: String! assigned: Tickets! open: Tickets! projects: Projects! }
+  type Project { slug: String! tickets: Tickets! filtered(bar: FilterBar!): Tickets! members: People! }
   type Ticket {
     number: Int! title: String! description: String! stage: Stage! priority: Int! dueDay: Int! stars: Int! assignee: Person project: Project notes: Notes!
   }
   type Note { text: String! author: Person }
+  type People { nodes: [Person!]! }
   type Projects { nodes: [Project!]! }
   type Tickets { nodes: [Ticket!]! totalCount: Int }
   type Notes { nodes: [Note!]! totalCount: Int }
   enum Stage { OPEN STARTED DONE }
+  enum Order { NEWEST PRIORITY DUE STARS }
 `;
 
 const tables = [
   'create table person (id int primary key, login varchar(64) not null unique, name varchar(200) not null)',
   'create table project (id int primary key, slug varchar(64) not null unique, is_public bool not null)',
-  'create table membership (person int, project int, primary key (person, project))',
+  'create table membership (person int, project int, primary key (person, project), key of_project (project, person))',
   `create table ticket (id int primary key, title varchar(200) not null, description text not null, stage enum('OPEN', 'STARTED', 'DONE') not null,
-    priority int not null, due_day int not null, project int not null, assignee int not null, stars int not null,
-    key board (project, stage, priority, id), key assigned (assignee, due_day, id), key wanted (stage, stars, id))`,
-  'create table word (word varchar(32), ticket int, primary key (word, ticket))',
+    priority int not null, due_day int not null, project int not null, assignee int, stars int not null,
+    key board (project, stage, priority, id), key assigned (assignee, due_day, id), key wanted (stage, stars, id),
+    key newest (project, id), key workload (project, assignee, stage))`,
+  'create table word (word varchar(32), ticket int, project int not null, primary key (word, ticket), key in_project (project, word, ticket))',
+  'create table name_word (person int, word varchar(32), primary key (person, word))',
+  'create table labelled (label int, ticket int, primary key (label, ticket))',
   `create table note (id int auto_increment primary key, ticket int not null, author int not null, text text not null, is_internal bool not null,
     key of_ticket (ticket, id, is_internal))`,
   'create table star (ticket int, person int, primary key (ticket, person))',
@@ -44,23 +55,85 @@ const tables = [
 ];
 
 const pageLength = 20;
+const pickerLength = 8;
 const isMember = '(select 1 from membership m where m.person = ? and m.project = p.id) is not null';
 const mayRead = `(p.is_public or ${isMember})`;
 const card = 't.id as number, t.title, t.stage, t.priority, t.due_day as dueDay, t.stars, a.login, a.name, p.slug';
-const joins = 'straight_join project p on p.id = t.project straight_join person a on a.id = t.assignee';
+const joins = 'straight_join project p on p.id = t.project left join person a on a.id = t.assignee';
 const project = `p.id, p.slug, if(${mayRead}, (select count(*) from ticket t where t.project = p.id and t.stage = 'OPEN'), 0) as totalCount`;
+const ownTicket = 'ticket t join membership m on m.project = t.project';
 const readableTicket = `from ticket t join project p on p.id = t.project where t.id = ? and ${mayRead}`;
 
 interface ProjectRow {
   readonly id: number;
+  readonly slug: string;
   readonly totalCount: number;
 }
 
-/** A page of tickets, which is read only if its nodes are selected. `rest`: the condition, with one value, and the order. */
-function ticketsOf(from: string, rest: string, values: readonly [me: number, value: number | string]) {
+type Value = number | string;
+
+/** A page of tickets, which is read only if its nodes are selected. `rest`: the condition and the order. */
+function ticketsOf(from: string, rest: string, values: readonly [me: number, ...Value[]]) {
   return {
     read: () => rowsOf(`select ${card} from ${from} ${joins} where ${mayRead} and ${rest} limit ${pageLength}`, values),
   };
+}
+
+const orders = {
+  NEWEST: 't.id desc',
+  PRIORITY: 't.priority desc, t.id desc',
+  DUE: 't.due_day, t.id',
+  STARS: 't.stars desc, t.id desc',
+};
+
+/** Each combination of filters is a prepared statement of its own. */
+async function filteredTickets(slug: string, bar: FilterBar, me: number) {
+  const parts: (readonly [condition: string, ...Value[]])[] = [['p.slug = ?', slug]];
+  if (bar.stages !== undefined) parts.push([`t.stage in (${bar.stages.map(() => '?').join()})`, ...bar.stages]);
+  if (bar.priorityMin !== undefined) parts.push(['t.priority >= ?', bar.priorityMin]);
+  if (bar.dueBefore !== undefined) parts.push(['t.due_day < ?', bar.dueBefore]);
+  if (bar.assignee !== undefined)
+    parts.push(bar.assignee === null ? ['t.assignee is null'] : ['t.assignee = ?', bar.assignee]);
+  if (bar.label !== undefined) parts.push(['t.id in (select ticket from labelled where label = ?)', bar.label]);
+  const from = 'project p join ticket t on t.project = p.id';
+  const where = [mayRead, ...parts.map(([condition]) => condition)].join(' and ');
+  const values = [me, ...parts.flatMap(([, ...own]) => own)];
+  const nodes = await rowsOf(
+    `select ${card} from ${from} left join person a on a.id = t.assignee where ${where} order by ${orders[bar.order]} limit ${pageLength}`,
+    values,
+  );
+  if (nodes.length < pageLength) return { read: () => nodes, totalCount: nodes.length };
+  return { read: () => nodes, ...(await first(`select count(*) as totalCount from ${from} where ${where}`, values)) };
+}
+
+/** Changes a ticket and its words in one transaction. Words are deleted by their keys, since a range would lock gaps and cause deadlocks. */
+async function edit(
+  { id, title, priority }: { id: string; title: string; priority: number },
+  me: number,
+): Promise<void> {
+  const session = await pool.getConnection();
+  try {
+    await session.beginTransaction();
+    const [[ticket]] = await session.execute<RowDataPacket[]>(
+      `select t.title, t.project from ticket t where t.id = ?
+        and exists (select 1 from membership m where m.person = ? and m.project = t.project) for update`,
+      [id, me],
+    );
+    if (ticket === undefined) throw new Error('the rules do not allow this');
+    await session.execute('update ticket set title = ?, priority = ? where id = ?', [title, priority, id]);
+    await session.query('delete from word where ticket = ? and word in (?)', [
+      Number(id),
+      String(ticket['title']).split(' '),
+    ]);
+    const rows = [...new Set(title.split(' '))].map((word) => [word, id, Number(ticket['project'])]);
+    await session.query('insert into word values ?', [rows]);
+    await session.commit();
+  } catch (error) {
+    await session.rollback();
+    throw error;
+  } finally {
+    session.release();
+  }
 }
 
 async function first(sql: string, values: readonly (number | string)[]): Promise<object | null> {
@@ -77,8 +150,7 @@ const joined = (row: object): object => row;
 
 const resolvers: IResolvers = {
   Query: {
-    project: (_, { slug }: { slug: string }, { me }) =>
-      first(`select ${project} from project p where p.slug = ?`, [me, slug]),
+    project: (_, { slug }: { slug: string }) => ({ slug }),
     person: (_, { login }: { login: string }) => ({ login }),
     ticket: (_, { id }: { id: string }, { me }) =>
       first(
@@ -89,6 +161,21 @@ const resolvers: IResolvers = {
       ticketsOf('ticket t force index (wanted)', 't.stage = ? order by t.stars desc, t.id desc', [me, 'OPEN']),
     searchTickets: (_, { text }: { text: string }, { me }) =>
       ticketsOf('word w straight_join ticket t on t.id = w.ticket', 'w.word = ? order by w.ticket desc', [me, text]),
+    searchProject: (_, { text, project: id }: { text: string; project: string }, { me }) =>
+      ticketsOf(
+        'word w force index (in_project) straight_join ticket t on t.id = w.ticket',
+        'w.project = ? and w.word = ? order by w.ticket desc',
+        [me, id, text],
+      ),
+    searchPeople: async (_, { text, project: id }: { text: string; project: string }) => ({
+      nodes: await rowsOf(
+        `select o.login, o.name from (
+          select m.person, min(w.word) as word from membership m straight_join name_word w on w.person = m.person
+          where m.project = ? and w.word like ? group by m.person order by min(w.word), m.person limit ${pickerLength}
+        ) found straight_join person o on o.id = found.person order by found.word, found.person`,
+        [id, `${text}%`],
+      ),
+    }),
   },
   Mutation: {
     addNote: async (_, { id, text }: { id: string; text: string }, { me }) => {
@@ -101,11 +188,18 @@ const resolvers: IResolvers = {
       return { note: { text } };
     },
     move: async (_, { id, stage }: { id: string; stage: string }, { me }) => {
-      await change(
-        'update ticket t join membership m on m.project = t.project set t.stage = ? where t.id = ? and m.person = ?',
-        [stage, id, me],
-      );
+      await change(`update ${ownTicket} set t.stage = ? where t.id = ? and m.person = ?`, [stage, id, me]);
       return { ticket: { stage } };
+    },
+    assign: async (_, { id, assignee }: { id: string; assignee: string }, { me }) => {
+      const person = await first('select login, name from person where id = ?', [assignee]);
+      if (person === null) throw new Error('there is no such person');
+      await change(`update ${ownTicket} set t.assignee = ? where t.id = ? and m.person = ?`, [assignee, id, me]);
+      return { ticket: person };
+    },
+    edit: async (_, ticket: { id: string; title: string; priority: number }, { me }) => {
+      await edit(ticket, me);
+      return { ticket };
     },
     star: async (_, { id }: { id: string }, { me }) => {
       const [ticket] = await rowsOf<{ stars: number }>(`select t.stars ${readableTicket}`, [id, me]);
@@ -115,6 +209,7 @@ const resolvers: IResolvers = {
     },
   },
   Person: {
+    open: joined,
     assigned: ({ login }: { login: string }, _args, { me }) =>
       ticketsOf(
         'person o straight_join ticket t on t.assignee = o.id',
@@ -130,18 +225,30 @@ const resolvers: IResolvers = {
     }),
   },
   Project: {
-    tickets: ({ id, totalCount }: ProjectRow, _args, { me }) => ({
-      totalCount,
-      ...ticketsOf(
-        'ticket t force index (board)',
-        "t.project = ? and t.stage = 'OPEN' order by t.priority desc, t.id desc",
-        [me, id],
+    tickets: async (row: ProjectRow | Pick<ProjectRow, 'slug'>, _args, { me }) => {
+      const [counted] =
+        'id' in row
+          ? [row]
+          : await rowsOf<ProjectRow>(`select ${project} from project p where p.slug = ?`, [me, row.slug]);
+      if (counted === undefined) throw new Error('there is no such project');
+      const rest = "t.project = ? and t.stage = 'OPEN' order by t.priority desc, t.id desc";
+      return { totalCount: counted.totalCount, ...ticketsOf('ticket t force index (board)', rest, [me, counted.id]) };
+    },
+    filtered: ({ slug }: Pick<ProjectRow, 'slug'>, { bar }: { bar: FilterBar }, { me }) =>
+      filteredTickets(slug, bar, me),
+    members: async ({ slug }: Pick<ProjectRow, 'slug'>, _args, { me }) => ({
+      nodes: await rowsOf(
+        `select o.name, if(${mayRead},
+          (select count(*) from ticket t where t.project = p.id and t.assignee = o.id and t.stage <> 'DONE'), 0) as totalCount
+          from project p straight_join membership own on own.project = p.id straight_join person o on o.id = own.person
+          where p.slug = ? order by own.person desc limit ${pageLength}`,
+        [me, slug],
       ),
     }),
   },
   Tickets: { nodes: ({ read }: ReturnType<typeof ticketsOf>) => read() },
   Ticket: {
-    assignee: joined,
+    assignee: (row: { login: string | null }) => (row.login === null ? null : row),
     project: joined,
     notes: async (ticket: { number: number; isMember: number }) => {
       const [visible, values] = ['n.ticket = ? and n.is_internal <= ?', [ticket.number, ticket.isMember]];

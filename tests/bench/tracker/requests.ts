@@ -1,12 +1,16 @@
-// What people ask of the tracker. Each request has a document for a node and one for mercurius, with the same variables and the same answer.
+// What people ask of the tracker. Each request has a document for a node and one for mercurius, with the same answer.
 import { at, membersOf, oneOf, people, popularProject, popularTicket, stages, textOf, words } from './contents.ts';
-import type { Person, Random } from './contents.ts';
+import type { Person, Project, Random } from './contents.ts';
+import { argumentsOf, drawFilterBar } from './filter-bar.ts';
 import type { Ids } from './write-contents.ts';
 
+/** What each server gets. */
+type ForEach<Value> = Readonly<Record<'node' | 'mercurius', Value>>;
+
 export interface Request {
-  readonly documents: { readonly node: string; readonly mercurius: string };
+  readonly documents: ForEach<string>;
   readonly person: Person;
-  readonly variables: object;
+  readonly variables: ForEach<object>;
 }
 
 export type Draw = (random: Random, ids: Ids) => Request;
@@ -14,27 +18,78 @@ export type Draw = (random: Random, ids: Ids) => Request;
 const card = 'number title stage priority dueDay stars assignee { login name } project { slug }';
 const cards = `nodes { ${card} }`;
 
+const forBoth = <Value>(value: Value): ForEach<Value> => ({ node: value, mercurius: value });
+
 /** The document is that for a node. Mercurius has the conditions and orders in its statements, so it gets no arguments that begin with `first`. */
-function page(node: string, variablesOf: (random: Random, person: Person, ids: Ids) => object): Draw {
-  const documents = { node, mercurius: node.replaceAll(/\(first:[^)]*\)/g, '') };
-  return (random, ids) => {
+function documentsOf(node: string): ForEach<string> {
+  return { node, mercurius: node.replaceAll(/\(first:[^)]*\)/g, '') };
+}
+
+function page(node: string, variablesOf: (random: Random, person: Person) => object): Draw {
+  const documents = documentsOf(node);
+  return (random) => {
     const person = oneOf(people, random);
-    return { documents, person, variables: variablesOf(random, person, ids) };
+    return { documents, person, variables: forBoth(variablesOf(random, person)) };
   };
 }
 
+/** A member of a project asks, or one time in twenty anybody. Most projects are private, and an empty answer is cheap. */
+function readerOf(project: number, random: Random): Person {
+  return oneOf(random() < 0.05 ? people : at(membersOf, project), random);
+}
+
+function pageOfProject(
+  documents: ForEach<string>,
+  variablesOf: (random: Random, project: Project, ids: Ids) => ForEach<object>,
+): Draw {
+  return (random, ids) => {
+    const project = popularProject(random);
+    return { documents, person: readerOf(project.nth, random), variables: variablesOf(random, project, ids) };
+  };
+}
+
+const ticketDocuments = documentsOf(`query ($id: ID!) { ticket(id: $id) { ${card} description
+  notes(first: 20, orderBy: { createdAt: ASC }) { totalCount nodes { text author { login name } } } } }`);
+
+const ticketPage: Draw = (random, ids) => {
+  const { nth, project } = popularTicket(random);
+  return {
+    documents: ticketDocuments,
+    person: readerOf(project, random),
+    variables: forBoth({ id: ids.tickets[nth] }),
+  };
+};
+
+const inProject = 'project: { id: { eq: $project } }';
 const isOpen = 'where: { stage: { eq: OPEN } }';
 
 export const pages = {
-  board: page(
-    `query ($slug: String!) { project(slug: $slug) { tickets(first: 20, ${isOpen}, orderBy: { priority: DESC }) { totalCount ${cards} } } }`,
-    (random, { projects }) => ({ slug: (random() < 0.8 ? oneOf(projects, random) : popularProject(random)).slug }),
+  board: pageOfProject(
+    documentsOf(
+      `query ($slug: String!) { project(slug: $slug) { tickets(first: 20, ${isOpen}, orderBy: { priority: DESC }) { totalCount ${cards} } } }`,
+    ),
+    (_random, { slug }) => forBoth({ slug }),
   ),
-  ticket: page(
-    `query ($id: ID!) { ticket(id: $id) { ${card} description
-      notes(first: 20, orderBy: { createdAt: ASC }) { totalCount nodes { text author { login name } } } } }`,
-    (random, _person, ids) => ({ id: ids.tickets[popularTicket(random).nth] }),
+  filtered: pageOfProject(
+    {
+      node: `query ($slug: String!, $where: TicketFilter, $orderBy: TicketOrder) { project(slug: $slug) {
+        filtered: tickets(first: 20, where: $where, orderBy: $orderBy) { totalCount ${cards} } } }`,
+      mercurius: `query ($slug: String!, $bar: FilterBar!) { project(slug: $slug) { filtered(bar: $bar) { totalCount ${cards} } } }`,
+    },
+    (random, project, ids) => {
+      const [{ slug }, bar] = [project, drawFilterBar(random, project, ids)];
+      return { node: { slug, ...argumentsOf(bar) }, mercurius: { slug, bar } };
+    },
   ),
+  workload: pageOfProject(
+    {
+      node: `query ($slug: String!, $project: ID!) { project(slug: $slug) { members(first: 20) { nodes {
+        name open: assigned(first: 0, where: { stage: { in: [OPEN, STARTED] }, ${inProject} }) { totalCount } } } } }`,
+      mercurius: 'query ($slug: String!) { project(slug: $slug) { members { nodes { name open { totalCount } } } } }',
+    },
+    (_random, { slug, nth }, ids) => ({ node: { slug, project: ids.projects[nth] }, mercurius: { slug } }),
+  ),
+  ticket: ticketPage,
   assigned: page(
     `query ($login: String!) { person(login: $login) {
       assigned(first: 20, where: { stage: { in: [OPEN, STARTED] } }, orderBy: { dueDay: ASC }) { ${cards} } } }`,
@@ -49,18 +104,34 @@ export const pages = {
   search: page(`query ($text: String!) { searchTickets(text: $text) { ${cards} } }`, (random) => ({
     text: oneOf(words, random),
   })),
+  searchInProject: pageOfProject(
+    {
+      node: `query ($text: String!, $project: ID!) { found: searchTickets(text: $text, where: { ${inProject} }) { ${cards} } }`,
+      mercurius: `query ($text: String!, $project: ID!) { found: searchProject(text: $text, project: $project) { ${cards} } }`,
+    },
+    (random, { nth }, ids) => forBoth({ text: oneOf(words, random), project: ids.projects[nth] }),
+  ),
+  // With at most three letters a node forgives no typing error, so both find the same people.
+  picker: pageOfProject(
+    {
+      node: `query ($text: String!, $project: ID!) {
+        searchPeople(text: $text, where: { projects: { some: { id: { eq: $project } } } }, first: 8) { nodes { login name } } }`,
+      mercurius:
+        'query ($text: String!, $project: ID!) { searchPeople(text: $text, project: $project) { nodes { login name } } }',
+    },
+    (random, { nth }, ids) =>
+      forBoth({ text: oneOf(words, random).slice(0, oneOf([1, 2, 3], random)), project: ids.projects[nth] }),
+  ),
 };
 
 /** A member of its project changes a ticket. */
-function change(documents: Request['documents'], variablesOf: (random: Random) => object): Draw {
+function change(documents: Request['documents'], variablesOf: (random: Random, colleague: string) => object): Draw {
   return (random, ids) => {
     const { nth, project } = popularTicket(random);
     const person = oneOf(at(membersOf, project), random);
-    return {
-      documents,
-      person,
-      variables: { id: ids.tickets[nth], me: ids.people[person.nth], ...variablesOf(random) },
-    };
+    const colleague = at(ids.people, oneOf(at(membersOf, project), random).nth);
+    const variables = { id: ids.tickets[nth], me: ids.people[person.nth], ...variablesOf(random, colleague) };
+    return { documents, person, variables: forBoth(variables) };
   };
 }
 
@@ -87,6 +158,24 @@ const changes = [
     },
     () => ({}),
   ),
+  change(
+    {
+      node: `mutation ($id: ID!, $assignee: ID!) {
+        assign: updateTicket(input: { id: $id, assignee: $assignee }) { ticket { assignee { login } } } }`,
+      mercurius:
+        'mutation ($id: ID!, $assignee: ID!) { assign(id: $id, assignee: $assignee) { ticket { assignee { login } } } }',
+    },
+    (_random, assignee) => ({ assignee }),
+  ),
+  change(
+    {
+      node: `mutation ($id: ID!, $title: String!, $priority: Int!) {
+        edit: updateTicket(input: { id: $id, title: $title, priority: $priority }) { ticket { title priority } } }`,
+      mercurius: `mutation ($id: ID!, $title: String!, $priority: Int!) {
+        edit(id: $id, title: $title, priority: $priority) { ticket { title priority } } }`,
+    },
+    (random) => ({ title: textOf(5, random), priority: Math.floor(random() * 5) }),
+  ),
 ];
 
 const anyOf =
@@ -94,9 +183,9 @@ const anyOf =
   (random, ids) =>
     oneOf(draws, random)(random, ids);
 
-const { board, ticket } = pages;
-/** Boards and tickets are three tenths each, and the other pages one tenth. */
-export const anyPage = anyOf([...Object.values(pages), board, board, ticket, ticket]);
+const { board, filtered, ticket } = pages;
+/** Of 16 pages, boards, filtered lists and tickets are three each, and the other pages one each. */
+export const anyPage = anyOf([...Object.values(pages), board, board, filtered, filtered, ticket, ticket]);
 export const anyWrite = anyOf(changes);
 
 export function withWrites(read: Draw, share: number): Draw {

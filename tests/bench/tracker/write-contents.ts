@@ -1,12 +1,14 @@
 import type { Connection } from 'mysql2/promise';
 import { association, entity, writeAll } from '../support/app-graph.ts';
-import { notes, people, projects, stars, tickets } from './contents.ts';
+import { labelsOf, notes, people, projects, stars, tickets } from './contents.ts';
 
 const rowsPerStatement = 1_000;
 
 /** The ids that one server has given, by position. */
 export interface Ids {
   readonly people: readonly string[];
+  readonly projects: readonly string[];
+  readonly labels: readonly string[];
   readonly tickets: readonly string[];
 }
 
@@ -25,6 +27,10 @@ export async function writeToNode(url: string): Promise<Ids> {
       'Project',
       projects.map(({ slug, isPublic }) => ({ slug, isPublic })),
     ),
+    labels: await create(
+      'Label',
+      labelsOf.flat().map(({ name }) => ({ name })),
+    ),
     tickets: await create(
       'Ticket',
       tickets.map(({ properties }) => properties),
@@ -38,9 +44,10 @@ export async function writeToNode(url: string): Promise<Ids> {
     ...people.flatMap((person) =>
       person.projects.map(({ nth }) => association(ids.people[person.nth], 'worksin', ids.projects[nth])),
     ),
-    ...tickets.flatMap(({ nth, project, assignee }) => [
+    ...tickets.flatMap(({ nth, project, assignee, labels }) => [
       association(ids.tickets[nth], 'trackedin', ids.projects[project]),
-      association(ids.tickets[nth], 'assignee', ids.people[assignee]),
+      ...(assignee === null ? [] : [association(ids.tickets[nth], 'assignee', ids.people[assignee])]),
+      ...labels.map((label) => association(ids.tickets[nth], 'labelled', ids.labels[label])),
     ]),
     ...notes.flatMap(({ ticket, author }, nth) => [
       association(ids.notes[nth], 'about', ids.tickets[ticket]),
@@ -58,7 +65,11 @@ export async function writeToTables(database: Connection): Promise<Ids> {
     project: projects.map(({ nth, slug, isPublic }) => [nth, slug, isPublic]),
     membership: people.flatMap((person) => person.projects.map(({ nth }) => [person.nth, nth])),
     ticket: tickets.map(({ project, assignee, properties }) => [...Object.values(properties), project, assignee, 0]),
-    word: tickets.flatMap(({ nth, properties }) => properties.title.split(' ').map((word) => [word, nth])),
+    word: tickets.flatMap(({ nth, project, properties }) =>
+      properties.title.split(' ').map((word) => [word, nth, project]),
+    ),
+    name_word: people.flatMap(({ nth, name }) => name.split(' ').map((word) => [nth, word])),
+    labelled: tickets.flatMap(({ nth, labels }) => labels.map((label) => [label, nth])),
     note: notes.map(({ ticket, author, properties }) => [null, ticket, author, ...Object.values(properties)]),
     star: stars.map(({ ticket, person }) => [ticket, person]),
   };
@@ -67,5 +78,6 @@ export async function writeToTables(database: Connection): Promise<Ids> {
       await database.query(`insert ignore into ${table} values ?`, [rows.slice(from, from + rowsPerStatement)]);
   }
   await database.query(`analyze table ${Object.keys(tables).join()}`);
-  return { people: people.map(({ nth }) => String(nth)), tickets: tickets.map(({ nth }) => String(nth)) };
+  const idsOf = (all: readonly { readonly nth: number }[]): readonly string[] => all.map(({ nth }) => String(nth));
+  return { people: idsOf(people), projects: idsOf(projects), labels: idsOf(labelsOf.flat()), tickets: idsOf(tickets) };
 }
