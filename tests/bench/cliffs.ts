@@ -1,128 +1,103 @@
-// Looks for queries that cost far more than their neighbours. It crosses kinds of lists, rules, conditions and selections, at one size and at
-// ten times it, without cached answers. It prints the worst by CPU time for a returned row, and all that ask SQL.
-// BENCH_CASES: a regular expression. Only the cases whose names match it run, and all of them are printed. BENCH_SECONDS: of each case in each pass.
-import { seededRandom } from '#consensus/core/testing/network.ts';
-import { askForData, type Answer } from '#tests/support/cluster/cluster-process.ts';
-import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { association, entity, headersOf, readMsMax, startApp, upTo, writeAll } from './support/app-graph.ts';
-import { crossedQueries, edgeOf, rules, types } from './support/crossed-queries.ts';
-import { secondsOf } from './support/parameters.ts';
-import { pidsOf, usedMs } from './support/request-time.ts';
-import { atMost, type BenchRow } from './support/row.ts';
+// A page's cost must not grow with other people's data. This draws apps with tenants and their pages at random, and measures each page with the
+// same own data twice: beside a few other tenants, and beside ten times as many. A case is a cliff if its cost doubles, if it asks SQL, if it
+// fails, or if its answer changes. Each cliff is printed with its rules, its query and the command that replays it.
+//
+// BENCH_SEED: of the first app; the others count on from it. BENCH_APPS, BENCH_PAGES: the number of apps, and of cases in each.
+// BENCH_TENANTS: the few other tenants. BENCH_ROUNDS: of a measurement. BENCH_CASE: only this case runs, such as `4711.3`.
+// BENCH_CASES: a regular expression. Only the cases whose names match it run, and all of them are printed.
+import { randomInt } from 'node:crypto';
+import { upTo } from './support/app-graph.ts';
+import { countOf, roundsOf } from './support/parameters.ts';
+import { zero, type BenchRow } from './support/row.ts';
+import { detailsOf, headlineOf } from './tenants/describe-case.ts';
+import { drawApp } from './tenants/draw-app.ts';
+import { drawCase } from './tenants/draw-case.ts';
+import { drawTenants, ownTenants } from './tenants/draw-tenant.ts';
+import { isCliff, judgeCase, type Verdict } from './tenants/judge-case.ts';
+import { TenantGraph } from './tenants/tenant-graph.ts';
 
-/** Posts of each type. */
-const sizes = { small: 500, large: 5_000 };
-const printedMax = 25;
-/** A case is repeated for so long in each pass. The cheapest pass counts, since the first one also builds indexes and compiles code. */
-const passes = { count: 3, ms: 1_000 * secondsOf(0.008) };
-/** A shorter answer, such as a count, may cost as much as a page. */
-const rowsMin = 20;
-const chosen = process.env['BENCH_CASES'];
+const defaults = { apps: 5, pages: 40, tenants: 4, rounds: 5 };
+const factor = 10;
+const warmUpCases = 60;
 
-interface Cost {
-  readonly microseconds: number;
-  readonly rows: number;
-  readonly asksSql: boolean;
+interface Plan {
+  readonly seeds: readonly number[];
+  /** The numbers of the cases of each app. */
+  readonly numbers: readonly number[];
+  readonly otherTenants: number;
+  /** Null: all cases run, and only cliffs are printed. */
+  readonly chosen: RegExp | null;
 }
+
+/** The standard output is kept for the figures, which may be JSON. */
+const print = (line: string): void => void process.stderr.write(`${line}\n`);
 
 export async function run(): Promise<readonly BenchRow[]> {
-  const [small, large] = [await measure(sizes.small), await measure(sizes.large)];
-  const perRow = ({ microseconds, rows }: Cost): number => microseconds / Math.max(rows, rowsMin);
-  const shown = (cost?: Cost): string =>
-    cost ? `${Math.round(cost.microseconds)} µs for ${cost.rows} rows${cost.asksSql ? ' with SQL' : ''}` : '';
-  const asksSql = (name: string): boolean => [small, large].some((costs) => costs.get(name)?.asksSql === true);
-  return [...large]
-    .sort(([, one], [, other]) => perRow(other) - perRow(one))
-    .filter(([name], nth) => nth < printedMax || asksSql(name) || chosen !== undefined)
-    .map(([name, cost]) => ({
-      name,
-      measured: perRow(cost),
-      unit: 'µs for a row',
-      target: atMost({ goal: 50, bound: 3_500 }),
-      note: `${shown(cost)}; at a tenth of the size ${shown(small.get(name))}`,
-    }));
+  const plan = planOf();
+  print(`cliffs: BENCH_SEED=${plan.seeds[0]}`);
+  await warmUp(plan);
+  const verdicts: Verdict[] = [];
+  for (const seed of plan.seeds) verdicts.push(...(await judgeApp(seed, plan)));
+  if (verdicts.length === 0) throw new Error('BENCH_CASES matches no case');
+  const measured = verdicts.filter((verdict) => verdict.kind === 'measured');
+  const count = (has: 'grows' | 'asksSql' | 'hasResults'): number => measured.filter((verdict) => verdict[has]).length;
+  return [
+    {
+      name: `cases whose cost doubles with ${factor} times as many other tenants, or that ask SQL or fail`,
+      measured: verdicts.filter(isCliff).length,
+      unit: '',
+      target: zero,
+      note:
+        `of ${verdicts.length} cases, ${count('grows')} grow, ${count('asksSql')} ask SQL, ` +
+        `${verdicts.length - measured.length} fail, and ${count('hasResults')} have results; seed ${plan.seeds[0]}`,
+    },
+  ];
 }
 
-async function measure(size: number): Promise<ReadonlyMap<string, Cost>> {
-  const env = { INSTAFACE_RESPONSE_CACHE: '0', INSTAFACE_PRELOAD_PERCENT: '100' };
-  const cluster = await startApp({ types, nodes: 1, databaseUrl: null, env });
-  const posts = new KeepAlivePost({ headers: headersOf('person0') });
-  try {
-    const [[url = ''], pids] = [cluster.urls, pidsOf(cluster, null)];
-    const cases = [...crossedQueries(await writeGraph(url, size))].filter(({ name }) =>
-      new RegExp(chosen ?? '').test(name),
-    );
-    const costs = new Map<string, Cost>();
-    for (let pass = 0; pass < passes.count; pass++)
-      for (const { name, query } of cases) {
-        const before = pass === passes.count - 1 ? await statementsOf(url) : null;
-        const cost = await costOf(name, pids, () => posts.send(`${url}/graphql`, JSON.stringify({ query }), readMsMax));
-        const microseconds = Math.min(cost.microseconds, costs.get(name)?.microseconds ?? Infinity);
-        costs.set(name, { ...cost, microseconds, asksSql: before !== null && (await statementsOf(url)) > before });
-      }
-    return costs;
-  } finally {
-    posts.close();
-    await cluster.stop();
+function planOf(): Plan {
+  const { BENCH_CASE: single, BENCH_CASES: pattern } = process.env;
+  const otherTenants = countOf('BENCH_TENANTS', defaults.tenants);
+  if (single !== undefined) {
+    const [, seed, number] = /^(\d+)\.(\d+)$/.exec(single) ?? [];
+    if (seed === undefined) throw new Error(`BENCH_CASE must be a seed and a number, such as 4711.3, got '${single}'`);
+    return { seeds: [Number(seed)], numbers: [Number(number)], otherTenants, chosen: /./ };
   }
+  const first = countOf('BENCH_SEED', randomInt(1, 1_000_000));
+  return {
+    seeds: upTo(countOf('BENCH_APPS', defaults.apps)).map((nth) => first + nth),
+    numbers: upTo(countOf('BENCH_PAGES', defaults.pages)),
+    otherTenants,
+    chosen: pattern === undefined ? null : new RegExp(pattern),
+  };
 }
 
-/** An operator asks, because the answers for a person hide such figures. */
-async function statementsOf(url: string): Promise<number> {
-  const query = '{ cluster { nodes { cache { databaseFetches } } } }';
-  const { cluster } = await askForData<{ cluster: { nodes: { cache: { databaseFetches: number } }[] } }>(url, query);
-  return cluster.nodes[0]?.cache.databaseFetches ?? 0;
+/** Gets the product's code compiled. It uses a graph of its own, so that it leaves no index and no result behind. */
+async function warmUp({ seeds: [seed = 0] }: Plan): Promise<void> {
+  const app = drawApp(seed);
+  const tenants = drawTenants(app, 0);
+  await using graph = await TenantGraph.start(app, tenants);
+  for (const number of upTo(warmUpCases))
+    for (const request of drawCase(app, tenants, number).requestsOf(0)) await graph.prepare(request)();
 }
 
-async function costOf(
-  name: string,
-  pids: readonly number[],
-  send: () => Promise<unknown>,
-): Promise<Omit<Cost, 'asksSql'>> {
-  const [beforeMs, endMs] = [usedMs(pids), performance.now() + passes.ms];
-  for (let requests = 1; ; requests++) {
-    const { data, errors } = (await send()) as Answer<unknown>;
-    if (errors !== undefined) throw new Error(`${name}: ${JSON.stringify(errors)}`);
-    if (performance.now() < endMs) continue;
-    return {
-      microseconds: (1_000 * (usedMs(pids) - beforeMs)) / requests,
-      rows: JSON.stringify(data).split('"row":').length - 1,
-    };
+async function judgeApp(seed: number, { numbers, otherTenants, chosen }: Plan): Promise<readonly Verdict[]> {
+  const app = drawApp(seed);
+  const tenants = drawTenants(app, factor * otherTenants);
+  const cases = numbers
+    .map((number) => drawCase(app, tenants, number))
+    .filter(({ id, name }) => chosen?.test(`${id} ${name}`) ?? true);
+  if (cases.length === 0) return [];
+  await using few = await TenantGraph.start(app, tenants.slice(0, ownTenants + otherTenants));
+  await using many = await TenantGraph.start(app, tenants);
+  const size = otherTenants === defaults.tenants ? '' : `BENCH_TENANTS=${otherTenants} `;
+  const verdicts: Verdict[] = [];
+  for (const page of cases) {
+    const verdict = await judgeCase(page, { few, many }, roundsOf(defaults.rounds));
+    verdicts.push(verdict);
+    if (isCliff(verdict) || chosen !== null) print(headlineOf(page, verdict));
+    if (isCliff(verdict) || cases.length === 1)
+      for (const line of [...detailsOf(app, page), `${size}BENCH_CASE=${page.id} npm run bench -- cliffs`])
+        print(`    ${line}`);
   }
-}
-
-/** The first person is the reader. The first club has half of all posts. */
-async function writeGraph(url: string, size: number): Promise<Record<'person' | 'club', string>> {
-  const random = seededRandom(1);
-  const below = (count: number): number => Math.floor(random() * count);
-  const people = await writeAll(
-    url,
-    upTo(size / 10).map((nth) => entity('Person', { login: `person${nth}`, isPrivate: nth % 4 === 3 })),
-  );
-  const clubs = await writeAll(
-    url,
-    upTo(20).map((nth) => entity('Club', { name: `Club ${nth}` })),
-  );
-  const [[person = ''], [club = '']] = [people, clubs];
-  await writeAll(url, [
-    ...people.slice(1, 41).map((other) => association(person, 'follows', other)),
-    ...people.slice(39, 43).map((other) => association(other, 'blocks', person)),
-    ...people.flatMap((member, nth) => upTo(4).map((more) => association(clubs[(nth + more) % 20], 'members', member))),
-  ]);
-  for (const type of Object.keys(rules)) {
-    const post = (nth: number): object => {
-      const text = upTo(nth % 20 === 0 ? 80 : 4)
-        .map(() => `w${below(1 + below(40))}x`)
-        .join(' ');
-      return entity(type, { text, topic: `topic${below(5)}`, score: below(1_000), isDraft: below(5) === 0 });
-    };
-    const operations = upTo(size).map(post);
-    const edges = (await writeAll(url, operations)).flatMap((id) => [
-      association(id, edgeOf(type, 'by'), people[below(people.length)]),
-      association(id, edgeOf(type, 'in'), clubs[below(2) * below(clubs.length)]),
-      association(id, edgeOf(type, 'likedby'), below(20) === 0 ? person : people[below(people.length)]),
-    ]);
-    await writeAll(url, edges);
-  }
-  return { person, club };
+  return verdicts;
 }

@@ -13,6 +13,13 @@ export function secondsOf(seconds: number): number {
   return positive('BENCH_SECONDS', seconds);
 }
 
+/** A whole number that one benchmark takes from a variable of its own. */
+export function countOf(variable: string, standard: number): number {
+  const value = positive(variable, standard);
+  if (!Number.isInteger(value)) throw new Error(`${variable} must be a whole number, got '${value}'`);
+  return value;
+}
+
 function positive(variable: string, standard: number): number {
   const text = process.env[variable];
   if (text === undefined) return standard;
