@@ -18,7 +18,8 @@ import { TenantGraph } from './tenants/tenant-graph.ts';
 
 const defaults = { apps: 5, pages: 40, tenants: 4, rounds: 5 };
 const factor = 10;
-const warmUpCases = 60;
+/** `requestsOfSingle`: a case that runs alone lacks the cases before it. Its cold code would cost as much in both graphs, and hide the growth. */
+const warmUps = { cases: 60, requestsOfSingle: 1_000 };
 
 interface Plan {
   readonly seeds: readonly number[];
@@ -72,12 +73,19 @@ function planOf(): Plan {
 }
 
 /** Gets the product's code compiled. It uses a graph of its own, so that it leaves no index and no result behind. */
-async function warmUp({ seeds: [seed = 0] }: Plan): Promise<void> {
+async function warmUp({ seeds: [seed = 0], numbers }: Plan): Promise<void> {
   const app = drawApp(seed);
   const tenants = drawTenants(app, 0);
   await using graph = await TenantGraph.start(app, tenants);
-  for (const number of upTo(warmUpCases))
-    for (const request of drawCase(app, tenants, number).requestsOf(0)) await graph.prepare(request)();
+  const requests = upTo(warmUps.cases).flatMap((number) => drawCase(app, tenants, number).requestsOf(0));
+  const [single, ...others] = numbers;
+  if (single !== undefined && others.length === 0) {
+    const { requestsOf } = drawCase(app, tenants, single);
+    requests.push(
+      ...upTo(Math.ceil(warmUps.requestsOfSingle / requestsOf(0).length)).flatMap((round) => requestsOf(round)),
+    );
+  }
+  for (const request of requests) await graph.prepare(request)();
 }
 
 async function judgeApp(seed: number, { numbers, otherTenants, chosen }: Plan): Promise<readonly Verdict[]> {
