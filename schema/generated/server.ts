@@ -66,7 +66,7 @@ export type AssociationChange = {
 
 /** A page of an association list whose entities may be of any type. */
 export type AssociationConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<AssociationEdge>;
@@ -987,7 +987,7 @@ export type EntityChange = {
 
 /** A page of all entities of one type. */
 export type EntityConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<EntityEdge>;
@@ -1038,7 +1038,7 @@ export type EntityRights = {
 
 /** A page of the Entity entities at the ends of some paths. */
 export type EntityThroughConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<EntityThroughEdge>;
@@ -1133,7 +1133,7 @@ export type ExplainedRule = {
 
 /** A page of statuses from several lists. */
 export type FeedConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<StatusEdge>;
@@ -2101,8 +2101,12 @@ export type QuerySearchArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QuerySearchStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
+  sortBy?: InputMaybe<StatusOrder>;
   text: Scalars['String']['input'];
+  thenBy?: InputMaybe<ReadonlyArray<StatusOrder>>;
   where?: InputMaybe<StatusFilter>;
 };
 
@@ -2110,8 +2114,12 @@ export type QuerySearchStatusesArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QuerySearchUsersArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
+  sortBy?: InputMaybe<UserOrder>;
   text: Scalars['String']['input'];
+  thenBy?: InputMaybe<ReadonlyArray<UserOrder>>;
   where?: InputMaybe<UserFilter>;
 };
 
@@ -2241,8 +2249,12 @@ export type SetBotInput = {
 export type SortDirection =
   /** Small values, early times and the beginning of the alphabet first; enums as they are declared. Entities without a value come before all others. */
   | 'ASC'
+  /** As ASC, but entities without a value come after all others. */
+  | 'ASC_NULLS_LAST'
   /** The opposite of ASC. */
-  | 'DESC';
+  | 'DESC'
+  /** The opposite of ASC_NULLS_LAST: as DESC, but entities without a value come before all others. */
+  | 'DESC_NULLS_FIRST';
 
 /** A text that a user posted. */
 export type Status = Entity & Node & {
@@ -2266,6 +2278,8 @@ export type Status = Entity & Node & {
   readonly properties: Scalars['JSONObject']['output'];
   /** The statuses that reply to this one, the latest first. */
   readonly replies: Maybe<StatusConnection>;
+  /** Numbers about `replies`. They are exact. Read from the database. */
+  readonly repliesAggregate: Maybe<StatusAggregate>;
   /** The text, which is not blank. */
   readonly text: Scalars['String']['output'];
   /** The time of the commit that last changed a property or a single association of this entity. */
@@ -2308,14 +2322,39 @@ export type StatusRepliesArgs = {
   where?: InputMaybe<StatusFilter>;
 };
 
+
+/** A text that a user posted. */
+export type StatusRepliesAggregateArgs = {
+  where?: InputMaybe<StatusFilter>;
+};
+
 /** Numbers about entities of the type Status. */
 export type StatusAggregate = {
   /** How many entities there are. */
   readonly count: Maybe<Scalars['Int']['output']>;
+  /** How many groups there are. Null if there are more than 10,000. */
+  readonly groupCount: Maybe<Scalars['Int']['output']>;
+  /** The same for the groups of entities that have the same values. The largest groups come first, unless `orderBy` is given. */
+  readonly groups: Maybe<ReadonlyArray<StatusAggregateGroup>>;
   /** The greatest values, or the latest times. */
   readonly max: Maybe<StatusAggregateBounds>;
   /** The smallest values, or the earliest times. */
   readonly min: Maybe<StatusAggregateBounds>;
+};
+
+
+/** Numbers about entities of the type Status. */
+export type StatusAggregateGroupCountArgs = {
+  by: ReadonlyArray<StatusAggregateKey>;
+};
+
+
+/** Numbers about entities of the type Status. */
+export type StatusAggregateGroupsArgs = {
+  by: ReadonlyArray<StatusAggregateKey>;
+  first?: InputMaybe<Scalars['Int']['input']>;
+  orderBy?: InputMaybe<StatusAggregateRanking>;
+  skip?: InputMaybe<Scalars['Int']['input']>;
 };
 
 /** A value for each property. */
@@ -2324,6 +2363,39 @@ export type StatusAggregateBounds = {
   readonly createdAt: Maybe<Scalars['DateTime']['output']>;
   /** That of `updatedAt`. */
   readonly updatedAt: Maybe<Scalars['DateTime']['output']>;
+};
+
+/** Numbers about the entities of the type Status that have the same values. */
+export type StatusAggregateGroup = {
+  /** How many entities there are. */
+  readonly count: Maybe<Scalars['Int']['output']>;
+  /** Their values. Those by which they are not grouped are null. */
+  readonly keys: Maybe<StatusAggregateKeys>;
+  /** The greatest values, or the latest times. */
+  readonly max: Maybe<StatusAggregateBounds>;
+  /** The smallest values, or the earliest times. */
+  readonly min: Maybe<StatusAggregateBounds>;
+};
+
+/** The properties and single associations by which entities of the type Status are grouped. */
+export type StatusAggregateKey =
+  /** By `author`. */
+  | 'author'
+  /** By `inReplyTo`. */
+  | 'inReplyTo';
+
+/** The values that the entities of a group have in common. */
+export type StatusAggregateKeys = {
+  /** That of `author`. */
+  readonly author: Maybe<User>;
+  /** That of `inReplyTo`. */
+  readonly inReplyTo: Maybe<Status>;
+};
+
+/** The number by which groups are sorted. Exactly one. */
+export type StatusAggregateRanking = {
+  /** By the number of their entities. */
+  readonly count?: InputMaybe<SortDirection>;
 };
 
 /** Only the given fields change. Null removes a property, or the association of a field that is not a list. */
@@ -2346,7 +2418,7 @@ export type StatusChanges = {
 
 /** A page of a list of Status. */
 export type StatusConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<StatusEdge>;
@@ -2527,7 +2599,7 @@ export type SubscriptionStatusPostedArgs = {
 
 /** A page of the statuses that a user posted or liked. */
 export type TimelineConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<TimelineEdge>;
@@ -2812,6 +2884,8 @@ export type User = Entity & Node & {
   readonly id: Scalars['ID']['output'];
   /** The statuses that this user likes, the latest like first. */
   readonly likes: Maybe<StatusConnection>;
+  /** Numbers about `likes`. They are exact. Read from the database. */
+  readonly likesAggregate: Maybe<StatusAggregate>;
   /** The friends that this user and another user have in common, in the order of this user's friends. */
   readonly mutualFriends: Maybe<MutualFriendConnection>;
   /** The displayed name, which is not blank. */
@@ -2830,6 +2904,8 @@ export type User = Entity & Node & {
   readonly properties: Scalars['JSONObject']['output'];
   /** The statuses of this user, newest first. */
   readonly statuses: Maybe<StatusConnection>;
+  /** Numbers about `statuses`. They are exact. Read from the database. */
+  readonly statusesAggregate: Maybe<StatusAggregate>;
   /** The statuses that this user posted or liked, newest first. */
   readonly timeline: Maybe<TimelineConnection>;
   /** The time of the commit that last changed a property or a single association of this entity. */
@@ -2883,6 +2959,12 @@ export type UserLikesArgs = {
 
 
 /** A person. */
+export type UserLikesAggregateArgs = {
+  where?: InputMaybe<StatusFilter>;
+};
+
+
+/** A person. */
 export type UserMutualFriendsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
@@ -2919,6 +3001,12 @@ export type UserStatusesArgs = {
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<StatusOrder>>;
   until?: InputMaybe<Scalars['DateTime']['input']>;
+  where?: InputMaybe<StatusFilter>;
+};
+
+
+/** A person. */
+export type UserStatusesAggregateArgs = {
   where?: InputMaybe<StatusFilter>;
 };
 
@@ -2969,7 +3057,7 @@ export type UserChanges = {
 
 /** A page of a list of User. */
 export type UserConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<UserEdge>;

@@ -1,7 +1,7 @@
 import { comparePositions } from './opaque-text.ts';
 import type { Association, Entity, ListPosition } from './entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from './identifiers.ts';
-import type { AnyIndexedQuery, Group } from './query/indexed-query.ts';
+import { withGroupedWhen, type AnyIndexedQuery, type Conditions, type Group } from './query/indexed-query.ts';
 import type { RankPosition, RankQuery } from './query/relevance.ts';
 import type { ListsPageQuery, TablePageQuery, TableRow } from './query/table-page.ts';
 import type { FindCountQuery, FindPosition, FindQuery } from './query/word-search.ts';
@@ -139,6 +139,12 @@ export type StoreResult =
   | { readonly kind: 'too-many'; readonly checked: number }
   /** The database has no complete index of this property yet. */
   | { readonly kind: 'index-missing'; readonly property: string };
+
+/** The query, with each of its lists of conditions changed. */
+export function withAllConditions(query: StoreQuery, change: (where: Conditions) => Conditions): StoreQuery {
+  if (query.kind === 'groups') return withGroupedWhen({ ...query, where: change(query.where) }, change);
+  return 'where' in query ? { ...query, where: change(query.where) } : query;
+}
 
 /** A page of entities with only these of them. It is not partial, since the caller has found all that it wants. */
 export function withOnly(result: StoreResult, ids: readonly EntityId[]): StoreResult {

@@ -109,6 +109,7 @@ function dependenciesOfIndexed(query: AnyIndexedQuery, declarations: IndexDeclar
   const { type, within } = query;
   const touched = touchedBy(query).flatMap((each): readonly Dependency[] => {
     if (each.kind === 'deleting') return ofProperties(each.type, []);
+    if (each.kind === 'words') return ofProperties(each.type, searchedType(declarations, each.type)?.properties);
     // The properties of associations change with their edges.
     if (each.kind === 'association') return [ofType(each.type, seeds.edges), ...ofProperties(each.toType, [])];
     if (each.isOfAssociation) return [];

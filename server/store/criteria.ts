@@ -11,7 +11,9 @@ import type {
   IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
 import { isScattered, type IndexOperator } from '#server/graph/query/operators.ts';
+import { soughtBeginnings } from '#server/graph/query/has-words.ts';
 import type { Flavour } from './tables.ts';
+import { beginsWith, wordRows } from './word-rows.ts';
 import { lettersEnd } from '#server/graph/query/sorted-text.ts';
 
 export type Expression = RawBuilder<unknown>;
@@ -22,7 +24,7 @@ export type Criterion =
   | { readonly kind: 'listed' }
   /** The entity has not been deleted, and has one of these types. */
   | { readonly kind: 'exists'; readonly types: readonly string[] }
-  | Extract<Condition, { readonly kind: 'ids' | 'type' | 'deleting' | 'time' }>
+  | Extract<Condition, { readonly kind: 'ids' | 'type' | 'deleting' | 'time' | 'words' }>
   | { readonly kind: 'any'; readonly of: readonly Criteria[] }
   | { readonly kind: 'not'; readonly criteria: Criteria }
   | AssociatedCriterion;
@@ -79,6 +81,7 @@ function criterionOf(condition: Condition): Criterion {
     case 'time':
     case 'type':
     case 'deleting':
+    case 'words':
       return condition;
     case 'any':
       return { kind: 'any', of: condition.of.map(criteriaOf) };
@@ -116,7 +119,7 @@ export function isOn(
  * Whether a row meets all criteria. `depth`: how many associations away it is from the entities of the query. Planners turn `exists` into
  * joins, which may begin with all entities that have a value. They leave a select with a limit as it is.
  */
-function meetsAll(flavour: Flavour, criteria: Criteria, entity: EntityRow, depth: number): Expression {
+export function meetsAll(flavour: Flavour, criteria: Criteria, entity: EntityRow, depth = 0): Expression {
   if (criteria.length === 0) return sql`1 = 1`;
   return sql`(${sql.join(
     criteria.map((each) => meets(flavour, each, entity, depth)),
@@ -145,6 +148,18 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
       return isAny(sql`entity as o`, [sql`o.id = ${id}`, sql`o.type in (${sql.join(criterion.types)})`]);
     case 'deleting':
       return isAny(sql`entity_deleting as o`, [sql`o.id = ${id}`]);
+    case 'words': {
+      const hasOneOf = (beginnings: readonly string[]): Expression =>
+        isAny(wordRows(criterion, 'o', flavour), [
+          sql`o.id = ${id} and o.type = ${criterion.type}`,
+          sql`(${sql.join(
+            beginnings.map((each) => beginsWith(sql`o`, each)),
+            sql` or `,
+          )})`,
+        ]);
+      const all = soughtBeginnings(criterion).map(hasOneOf);
+      return all.length === 0 ? sql`1 = 0` : sql`(${sql.join(all, sql` and `)})`;
+    }
     case 'any': {
       const alternatives = criterion.of.map((each) => meetsAll(flavour, each, entity, depth));
       return alternatives.length === 0 ? sql`1 = 0` : sql`(${sql.join(alternatives, sql` or `)})`;
@@ -306,6 +321,12 @@ function isAssociated(
     ${newestFirst(sql`n`)} limit 1 offset ${newest})`;
   return sql`(select case when ${isTooOld} then null else 1 end from association as ${edge}
     where ${isListed(edge)} and (${sql.join(checks, sql` and `)} or ${isTooOld}) ${newestFirst(edge)} limit 1) is not null`;
+}
+
+/** The id to which the newest association of a type leads from an entity, or null. */
+export function newestEnd(association: AssociationType, id: Expression): Expression {
+  return sql`(select n.to_id from association as n where n.from_id = ${id} and n.type = ${association}
+    ${newestFirst(sql`n`)} limit 1)`;
 }
 
 /** The order of the index. Without `from_id` MySQL would sort the whole list, and with `type` MariaDB would. */

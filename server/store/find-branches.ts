@@ -13,6 +13,7 @@ import {
   type FindStage,
 } from '#server/graph/query/word-search.ts';
 import { partBeginning, queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
+import { lastCharacter } from '#server/graph/query/property-indexes.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import { joinInOrder, meets, type Expression } from './criteria.ts';
@@ -21,9 +22,7 @@ import { fewEntities, startCounts, type FewEntities } from './index-branches.ts'
 import { planOf } from './index-starts.ts';
 import type { EntitySearch } from './schema-indexes.ts';
 import type { Flavour, Tables } from './tables.ts';
-
-/** Sorts after every character that a word may have. */
-const last = '\u{10ffff}';
+import { beginsWith, wordRows } from './word-rows.ts';
 
 export interface Search {
   readonly type: string;
@@ -228,7 +227,7 @@ function exactSources(
     },
     others.length === 0
       ? // The first source has all entities with the word itself, so their rows are not read again.
-        { ...beginnings, rows: sql`v.word > ${word.text} and v.word < ${word.text + last}` }
+        { ...beginnings, rows: sql`v.word > ${word.text} and v.word < ${word.text + lastCharacter}` }
       : { ...beginnings, others: [...beginnings.others, sql`not (${sql.join(all, sql` and `)})`] },
   ];
 }
@@ -306,13 +305,6 @@ export function hasWord(flavour: Flavour, search: Search): HasWord {
     sql`((select 1 from ${wordRows(search, 'o', flavour)} where o.id = v.id and o.type = ${search.type} and ${condition(sql`o`)} limit 1) is not null)`;
 }
 
-/** The table with the words of the type. `byId`: the database, if it must read the rows by the ids of their entities. */
-export function wordRows({ isRanked }: Search, alias: 'v' | 'o' | 'w', byId: Flavour | null): Expression {
-  const table = isRanked ? 'counted_word' : 'entity_word';
-  const hint = byId === 'sqlite' ? `indexed by ${table}_by_id` : `force index (${table}_by_id)`;
-  return sql.raw(`${table} as ${alias} ${byId === null ? '' : hint}`);
-}
-
 /**
  * The rows of one source, in the order of the index. If there may be more than `wordCandidatesMax`, only the first ones are checked. This takes
  * a derived table, which MySQL fills before it checks them.
@@ -373,10 +365,6 @@ function rangesAfter({ word, id }: FindPosition, { isNewestFirst = false }: Sour
 
 function beginsWithEither(row: Expression, text: string, other: string | null): Expression {
   return other === null ? beginsWith(row, text) : sql`(${beginsWith(row, text)} or ${beginsWith(row, other)})`;
-}
-
-export function beginsWith(row: Expression, text: string): Expression {
-  return sql`${row}.word >= ${text} and ${row}.word < ${text + last}`;
 }
 
 /** `within`: given for the few rows of one entity. The sign `+` then keeps SQLite from looking up each word in the index. */

@@ -6,15 +6,17 @@
  */
 import { sql, type Kysely } from 'kysely';
 import { typesIn } from '#server/graph/declarations.ts';
-import { hasAscendingIds, ordersOf } from '#server/graph/query/indexed-query.ts';
+import { hasAscendingIds, largestFirst, ordersOf } from '#server/graph/query/indexed-query.ts';
 import type {
   AnyIndexedQuery,
+  Direction,
   GroupsQuery,
   IndexedCountQuery,
   IndexedQuery,
   IndexOrder,
 } from '#server/graph/query/indexed-query.ts';
 import { absentValue, edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
+import { aggregatedKeys } from '#server/graph/query/touched-by.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import {
   criteriaOf,
@@ -23,6 +25,8 @@ import {
   isRange,
   listMembership,
   meets,
+  meetsAll,
+  newestEnd,
   rowOf,
   entityRowOf,
   tableOf,
@@ -118,7 +122,10 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
   const joined = others.map((order, nth) => joinedValue(query, order, sql.raw(`s${nth}`)));
   const byId = inOrder(sql`v.id`, { isDescending });
   const hasOneValue = first === null || isOneValue(ownCriterion(planOf(query).criteria, first));
-  const byOthers = others.map((order, nth) => inOrder(sql.raw(`s${nth}.value`), order));
+  const byOthers = others.map((order, nth) => {
+    const value = sql.raw(`s${nth}.value`);
+    return inDirection(value, sql`${value} = ${absentValue}`, order);
+  });
   const value = first === null ? {} : { t1: sql`cast(v.value as char)` };
   const rowsMax = on.isShort === true ? length + checkedAtFirstMax : checkedMax;
   return rangesAfter(query, isDescending).map(({ pageRange, isOfTies }): BoundedBranch => {
@@ -175,13 +182,17 @@ function idsInOrder(flavour: Flavour, query: IndexedCountQuery | GroupsQuery, co
 }
 
 /**
- * Selects the largest groups: an example, how many entities each has, how many of them have a value, the sum of the values, the values of the group, the
+ * Selects the first groups: an example, how many entities each has, how many of them have a value, the sum of the values, the values of the group, the
  * smallest and the greatest value.
  */
 export function groupsBranch(on: ReadTarget, query: GroupsQuery, counts: readonly number[]): BoundedBranch {
-  const { by, of, length } = query;
-  const { rows, conditions, valueOf, beyond } = groupedRows(on, query, counts);
-  const keys = by.map(valueOf);
+  const { by, of, order = largestFirst, length } = query;
+  const { beyond, ...members } = groupedRows(on, query, counts);
+  const { rows, conditions, valueOf, keys } = withEnds(on.flavour, query, members);
+  const sumOf = (key: string): Expression =>
+    sql`sum(case when ${valueOf(key)} > ${absentValue} then ${numberIn(on.flavour, valueOf(key))} end)`;
+  const measure = order.sumOf === null ? sql`count(*)` : sumOf(order.sumOf);
+  const sorted = [inDirection(measure, sql`${measure} is null`, order), ...keys];
   const present = of === null ? null : sql`nullif(${valueOf(of)}, ${absentValue})`;
   const numbers = columns({
     n1: sql`min(v.id)`,
@@ -189,21 +200,44 @@ export function groupsBranch(on: ReadTarget, query: GroupsQuery, counts: readonl
     n3: present === null ? sql`0` : sql`count(${present})`,
     ...Object.fromEntries(keys.map((key, nth) => [`t${nth + 1}`, sql`cast(${key} as char)`])),
     ...(of !== null && {
-      n4: sql`sum(case when ${valueOf(of)} > ${absentValue} then ${numberIn(on.flavour, valueOf(of))} end)`,
+      n4: sumOf(of),
       t3: sql`cast(min(${present}) as char)`,
       t4: sql`cast(max(${present}) as char)`,
     }),
   });
-  const inGroups = by.length === 0 ? sql`` : sql`group by ${sql.join(keys)} order by count(*) desc, ${sql.join(keys)}`;
+  const inGroups = by.length === 0 ? sql`` : sql`group by ${sql.join(keys)} order by ${sql.join(sorted)}`;
   const groups = sql`select ${sql.join(numbers)} from ${rows} where ${sql.join(conditions, sql` and `)}
     ${inGroups} limit ${length}`;
   return { branch: branchOf(on, groups), beyond: beyond && branchOf(on, beyond) };
 }
 
+/** The same rows with the keys of their groups. The ends of associations need a derived table, in which each is looked up once. */
+function withEnds(flavour: Flavour, query: GroupsQuery, members: Omit<ReturnType<typeof groupedRows>, 'beyond'>) {
+  const { by } = query;
+  if (by.every((key) => typeof key === 'string')) return { ...members, keys: by.map(members.valueOf) };
+  const properties = aggregatedKeys(query);
+  const entity = entityRowOf(query, sql`v.id`);
+  const keyOf = (key: GroupsQuery['by'][number]): Expression =>
+    typeof key === 'string'
+      ? members.valueOf(key)
+      : sql`case when ${meetsAll(flavour, criteriaOf(key.when), entity)} then ${newestEnd(key.association, entity.id)} end`;
+  const selected = [
+    ...by.map((key, nth) => sql`${keyOf(key)} as ${sql.raw(`k${nth}`)}`),
+    ...properties.map((name, nth) => sql`${members.valueOf(name)} as ${sql.raw(`p${nth}`)}`),
+  ];
+  return {
+    rows: sql`(select v.id, ${sql.join(selected)} from ${members.rows}
+      where ${sql.join(members.conditions, sql` and `)} limit ${allRows}) as v`,
+    conditions: [sql`1 = 1`],
+    valueOf: (name: string) => sql.raw(`v.p${properties.indexOf(name)}`),
+    keys: by.map((_, nth) => sql.raw(`v.k${nth}`)),
+  };
+}
+
 /** A row `v` for each entity, with the values by which it is grouped and added up. */
 function groupedRows({ flavour, indexes }: ReadTarget, query: GroupsQuery, counts: readonly number[]) {
   const { criteria } = planOf(query);
-  const properties = [...new Set([...query.by, ...(query.of === null ? [] : [query.of])])];
+  const properties = aggregatedKeys(query);
   const rowFor = (name: string): Expression => sql.raw(`p${properties.indexOf(name)}`);
   const joined = properties.map(
     (name) => sql`${joinInOrder(flavour)} entity_value as ${rowFor(name)}
@@ -388,6 +422,12 @@ function joinedValue(
 
 function inOrder(value: Expression, { isDescending }: Pick<IndexOrder, 'isDescending'>): Expression {
   return isDescending ? sql`${value} desc` : sql`${value} asc`;
+}
+
+/** The value must be smaller than all others if it `isMissing`, as null is. */
+function inDirection(value: Expression, isMissing: Expression, direction: Direction): Expression {
+  const byPresence = direction.isMissingGreatest === true ? [inOrder(sql`(${isMissing})`, direction)] : [];
+  return sql.join([...byPresence, inOrder(value, direction)]);
 }
 
 /** The conditions of each branch: first the entities with the value of the position, then those after it. */

@@ -3,10 +3,12 @@ import { sql } from 'kysely';
 import { typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { soughtBeginnings } from '#server/graph/query/has-words.ts';
 import { edgeTime } from '#server/graph/query/property-indexes.ts';
 import { narrowedType } from '#server/graph/query/touched-by.ts';
 import { criteriaOf, edgeOf, isRange, listMembership, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
+import { beginsWith, wordRows } from './word-rows.ts';
 
 export interface Start {
   /** Selects their ids. `limit`: the most rows of each step; null: all. An id may come several times. */
@@ -70,6 +72,16 @@ function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
         const isOfType = sql`(select o.type from entity as o where o.id = i.id) in (${sql.join(typesIn(scope.type))})`;
         return [startAt(sql`select i.id from entity_deleting as i where ${isOfType}`, criterion)];
       }
+      case 'words': {
+        const withBeginning = (text: string): readonly Choice[] => {
+          const isFound = sql`w.type = ${criterion.type} and ${beginsWith(sql`w`, text)}`;
+          return [startAt(sql`select w.id from ${wordRows(criterion, 'w', null)} where ${isFound}`, null)];
+        };
+        const words = soughtBeginnings(criterion);
+        return words.length === 0
+          ? [{ each: [] }]
+          : words.map((beginnings) => ({ each: beginnings.map(withBeginning) }));
+      }
       case 'any': {
         const each = criterion.of.map((alternative) => choicesIn(alternative, scope));
         return each.some((choices) => choices.length === 0) ? [] : [{ each }];
@@ -89,7 +101,7 @@ function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
   });
 }
 
-function startAt(select: Expression, meets: Criterion): Start {
+function startAt(select: Expression, meets: Criterion | null): Start {
   const ids = (limit: number | null): Expression => (limit === null ? select : sql`${select} limit ${limit}`);
   return { ids, count: (limit) => sql`(select count(*) from (${ids(limit)}) as found)`, meets };
 }

@@ -11,17 +11,9 @@ import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import { at, branchOf, columns, idAt, numberAt, textAt } from './branch-templates.ts';
 import type { Expression } from './criteria.ts';
 import { statementOf, type SqlRow, type SqlTarget, type Statement } from './engine.ts';
-import {
-  beginsWith,
-  candidates,
-  checksOf,
-  hasWord,
-  readCounts,
-  rowCount,
-  wordRows,
-  type Search,
-} from './find-branches.ts';
+import { candidates, checksOf, hasWord, readCounts, rowCount, type Search } from './find-branches.ts';
 import { startCounts, type FewEntities } from './index-branches.ts';
+import { beginsWith, wordRows } from './word-rows.ts';
 import type { Flavour, Tables } from './tables.ts';
 
 /** A search that may score or check more entities is a long read, for which other queries do not wait. */

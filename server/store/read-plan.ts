@@ -4,7 +4,7 @@ import type { LogIndex, EntityId } from '#server/graph/identifiers.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AnyIndexedQuery, Group, IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { numberOf } from '#server/graph/query/property-indexes.ts';
+import { endValue, numberOf } from '#server/graph/query/property-indexes.ts';
 import { compareRanks, type RankPosition, type RankQuery } from '#server/graph/query/relevance.ts';
 import type { FindCountQuery, FindPosition, FindQuery } from '#server/graph/query/word-search.ts';
 import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
@@ -23,7 +23,7 @@ import {
   withoutIndexDives,
 } from './branch-templates.ts';
 import type { AddBranch, BranchTemplates } from './branch-templates.ts';
-import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
+import { missingIndex, type EntityIndexes, type EntitySearch } from './schema-indexes.ts';
 import { checkedMax, countBranch, groupsBranch, isShortCount, pageBranches } from './index-branches.ts';
 import type { BoundedBranch, ReadTarget } from './index-branches.ts';
 import type { SplitPage } from './several-orders.ts';
@@ -270,7 +270,7 @@ export interface ReadParts extends ReadTarget {
   /** The lists that are only probably short. The answer throws ListsTooLong if they are not. */
   readonly guessedLists: ReadonlySet<ListKey>;
   readonly lengths: ShortLists;
-  /** The pages of queries with several orders. */
+  /** The pages of queries whose order no index has. */
   readonly split: ReadonlyMap<StoreQuery, SplitPage>;
 }
 
@@ -341,7 +341,7 @@ class QueryBranches {
   }
 
   #wantIndexed(query: AnyIndexedQuery): () => StoreResult {
-    const property = this.#parts.indexes.missing(query);
+    const property = missingIndex(this.#parts, query);
     if (property !== null) return () => ({ kind: 'index-missing', property });
     if (query.kind === 'indexed') return this.#wantIndexedPage(query);
     if (this.#parts.isShort === true && !isShortCount(query, this.#countsOf(query))) return () => needsLongRead;
@@ -506,7 +506,11 @@ function groupOf(row: SqlRow, { by }: QueryOf<'groups'>): Group {
   // MySQL answers 0 for a sum beyond the range of a double.
   const mayOverflow = [least, greatest].some((bound) => bound !== null && !Number.isFinite(present * numberOf(bound)));
   return {
-    values: by.map((_, nth) => textAt(row, at.t1 + nth)),
+    values: by.map((key, nth) =>
+      typeof key === 'string'
+        ? textAt(row, at.t1 + nth)
+        : endValue(row[at.t1 + nth] === null ? null : idAt(row, at.t1 + nth)),
+    ),
     example: idAt(row, at.n1),
     count: numberAt(row, at.n2),
     present,

@@ -134,6 +134,24 @@ export class EntityIndexes {
   }
 }
 
+/** The key of an index that the query needs and that is not complete, or `@search` for that of the words. Null: there is none. */
+export function missingIndex(
+  {
+    indexes,
+    search,
+  }: {
+    readonly indexes: Pick<EntityIndexes, 'missing'>;
+    readonly search: Pick<EntitySearch, 'isComplete' | 'isRanked'>;
+  },
+  query: AnyIndexedQuery,
+): string | null {
+  // The node that asks may have another schema, under which the words are in another table.
+  const lacksWords = touchedBy(query).some(
+    (each) => each.kind === 'words' && !(search.isComplete(each.type) && search.isRanked(each.type) === each.isRanked),
+  );
+  return lacksWords ? '@search' : indexes.missing(query);
+}
+
 export function usesIndex(query: StoreQuery): query is AnyIndexedQuery {
   return query.kind === 'indexed' || query.kind === 'count-indexed' || query.kind === 'groups';
 }

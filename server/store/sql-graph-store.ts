@@ -4,7 +4,7 @@ import { retry } from '#consensus/collections/retry.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { TimeMs, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import { ordersOf, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { type AnyIndexedQuery, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { IndexedProperty } from '#server/graph/query/property-indexes.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
 import { StoreError } from '#server/graph/store-port.ts';
@@ -13,7 +13,7 @@ import { recoverSteps } from '#server/graph/cluster-identity.ts';
 import { at, compileBranches, textAt, type BranchTemplates } from './branch-templates.ts';
 import { ensureTables, hasTables, widenNames, type Tables } from './tables.ts';
 import { CommitUnanswered, LockWait, type Engine, type Guard, type Statement } from './engine.ts';
-import { EntityIndexes, usesIndex, EntitySearch } from './schema-indexes.ts';
+import { EntityIndexes, missingIndex, usesIndex, EntitySearch } from './schema-indexes.ts';
 import { conditionCounts, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
 import { rankCounts } from './rank-branch.ts';
@@ -22,7 +22,7 @@ import { ListsTooLong, ShortLists } from './short-lists.ts';
 import { deleteExpired, compareAndSetOf, RowWrites } from './write-rows.ts';
 import { rowChangesOf } from './row-changes.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
-import { isOutdated, splitPage, type SplitPage } from './several-orders.ts';
+import { isOutdated, needsSplit, splitPage, type LastValue, type SplitPage } from './several-orders.ts';
 import { endOfParts, isPartlyWritten, PartlyWritten, partsOfEntry, TooLarge } from './write-in-parts.ts';
 
 type Materialization = Parameters<GraphStore['materialize']>[0];
@@ -209,12 +209,13 @@ export class SqlGraphStore implements GraphStore {
   async #readSplit(request: StoreRead): Promise<StoreAnswer> {
     const { queries } = request;
     for (let attempt = 0; attempt < splitsMax; attempt++) {
-      const split = await this.#splitPages(queries);
+      const split = await this.#splitPages(queries, (page) => this.#lastValue(page));
       const answer = await this.#read(request, split);
       if (!queries.some((query, position) => isOutdated(query, split.get(query), answer.results[position])))
         return answer;
     }
-    return this.#read(request, new Map());
+    // Without a last value no page is cut, so the split cannot be outdated.
+    return this.#read(request, await this.#splitPages(queries, () => Promise.resolve(null)));
   }
 
   async #read(request: StoreRead, split: ReadonlyMap<StoreQuery, SplitPage>): Promise<StoreAnswer> {
@@ -277,12 +278,11 @@ export class SqlGraphStore implements GraphStore {
     return new Map(wanted.map(({ query }, position) => [query, (counted[position]?.[0] ?? []).map(Number)]));
   }
 
-  /** Only queries with several orders are split. */
-  async #splitPages(queries: readonly StoreQuery[]): Promise<ReadonlyMap<StoreQuery, SplitPage>> {
+  async #splitPages(queries: readonly StoreQuery[], lastValue: LastValue): Promise<ReadonlyMap<StoreQuery, SplitPage>> {
     const split = new Map<StoreQuery, SplitPage>();
     for (const query of queries)
-      if (query.kind === 'indexed' && ordersOf(query).length > 1 && this.#indexes.missing(query) === null)
-        split.set(query, await splitPage(query, (page) => this.#lastValue(page)));
+      if (query.kind === 'indexed' && needsSplit(query) && this.#missing(query) === null)
+        split.set(query, await splitPage(query, lastValue));
     return split;
   }
 
@@ -306,7 +306,11 @@ export class SqlGraphStore implements GraphStore {
       if (search.among !== null && this.#indexes.missing(search.among) !== null) return null;
       return query.kind === 'rank' ? rankCounts(db, search) : wordCounts(db, search);
     }
-    return usesIndex(query) && this.#indexes.missing(query) === null ? conditionCounts(db, query) : null;
+    return usesIndex(query) && this.#missing(query) === null ? conditionCounts(db, query) : null;
+  }
+
+  #missing(query: AnyIndexedQuery): string | null {
+    return missingIndex({ indexes: this.#indexes, search: this.#search }, query);
   }
 
   /** Creates the tables at the first call, and again if an empty database has replaced the old one. */

@@ -130,7 +130,8 @@ function rowsAt(url: string): Promise<readonly string[]> {
     const tables = ['entity', 'entity_value', 'entity_word', 'counted_word'] as const;
     const rows: string[] = [];
     for (const table of tables.filter((name) => present.has(name)))
-      for (const row of await db.selectFrom(table).selectAll().execute()) rows.push([table, ...Object.values(row)].join(' '));
+      for (const row of await db.selectFrom(table).selectAll().execute())
+        rows.push([table, ...Object.values(row)].join(' '));
     return rows.sort();
   });
 }

@@ -121,6 +121,9 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
       .array(fc.integer({ min: 1, max: 40 }))
       .map((ids): Condition => ({ kind: 'ids', ids: ids.map((id) => (id * 10) as EntityId) })),
     inTime,
+    fc.constantFrom('säge', 'sage akku', 'schraub', 'hamer', 'ham', '').map((text): Condition => {
+      return { kind: 'words', type: 'Tool', text, isRanked: false };
+    }),
     fc.tuple(fc.oneof(ofPeople, fc.tuple(inTime)), fc.constantFrom('owns', null)).map(([where, inverse]): Condition => {
       return { kind: 'associated', association: 'ownedby', inverse, type: 'Person', where };
     }),
@@ -130,10 +133,24 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
     tie('conditions').map((where): Condition => ({ kind: 'not', where })),
   ),
 }));
+const direction = { isDescending: fc.boolean(), isMissingGreatest: fc.boolean() };
+const byOwner = fc
+  .tuple(ofPeople, fc.array(fc.constant(is(state, '=', 'NEW')), { maxLength: 1 }))
+  .map(([where, own]) => {
+    const end = {
+      kind: 'associated',
+      association: 'ownedby',
+      inverse: 'owns',
+      type: 'Person',
+      newest: 1,
+      where,
+    } as const;
+    return { association: 'ownedby', when: [...own, end] };
+  });
 const orders = fc.uniqueArray(
   fc.record({
     property: fc.constantFrom(...[name, state, price, entityTimes.createdAt].map((each) => sortForm(each).key)),
-    isDescending: fc.boolean(),
+    ...direction,
   }),
   { maxLength: 3, selector: (order) => order.property },
 );
@@ -145,7 +162,8 @@ const queries = fc.array(
     ),
     orders,
     within: fc.option(fc.constantFrom(0, 1)),
-    by: fc.uniqueArray(fc.constantFrom('state', 'name'), { maxLength: 2 }),
+    by: fc.uniqueArray(fc.oneof(fc.constantFrom('state', 'name'), byOwner), { maxLength: 2 }),
+    ranking: fc.option(fc.record({ sumOf: fc.constantFrom(null, 'price'), ...direction }), { freq: 3 }),
     of: fc.constantFrom(null, 'price', '@updated'),
     text: fc.constantFrom('säge', 'akku', 'sage akku', 'schraub', 'hamer', 'ham'),
   }),
@@ -221,7 +239,7 @@ await describeEveryPrivateStore('a store', (databases) => {
           listOf(from, association).find(({ to }) => to === id) ?? null;
         const expected = (query: Parameters<typeof indexedAnswer>[1]): StoreResult =>
           indexedAnswer(entities, query, declarations, { associationTo, graph });
-        for (const { where, orders: sorted, within: owner, by, of, text } of asked) {
+        for (const { where, orders: sorted, within: owner, by, of, ranking, text } of asked) {
           const within = owner === null ? null : { from: personId(owner), association: 'owns' };
           const order = sorted.length > 1 ? sorted : (sorted[0] ?? null);
           const type = 'Tool';
@@ -241,7 +259,16 @@ await describeEveryPrivateStore('a store', (databases) => {
           }
           const count = { kind: 'count-indexed', type, within, where } as const;
           if (where.length > 0) expect(await ask(store, count), JSON.stringify(count)).toEqual(expected(count));
-          const groups = { kind: 'groups', type, within, where, by, of, length: 3 } as const;
+          const groups = {
+            kind: 'groups',
+            type,
+            within,
+            where,
+            by,
+            of,
+            ...(ranking && { order: ranking }),
+            length: 3,
+          } as const;
           expect(await ask(store, groups), JSON.stringify(groups)).toEqual(expected(groups));
           const scan = new Scan(declarations, graph);
           for (const isNear of [false, true]) {

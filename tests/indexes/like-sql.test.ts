@@ -42,6 +42,10 @@ const cases = [
 
 test.each(cases)('$name answers as the database does', { timeout: Math.max(runs, 10) * 20_000 }, async (options) => {
   const compared = { inMemory: 0, fromLagging: 0, afterChanges: 0, fromForced: 0 };
+  // Grouped associations, sorted groups, missing values as the greatest, and sorted searches.
+  const unanswered = new Set(
+    options.name === 'a whole cache' ? ['"when"', '"sumOf"', '"isMissingGreatest"', '"words"'] : [],
+  );
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     const [tools, node] = [new RandomTools(seed), new IndexedNode(options)];
     const { cache } = node;
@@ -56,6 +60,8 @@ test.each(cases)('$name answers as the database does', { timeout: Math.max(runs,
       const { query, result, reason } = answer;
       compared.afterChanges += held.filter((each) => !each.isTouched()).length;
       compared.inMemory += Number(reason === null);
+      if (reason === null)
+        for (const form of unanswered) if (JSON.stringify(query).includes(form)) unanswered.delete(form);
       compared.fromForced += Number(answer.source === options.source);
       compared.fromLagging += Number(reason !== null && node.lag > 0);
       held = [...held.filter((each) => each.query !== query), answer].filter((each) => !each.isTouched());
@@ -77,5 +83,6 @@ test.each(cases)('$name answers as the database does', { timeout: Math.max(runs,
   if (!isFullLength) return;
   expect(options.isOff ? compared.fromLagging : compared.inMemory).toBeGreaterThan(10 * runs);
   if (options.source !== null) expect(compared.fromForced).toBeGreaterThan(0);
+  expect(unanswered).toEqual(new Set());
   expect(compared.afterChanges).toBeGreaterThan(5 * runs);
 });

@@ -7,8 +7,16 @@ import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { textReferences } from '#server/graph/long-texts.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import type { Condition, Conditions, IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type {
+  Condition,
+  Conditions,
+  Direction,
+  GroupedAssociation,
+  IndexedCountQuery,
+  IndexedQuery,
+} from '#server/graph/query/indexed-query.ts';
 import { edgeTime, entityTimes, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { searchedType } from '#server/graph/query/word-search.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 
 function property(name: string, kind: PropertyDeclaration['kind'], drawn: readonly JsonValue[], more = {}) {
@@ -97,13 +105,16 @@ export class RandomTools {
 
   query(): StoreQuery {
     const lists = ['indexed', 'indexed', 'indexed', 'count-indexed', 'groups'] as const;
-    const kind = this.pick([...lists, 'find', 'find', 'count-found', 'rank'] as const);
+    const kind = this.pick([...lists, 'find', 'find', 'count-found', 'rank', 'words', 'words'] as const);
     if (kind === 'indexed') return this.#list();
     if (kind === 'count-indexed' || kind === 'groups') {
       const { type, within, where } = this.#list();
-      const by = [...new Set(this.#some(0, 2, () => valueForm(this.pick([name, state])).key))];
+      const by = [...new Set(this.#some(0, 2, () => this.pick([name.name, state.name, this.#byOwner()])))];
       const of = by.length > 0 && this.random() < 0.4 ? null : price.name;
-      if (kind === 'groups') return { kind, type, within, where, by, of, length: this.pick([2, 20]) };
+      if (kind === 'groups') {
+        const order = { sumOf: this.pick([null, price.name]), ...this.#direction() };
+        return { kind, type, within, where, by, of, ...(this.random() < 0.6 && { order }), length: this.pick([2, 20]) };
+      }
       return where.length === 0 ? { kind: 'count-of-type', type } : { kind, type, within, where };
     }
     const type = this.pick(['Manual', 'Guide', 'Guide', ...(kind === 'rank' ? [] : ['Tool', 'Person'])]);
@@ -111,6 +122,7 @@ export class RandomTools {
     const options = type === 'Person' ? { ofPosts: true } : { hasParts: true };
     const depth = type === 'Guide' ? 3 : type === 'Manual' ? 0 : 1;
     const where = this.random() < 0.5 ? this.#where(type, '', depth) : [];
+    if (kind === 'words') return this.#sortedSearch(type, text, where, this.random() < 0.7);
     if (kind === 'rank') return { kind, type, text, where, after: null, length: 2 };
     const search = { type, text, isNear: this.random() < 0.3, where, ...options };
     return kind === 'find' ? { kind, ...search, after: null, length: 2 } : { kind, ...search };
@@ -129,6 +141,36 @@ export class RandomTools {
     return { kind: 'count-indexed', type: 'Tool', within, where, ruleConditions: where.length };
   }
 
+  /** Its conditions are like those of rules, which may hide the association or its end. */
+  #byOwner(): GroupedAssociation {
+    const where = this.random() < 0.5 ? this.#where('Person', '', 1) : [];
+    const own = this.random() < 0.3 ? this.#where('Tool', '', 1) : [];
+    const end = {
+      kind: 'associated',
+      association: 'ownedby',
+      inverse: 'owns',
+      type: 'Person',
+      newest: 1,
+      where,
+    } as const;
+    return { association: 'ownedby', when: [...own, end] };
+  }
+
+  #direction(): Direction {
+    return { isDescending: this.random() < 0.5, ...(this.random() < 0.3 && { isMissingGreatest: true }) };
+  }
+
+  #sortedSearch(type: string, text: string, others: Conditions, isPage: boolean): StoreQuery {
+    const { isRanked = false, ofPosts = false } = searchedType(declarations, type) ?? {};
+    const where: Conditions = [{ kind: 'words', type, text, isRanked, ofPosts }, ...others];
+    if (!isPage) return { kind: 'count-indexed', type, within: null, where };
+    const by = this.pick(propertiesOf[type]?.filter(({ isIndexed }) => isIndexed) ?? []);
+    const order = { property: sortForm(by).key, ...this.#direction() };
+    const position = { value: sortForm(by).valueOf(this.pick(by.drawn)), id: this.pick(this.#all(type)).id };
+    const after = this.random() < 0.3 ? position : null;
+    return { kind: 'indexed', type, within: null, where, order, after, length: this.pick([1, 3, 20]) };
+  }
+
   #list(): IndexedQuery {
     const association = this.pick(['', '', '', 'owns', 'rates', 'wants']);
     const within =
@@ -142,7 +184,7 @@ export class RandomTools {
       return {
         property: sortForm(each).key,
         isOfAssociation: isInListOrder || each === stars,
-        isDescending: this.random() < 0.5,
+        ...(isInListOrder ? { isDescending: this.random() < 0.5 } : this.#direction()),
       };
     });
     const values = sorted.map((each) => sortForm(each).valueOf('drawn' in each ? this.pick(each.drawn) : this.#index));

@@ -31,6 +31,8 @@ describePage('docs/queries.md', (page) => {
       'orderBy: { updatedAt': { statuses: { nodes } },
       'feed(last: 10': { user: { feed: { unread: 1, edges: [{ cursor: expect.any(String) }] } } },
       'usersAggregate(': { usersAggregate: { count: 2 } },
+      'statusesAggregate {': { statusesAggregate: { groups: [{ keys: { author: { name: 'Bob' } }, count: 1 }] } },
+      'searchStatuses(': { searchStatuses: { totalCount: 1, nodes } },
       'searchUsers(': { searchUsers: { nodes: names('Ada') } },
       'batch(': { batch: { ids: expect.arrayContaining([expect.any(String)]) } },
       'upsertUser(': { upsertUser: { user: { id: expect.any(String) } } },

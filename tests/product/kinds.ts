@@ -68,6 +68,7 @@ export const kinds = {
   way: ['POST', 'GET', 'WebSocket', 'the client', 'start()', 'a retry', 'a lost answer'],
   paths: ['a span of time', 'paths to several types', 'an order by the paths', 'a page backwards'],
   query: ['by id', 'by key', 'list', 'search', 'aggregate', 'feed', 'a filter', 'an order', 'an order by relevance'],
+  ranking: ['leaderboard', 'a sorted search', 'missing values as the greatest'],
   result: ['callForNothing', 'callForOne', 'callForRequired', 'callForList'],
   rightsOfFunction: [
     'a change as the caller',

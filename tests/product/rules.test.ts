@@ -12,6 +12,7 @@ import { checkExplainedChange, checkExplanation, questionAbout } from './checks/
 import { drawApp } from './draw/draw-app.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
 import { withoutInvalidGrants } from './draw/draw-inherited.ts';
+import { QueryDraws } from './draw/draw-queries.ts';
 import { drawVouching } from './draw/draw-roles.ts';
 import { Draws } from './draw/draws.ts';
 import { hasSecret, readFieldsOf, type App } from './model/app.ts';
@@ -47,6 +48,7 @@ test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', 
     if (actor !== 'operator' && nth % 4 === 0) await trial.change(actor, ...drawVouching(draws, trial.graph, actor));
   }
   const rights = await trial.checkRights();
+  await trial.checkRankings(draws.aside);
   const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
   if (fewer === undefined) return;
   trial.deploy(fewer);
@@ -144,6 +146,21 @@ class Trial {
           rights.add(`${handle} ${right} ${entity.tag}`);
     }
     return rights;
+  }
+
+  /** A count or an order could tell what the rules hide. */
+  async checkRankings(draws: Draws): Promise<void> {
+    const { graph } = this;
+    for (const handle of [null, ...handles])
+      for (const { name } of graph.app.types) {
+        const query = new QueryDraws(draws, graph).ranking(name);
+        const request = queryRequest(graph.app, query);
+        const expected = this.#withIds(new View(graph, { handle }).answer(query));
+        deepStrictEqual(
+          { request, it: sorted(await this.#read({ handle }, request)) },
+          { request, it: sorted(expected) },
+        );
+      }
   }
 
   async #read(actor: Actor, request: Request): Promise<Data> {

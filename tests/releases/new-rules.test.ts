@@ -19,7 +19,7 @@ const schemaWith = ({ ofClub = '', ofSeats = '', ofSeat = '', more = '' }) => `
   enum Rank { ADMIN MEMBER }
   type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
   type Club @entity(key: "name") ${ofClub} {
-    name: String!
+    name: String! @search
     owner: Person @association(type: "ownedby", inverse: "owns")
     seats: [Seat!]! @association(type: "has", inverse: "in") ${ofSeats}
   }
@@ -65,7 +65,7 @@ test('0.5.0 refuses a schema with any later form of rule', () => {
   }
 }, 120_000);
 
-test('under a leader of 0.5.0 with the former rules, a node reads by its new ones', async () => {
+test('under a leader of 0.5.0 with the former rules, a node reads by its new ones, and later forms of queries are refused', async () => {
   const settingsWith = (ofClub: string) => {
     const file = join(testFolder(), 'instaface.graphql');
     writeFileSync(file, schemaWith({ ofClub }));
@@ -101,6 +101,21 @@ test('under a leader of 0.5.0 with the former rules, a node reads by its new one
   const club = { name: 'chess' };
   expect(await seenBy('p0')).toEqual({ club, clubs: { totalCount: 1, nodes: [club] } });
   expect(await seenBy('p119')).toEqual({ club: null, clubs: { totalCount: 0, nodes: [] } });
+  // That leader would ignore a later field of a query, and answer in another order.
+  for (const later of [
+    '{ seats(orderBy: { rank: ASC_NULLS_LAST }) { nodes { id } } }',
+    '{ seats(orderBy: { rank: ASC }, thenBy: [{ updatedAt: DESC_NULLS_FIRST }]) { nodes { id } } }',
+    '{ seatsAggregate { groups(by: [rank], orderBy: { count: ASC }) { count } } }',
+    '{ seatsAggregate { groupCount(by: [club]) } }',
+    '{ searchClubs(text: "chess", sortBy: { createdAt: ASC }) { nodes { id } } }',
+    '{ searchClubs(text: "chess", sortBy: { createdAt: ASC }) { totalCount } }',
+  ])
+    expect((await ask(node.url, later)).errors?.[0]?.extensions?.['code'], later).toBe('SCHEMA_DIFFERS');
+  expect(
+    await askUntilAnswered(node.url, '{ seatsAggregate { groups(by: [rank], orderBy: { count: DESC }) { count } } }'),
+  ).toEqual({
+    seatsAggregate: { groups: [{ count: 119 }, { count: 1 }] },
+  });
   const { errors } = await ask(node.url, 'mutation { purgeProperty(type: "Club", property: "extra") { count } }');
   expect(errors?.[0]?.extensions?.['code']).toBe('SCHEMA_DIFFERS');
   expect((await cluster.leader()).url).not.toBe(node.url);

@@ -1,36 +1,72 @@
 /** Counts and adds up the entities of a list or a type in groups. It must agree with `groupsBranch` in `server/store/index-branches.ts`. */
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { Group, GroupsQuery } from '#server/graph/query/indexed-query.ts';
+import { compareInDirection } from '#server/graph/query/directions.ts';
+import { groupedWhen, largestFirst, type Group, type GroupsQuery } from '#server/graph/query/indexed-query.ts';
 import { compareValues } from '#server/graph/query/operators.ts';
-import { absentValue, numberOf } from '#server/graph/query/property-indexes.ts';
-import type { Cell } from './column-table.ts';
+import { absentValue, endValue, numberOf, numberValue } from '#server/graph/query/property-indexes.ts';
+import { aggregatedKeys } from '#server/graph/query/touched-by.ts';
+import { columnsFor } from './column-read.ts';
+import { noEnd, type Cell } from './column-table.ts';
 import type { IndexRead } from './index-read.ts';
 import type { ColumnName } from './index-shapes.ts';
 import { visitAllMatches } from './matching.ts';
-import { planOf, type Attempt } from './planner.ts';
+import { planOf, type Attempt, type WantedList } from './planner.ts';
+import type { Source } from './sources.ts';
+
+type GroupKey = GroupsQuery['by'][number];
 
 export function groupsOfList(read: IndexRead, query: GroupsQuery, attempt: Attempt): readonly Group[] {
-  const { type, within, where, length } = query;
-  const named = (property: string): ColumnName => ({ property, isOfAssociation: false });
-  const [by, added] = [query.by.map(named), query.of === null ? null : named(query.of)];
-  const columns = added === null ? by : [...by, added];
-  const plan = planOf(read, { type, within, where, order: null, after: null, length: Infinity, columns }, attempt);
+  const { type, within, where, by, of, order = largestFirst, length } = query;
+  const list = { type, within, where, order: null, after: null, length: Infinity, ...columnsOf(read, query) };
   const tallies = new Tallies();
-  visitAllMatches(read, plan, (source) => {
-    const [grouping, valueOf] = [by.map(source.cellsOf), added && source.cellsOf(added)];
-    return (id) => tallies.of(id, grouping).add(id, String(valueOf?.(id) ?? absentValue));
+  visitAllMatches(read, planOf(read, list, attempt), (source) => {
+    const grouping = by.map((key) => cellsOfKey(source, key));
+    const [added, sorting] = [of, order.sumOf].map((key) => (key === null ? undefined : cellsOfKey(source, key)));
+    return (id) => {
+      const tally = tallies.of(id, grouping);
+      tally.add(id, String(added?.(id) ?? absentValue));
+      if (sorting !== undefined) tally.sorting.add(String(sorting(id)));
+    };
   });
   return tallies.all
-    .map((each) => each.group())
-    .sort(compareGroups)
-    .slice(0, length);
+    .map((tally) => {
+      const group = tally.group();
+      const { present, total } = tally.sorting;
+      const sum = present === 0 ? absentValue : numberValue(total);
+      return { group, value: order.sumOf === null ? numberValue(group.count) : sum };
+    })
+    .sort((one, other) => compareInDirection(order, one.value, other.value) || compareKeys(one.group, other.group))
+    .slice(0, length)
+    .map(({ group }) => group);
 }
 
-function compareGroups(one: Group, other: Group): number {
-  return one.values.reduce(
-    (order, value, nth) => order || compareValues(value, other.values[nth] ?? ''),
-    other.count - one.count,
-  );
+/** Only a whole cache can keep an association in a table. Without the columns, each entity is read. */
+function columnsOf({ graph }: IndexRead, query: GroupsQuery): Pick<WantedList, 'columns'> {
+  const { type, within, by } = query;
+  const associations = by.filter((key) => typeof key !== 'string');
+  if (associations.length > 0 && !graph.isWhole(type)) return {};
+  const holders = { declarations: graph.declarations, type, association: within?.association ?? '' };
+  const tested = groupedWhen(query).flatMap((condition) => columnsFor(holders, condition) ?? []);
+  return { columns: [...[...aggregatedKeys(query), ...associations].map(columnOfKey), ...tested] };
+}
+
+function columnOfKey(key: GroupKey): ColumnName {
+  return typeof key === 'string' ? { property: key, isOfAssociation: false } : { association: key.association };
+}
+
+function cellsOfKey(source: Source, key: GroupKey): (id: EntityId) => Cell {
+  const cellOf = source.cellsOf(columnOfKey(key));
+  if (typeof key === 'string') return cellOf;
+  const tests = key.when.map(source.testOf);
+  return (id) => (tests.every((test) => test(id)) ? cellOf(id) : noEnd);
+}
+
+function valueOfCell(cell: Cell): string {
+  return typeof cell === 'string' ? cell : endValue(cell === noEnd ? null : cell);
+}
+
+function compareKeys(one: Group, other: Group): number {
+  return one.values.reduce((order, value, nth) => order || compareValues(value, other.values[nth] ?? ''), 0);
 }
 
 /** The groups that have the same first values. */
@@ -53,7 +89,7 @@ class Tallies {
       if (known === undefined) next.set(cell, branch);
     }
     if (branch.tally !== null) return branch.tally;
-    const values = grouping.map((cellOf) => String(cellOf(id)));
+    const values = grouping.map((cellOf) => valueOfCell(cellOf(id)));
     this.all.push((branch.tally = new Tally(values, id)));
     return branch.tally;
   }
@@ -61,13 +97,12 @@ class Tallies {
 
 /** The numbers of one group. */
 class Tally {
+  /** Of the property by whose sum the groups are sorted. */
+  readonly sorting = new Sum();
   readonly #values: readonly string[];
+  readonly #sum = new Sum();
   #example: EntityId;
   #count = 0;
-  #present = 0;
-  #sum = 0;
-  /** What rounding has lost of the sum. This is the Kahan-Babuška summation, as in SQLite. */
-  #lost = 0;
   #least: string | null = null;
   #greatest: string | null = null;
 
@@ -80,19 +115,37 @@ class Tally {
     this.#count += 1;
     if (id < this.#example) this.#example = id;
     if (value === absentValue) return;
-    this.#present += 1;
     if (this.#least === null || value < this.#least) this.#least = value;
     if (this.#greatest === null || value > this.#greatest) this.#greatest = value;
+    this.#sum.add(value);
+  }
+
+  group(): Group {
+    const [{ present, total }, least, greatest] = [this.#sum, this.#least, this.#greatest];
+    const mayOverflow = [least, greatest].some((each) => each !== null && !Number.isFinite(present * numberOf(each)));
+    const sum = mayOverflow ? Infinity : total;
+    return { values: this.#values, example: this.#example, count: this.#count, present, sum, least, greatest };
+  }
+}
+
+/** The Kahan-Babuška summation, as in SQLite. */
+class Sum {
+  /** How many values were added. */
+  present = 0;
+  #sum = 0;
+  /** What rounding has lost of the sum. */
+  #lost = 0;
+
+  get total(): number {
+    return Number.isFinite(this.#sum) ? this.#sum + this.#lost : this.#sum;
+  }
+
+  add(value: string): void {
+    if (value === absentValue) return;
     const number = numberOf(value);
     const sum = this.#sum + number;
     this.#lost += Math.abs(this.#sum) > Math.abs(number) ? this.#sum - sum + number : number - sum + this.#sum;
     this.#sum = sum;
-  }
-
-  group(): Group {
-    const [present, least, greatest] = [this.#present, this.#least, this.#greatest];
-    const mayOverflow = [least, greatest].some((each) => each !== null && !Number.isFinite(present * numberOf(each)));
-    const sum = mayOverflow ? Infinity : this.#sum + this.#lost;
-    return { values: this.#values, example: this.#example, count: this.#count, present, sum, least, greatest };
+    this.present += 1;
   }
 }

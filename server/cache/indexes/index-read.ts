@@ -17,6 +17,8 @@ const stepsMax = bound(4_000, { small: 40 });
 
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 8;
+/** The same for splitting a text into words. */
+const charactersPerStep = 20;
 
 /** Where the candidates of a list come from, as operators read it. */
 export const sources = {
@@ -198,6 +200,10 @@ export class IndexRead implements ScannedGraph {
     const id = this.#read({ kind: 'unique', type: space, key }, this.graph.view.unique(space, key), 2);
     if (id === undefined) return undefined;
     return id === null ? [] : [id];
+  }
+
+  maySplit(characters: number): boolean {
+    return this.charge(characters / charactersPerStep);
   }
 
   askDatabase(): Truth {

@@ -2,8 +2,9 @@ import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
+import { directionMark } from '#server/graph/query/directions.ts';
 import { hasAscendingIds, ordersOf } from '#server/graph/query/indexed-query.ts';
-import type { Conditions, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, Direction, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
@@ -102,7 +103,7 @@ export function sortedShape(
     columns.push(propertyColumn(holders, column));
   };
   for (const group of groups) add(group, '=');
-  for (const each of ordersOf(sorted)) add(each, each.isDescending ? '-' : '+');
+  for (const each of ordersOf(sorted)) add(each, directionMark(each));
   return {
     name,
     recipe: { kind: 'sorted', type, association, groups, order, isOldestFirst, carried: [] },
@@ -118,15 +119,14 @@ export function sortedShape(
   };
 }
 
-interface KeyColumn {
-  readonly isDescending: boolean;
+interface KeyColumn extends Direction {
   readonly isOfAssociation: boolean;
   readonly read: (entity: Entity, edge: Association | null) => JsonValue | undefined;
   readonly encode: (value: JsonValue | undefined) => string;
 }
 
 function propertyColumn(holders: Holders, order: Pick<IndexOrder, 'property'> & Partial<IndexOrder>): KeyColumn {
-  const { isDescending = false, isOfAssociation = false } = order;
+  const { isDescending = false, isMissingGreatest = false, isOfAssociation = false } = order;
   const declared = columnOf(holders, order);
   assert(declared !== undefined, 'each column has a declared index');
   const { property, form } = declared;
@@ -134,7 +134,7 @@ function propertyColumn(holders: Holders, order: Pick<IndexOrder, 'property'> & 
     if (!isOfAssociation) return valueOfEntity(property, entity);
     return property === edgeTime ? edge?.time : valueIn(property, edge?.properties ?? {});
   };
-  return { isDescending, isOfAssociation, read, encode: form.valueOf };
+  return { isDescending, isMissingGreatest, isOfAssociation, read, encode: form.valueOf };
 }
 
 /** A table of these columns, and no rows. All tables of a list have the same name, so a wider one replaces the other. */

@@ -10,7 +10,7 @@ import {
   type Conditions,
   type IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
-import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { IndexedList, IndexedQuery, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import { edgeTime } from '#server/graph/query/property-indexes.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
@@ -23,6 +23,7 @@ import { ascending, isAbout, isComparison, isEquality, SortedRanges } from './so
 import { columnsSource, edgesIn, edgesSource, entriesSource, rangeSource } from './sources.ts';
 import type { Source, SourceContext } from './sources.ts';
 import { restOf, Starts, type Start } from './starts.ts';
+import { wordMatches } from './word-matches.ts';
 
 /**
  * The attempts at a list, in their order. Each has its own bound on steps. `few` and `many` start from what a condition leads back to, such as the
@@ -68,9 +69,22 @@ function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): St
   const { type, within, where } = list;
   const starts = startsOf(read, read.limits[attempt]);
   if (within !== null && !where.some(({ kind }) => kind === 'ids')) return startWithin(read, list, within, attempt);
+  const words = where.find((each) => each.kind === 'words');
+  if (words !== undefined && within === null && attempt === 'few') return startOfSearch(read, list, words);
   // The type's own index finds values as well, unless the matches are rare in its order.
   const [order] = ordersOf(list);
   return starts.of(type, where, (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)));
+}
+
+/** The entities that have the words, unless another condition leads back to so few that splitting their texts is less work. */
+function startOfSearch(read: IndexRead, { type, where }: WantedList, words: WordsCondition): Start {
+  const { limits } = read;
+  const [starts, matches] = [startsOf(read, limits.few), wordMatches(read, words)];
+  const other = starts.of(type, where, namesIds);
+  if (other !== null && starts.sizeOf(other) * limits.rowsPerSplit <= matches.rows()) return other;
+  const ids = matches.ids();
+  const hasTable = read.graph.isWhole(type) && read.graph.countOfType(type) <= limits.tableRows;
+  return { lists: [], ids, met: words, ...(hasTable && ids.length > limits.shortList && { isMarked: true }) };
 }
 
 /** The entities of a long list that a condition leads back to, such as those that I like or that have a label. */
@@ -111,6 +125,11 @@ function planFrom(read: IndexRead, wanted: WantedList, start: Start | null): Pla
   };
 }
 
+function sourceOfStart({ met }: Start): SourceName {
+  if (met?.kind === 'words') return 'words';
+  return met?.kind === 'ids' ? 'named' : 'backwards';
+}
+
 /** Which conditions are decided by the key of an index, by its range, and by a table. */
 interface Split {
   readonly keyed: readonly IndexCondition[];
@@ -142,7 +161,8 @@ class Planner implements SourceContext {
     const compared = hasTable || list.length < Infinity ? undefined : where.filter(isComparison).find(this.#isIndexed);
     this.#list = compared === undefined ? list : { ...list, order: ascending(compared) };
     const [first] = ordersOf(this.#list);
-    const bounds = where.filter(isComparison).filter((each) => isAbout(each, first));
+    // A comparison takes a missing value for the smallest, so it is no range of an order that moves these.
+    const bounds = where.filter(isComparison).filter((each) => isAbout(each, first) && !first?.isMissingGreatest);
     const others = where.filter((each) => !bounds.some((one) => one === each));
     const keyed = hasTable ? [] : this.#keysAmong(others.filter(isEquality).filter(this.#isIndexed));
     const tested = hasTable ? others.filter((each) => this.#isTested(each)) : [];
@@ -161,7 +181,7 @@ class Planner implements SourceContext {
     if (start === null || start.isMarked === true) return within === null ? this.#ofType() : this.#ofList(within);
     const named = start.ids.length === 0 ? [] : [this.#ofIds(start.ids)];
     const sources = [...named, ...start.lists.flatMap((list) => this.#ofList(list))];
-    return this.#from(start.met?.kind === 'ids' ? 'named' : 'backwards', sources);
+    return this.#from(sourceOfStart(start), sources);
   }
 
   /** Without a whole cache, a page would have to load all entities of its list twice: for its index and for the table. */

@@ -2,6 +2,8 @@
  * A sort key joins the values of a row into one string of bytes, so that `<` compares rows as the database does: by the UTF-8 of each value, in its own
  * direction. Each byte is raised by one, and a zero ends the value. In a descending value, all of them are then subtracted from 254.
  */
+import type { Direction } from '#server/graph/query/indexed-query.ts';
+import { absentValue, afterAllValues } from '#server/graph/query/property-indexes.ts';
 import type { Range } from './sorted-rows.ts';
 
 const greatestByte = 254;
@@ -9,17 +11,15 @@ const afterAllBytes = '\xff';
 const utf8BytesPerUnit = 3;
 const scratch = Buffer.alloc(4_096);
 
-export function sortKey(
-  values: readonly string[],
-  columns: readonly { readonly isDescending: boolean }[] = [],
-): string {
+export function sortKey(values: readonly string[], columns: readonly Direction[] = []): string {
   let bytesMax = 0;
   for (const value of values) bytesMax += utf8BytesPerUnit * value.length + 1;
   const bytes = bytesMax <= scratch.length ? scratch : Buffer.alloc(bytesMax);
   let at = 0;
   for (let nth = 0; nth < values.length; nth++) {
     const isDescending = columns[nth]?.isDescending === true;
-    for (const end = at + bytes.write(values[nth] ?? '', at); at <= end; at++) {
+    const isMoved = columns[nth]?.isMissingGreatest === true && values[nth] === absentValue;
+    for (const end = at + bytes.write(isMoved ? afterAllValues : (values[nth] ?? ''), at); at <= end; at++) {
       const byte = at === end ? 0 : (bytes[at] ?? 0) + 1;
       bytes[at] = isDescending ? greatestByte - byte : byte;
     }

@@ -2,8 +2,8 @@
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
-import type { ColumnRead, SlotTest } from './column-read.ts';
+import type { Condition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import { columnsFor, type ColumnRead, type SlotTest } from './column-read.ts';
 import type { Cell } from './column-table.ts';
 import { reasons, type IndexRead } from './index-read.ts';
 import { cellReader, type ColumnName, type Holders } from './index-shapes.ts';
@@ -20,6 +20,8 @@ export interface Source {
   count(): number;
   /** Reads one column of its candidates. */
   readonly cellsOf: (column: ColumnName) => (id: EntityId) => Cell;
+  /** Decides a condition for its candidates. A table must have the columns that the condition may use. */
+  readonly testOf: (condition: Condition) => (id: EntityId) => boolean;
 }
 
 /** What the sources of one list share. */
@@ -53,6 +55,7 @@ export function entriesSource(
     ids: () => ids,
     count: () => ids.length,
     cellsOf: cellsOfEntities(context),
+    testOf: testOfEntities(context),
   };
 }
 
@@ -111,17 +114,34 @@ export function columnsSource(context: SourceContext, columns: ColumnRead, tests
       const column = columns.column(name);
       return (id) => column.cellAt(table.slotOf(id) ?? 0);
     },
+    testOf: (condition) => {
+      if (columnsFor(context.holders, condition) === null) return testOfEntities(context)(condition);
+      const test = columns.testOf(condition);
+      return (id) => test(table.slotOf(id) ?? 0);
+    },
   };
 }
 
 function sourceOfRows(context: SourceContext, range: RowsOfRange): Source {
-  return { ...range, ids: () => range.rows().map(idOf), cellsOf: cellsOfEntities(context) };
+  return {
+    ...range,
+    ids: () => range.rows().map(idOf),
+    cellsOf: cellsOfEntities(context),
+    testOf: testOfEntities(context),
+  };
 }
 
 /** Finds the edge by which an entity is in the list of the query. */
 export function edgesIn({ read, within }: Pick<SourceContext, 'read' | 'within'>) {
   return (id: EntityId): Association | null =>
     (within && read.association(within.from, within.association, id)) ?? null;
+}
+
+function testOfEntities({ read }: SourceContext): Source['testOf'] {
+  return (condition) => {
+    const where = [condition];
+    return (id) => read.meets(id, where) !== false;
+  };
 }
 
 function cellsOfEntities(context: SourceContext): Source['cellsOf'] {

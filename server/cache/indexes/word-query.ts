@@ -20,8 +20,8 @@ interface Source {
   readonly ranges: readonly Range[];
 }
 
-/** Reading so many rows, or splitting so many characters into words, is one step. */
-const perStep = { rows: 8, characters: 20 };
+/** Reading so many rows is one step. */
+const rowsPerStep = 8;
 
 export function foundPositions(read: IndexRead, query: FindQuery, searched: SearchedType): readonly FindPosition[] {
   const { after, length, ofPosts = false } = query;
@@ -64,7 +64,7 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
     for (const range of source.ranges) {
       const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
       for (const row of index.within(rest, read.note, step)) {
-        if (!read.charge(1 / perStep.rows)) return found;
+        if (!read.charge(1 / rowsPerStep)) return found;
         const id = idOf(row);
         if (candidates?.has(id) === false || read.meets(id, where) === false) continue;
         const position = positionAt(source, row.key, id);
@@ -115,7 +115,7 @@ function sourcesOf(
 function wordsOf(read: IndexRead, { hasParts }: FindQuery, searched: SearchedType, id: EntityId) {
   const entity = read.entity(id);
   const texts = entity?.type === searched.type ? searchedTexts(searched, entity) : [];
-  read.charge(texts.reduce((sum, text) => sum + text.length, 0) / perStep.characters);
+  read.maySplit(texts.reduce((sum, text) => sum + text.length, 0));
   const words = searchedWords(searched, texts);
   const parts = hasParts === true ? indexParts(words, searched) : [];
   return { words: words.toSorted(compareValues), parts: parts.toSorted(compareValues) };

@@ -4,7 +4,7 @@ import type { CacheKey, CacheValue, StoreQuery, StoreResult, ListPrefix } from '
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
-import type { Group } from '#server/graph/query/indexed-query.ts';
+import { ordersOf, type Group } from '#server/graph/query/indexed-query.ts';
 import { unparsedProperties, withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import { pagedTables } from '#server/graph/query/table-page.ts';
 import { findStages } from '#server/graph/query/word-search.ts';
@@ -38,7 +38,8 @@ const isFindPosition = is.fields({ stage: is.oneOf(findStages), by: is.count, wo
 const isSample = is.fields({ entities: is.count, words: is.count, having: is.listOf(is.count) });
 const isRankPosition = is.fields({ score: is.count, id: isEntity, sample: isSample });
 const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string, isIntact: is.optional(is.flag) }));
-export const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), isDescending: is.flag });
+const isDirection = { isDescending: is.flag, isMissingGreatest: is.optional(is.flag) };
+export const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), ...isDirection });
 
 const isText = { type: is.string, text: is.string, isFormer: is.optional(is.flag) };
 const isSearch = { ...isText, ofPosts: is.optional(is.flag), where: is.optional(isWhere) };
@@ -75,8 +76,9 @@ export const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   'count-indexed': isAsked,
   groups: {
     ...isAsked,
-    by: is.listOf(is.string),
+    by: is.listOf(is.either(is.string, is.fields({ association: is.string, when: isWhere }))),
     of: is.orNull(is.string),
+    order: is.optional(is.fields({ sumOf: is.orNull(is.string), ...isDirection })),
     length: is.count,
   },
   find: { ...isFind, after: is.orNull(isFindPosition), length: is.count },
@@ -136,9 +138,23 @@ export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
 const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
 
+/** For mixed nodes of 0.5.0: as leaders they would ignore these fields and answer in another order. So the query is sent inside a kind that they refuse. */
+export function sentFillRequest(request: FillRequest): object {
+  const hasLaterFields = (query: StoreQuery): boolean =>
+    query.kind === 'groups'
+      ? query.order !== undefined
+      : query.kind === 'indexed' && ordersOf(query).some(({ isMissingGreatest }) => isMissingGreatest === true);
+  return {
+    ...request,
+    queries: request.queries.map((query) => (hasLaterFields(query) ? { kind: 'later', query } : query)),
+  };
+}
+
+const isLaterQuery = is.variants('kind', { later: { query: is.record } });
+
 export function readFillRequest(payload: unknown): FillRequest {
   if (hasQueries(payload)) {
-    const queries = payload.queries.map(withReceivedWhere);
+    const queries = payload.queries.map((each) => withReceivedWhere(isLaterQuery(each) ? each.query : each));
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
     if (isRequest(request)) return request;
   }

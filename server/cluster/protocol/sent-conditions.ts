@@ -17,6 +17,13 @@ const isCondition: is.Check<Condition> = is.variants('kind', {
   ids: { ids: is.listOf(is.branded<EntityId>(is.count)) },
   type: { type: is.string },
   time: { since: is.orNull(is.number), until: is.orNull(is.number) },
+  words: {
+    type: is.string,
+    text: is.string,
+    isRanked: is.flag,
+    ofPosts: is.optional(is.flag),
+    isFormer: is.optional(is.flag),
+  },
   any: { of: is.listOf(isWhere) },
   not: { where: isWhere },
   associated: {

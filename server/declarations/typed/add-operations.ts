@@ -74,7 +74,7 @@ function definitionsOf(
       ${all}(
         ${pagingArguments} ${filters.arguments}
       ): ${connection}
-      ${searchFieldText(entity, operations, { known, filter: filters.inputs.filter })}
+      ${searchFieldText(entity, operations, known)}
     }
     type Mutation {
       "Creates a ${type} with its associations, in one commit."

@@ -1,8 +1,8 @@
 /** The query for numbers about the entities of a type, such as `toolsAggregate`: how many there are, sums and bounds, also in groups. */
 import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType } from '../type-nodes.ts';
+import { directiveOf, directiveText, itemOf, namedType } from '../type-nodes.ts';
 import type { ListTypes } from './association-properties.ts';
-import { fieldNameOf, nameFor, operationsOf, type EntityOperations } from './entity-operations.ts';
+import { fieldNameOf, isAbsentOr, nameFor, operationsOf, type EntityOperations } from './entity-operations.ts';
 import { indexedFields, inputsOf, listFilters } from './filters.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
@@ -43,12 +43,14 @@ export function aggregateOf(
     bounds: `${result}Bounds`,
     /** The properties of each part, by their names in the schema. */
     grouped: indexed.map(nameIn),
+    /** The single associations by which entities are grouped too. */
+    associated: singleAssociations(entity).map(nameIn),
     summed: ofKind('Int', 'Float').map(nameIn),
     bounded: [...ofKind('Int', 'Float', 'DateTime').map(nameIn), ...times],
   };
 }
 
-/** The field with the numbers about a list of associations, such as `reviewsAggregate` beside `reviews`. Empty if its entities have no index. */
+/** The field with the numbers about a list of associations, such as `reviewsAggregate` beside `reviews`. Empty if nothing groups its entities. */
 export function aggregateOfList(
   { fields = [] }: ObjectTypeDefinitionNode,
   field: FieldDefinitionNode,
@@ -57,8 +59,9 @@ export function aggregateOfList(
   const target = list === null ? undefined : known.object(list.target);
   const association = directiveText(directiveOf(field, 'association'), 'type');
   if (list === null || target === undefined || association === null) return [];
-  if (directiveOf(target, 'entity') === undefined || indexedFields(target, known).length === 0) return [];
-  const { result } = aggregateOf(target, operationsOf(target, known), known);
+  if (directiveOf(target, 'entity') === undefined) return [];
+  const { result, grouped, associated } = aggregateOf(target, operationsOf(target, known), known);
+  if (grouped.length + associated.length === 0) return [];
   const where = listFilters(list, known).arguments.filter(({ name }) => name.value === 'where');
   if (!known.has(result) || where.length === 0) return [];
   let name = `${field.name.value}Aggregate`;
@@ -71,6 +74,15 @@ export function aggregateOfList(
   return definition?.kind === Kind.OBJECT_TYPE_DEFINITION ? (definition.fields ?? []) : [];
 }
 
+function singleAssociations({ fields = [] }: ObjectTypeDefinitionNode): readonly FieldDefinitionNode[] {
+  // A list that has become a connection has arguments.
+  const isList = (field: FieldDefinitionNode): boolean =>
+    itemOf(field.type) !== null || (field.arguments ?? []).length > 0;
+  const single = fields.filter((field) => directiveOf(field, 'association') !== undefined && !isList(field));
+  // GraphQL forbids these names for the values of an enum.
+  return single.filter((field) => !['true', 'false', 'null'].includes(nameIn(field)));
+}
+
 function nameIn({ name }: FieldDefinitionNode): string {
   return name.value;
 }
@@ -78,9 +90,11 @@ function nameIn({ name }: FieldDefinitionNode): string {
 /** The definitions of the query and its types. */
 export function aggregateText(
   entity: ObjectTypeDefinitionNode,
-  { type, field, result, group, keys, key, numbers, bounds, grouped, summed, bounded }: Aggregate,
+  { type, field, result, group, keys, key, numbers, bounds, summed, bounded, ...others }: Aggregate,
   known: KnownDefinitions,
 ): string {
+  const grouped = [...others.grouped, ...others.associated];
+  const ranking = rankingOf(result, summed, known);
   const typeOf = (name: string): string => {
     const own = entity.fields?.find((each) => nameIn(each) === name);
     return own === undefined ? 'DateTime' : namedType(own.type).name.value;
@@ -113,37 +127,60 @@ export function aggregateText(
       ${all}
       ${
         isGrouped
-          ? `"The same for the groups of entities that have the same values. The largest groups come first."
+          ? `"The same for the groups of entities that have the same values. The largest groups come first, unless \`orderBy\` is given."
              groups(
-               "One or two properties."
+               "One or two properties or single associations."
                by: [${key}!]!
                "The most groups: 20 by default, at most 1,000. If the default leaves some out, \`extensions.instaface.partial\` contains \`groups\`."
                first: Int
                "How many groups to skip. With \`first\`, it can reach the 10,000th."
                skip: Int
+               "The order of the groups. Ties are sorted by their values."
+               orderBy: ${ranking.name}
              ): [${group}!]
              "How many groups there are. Null if there are more than 10,000."
-             groupCount("One or two properties." by: [${key}!]!): Int`
+             groupCount("One or two properties or single associations." by: [${key}!]!): Int`
           : ''
       }
     }
     ${
       isGrouped
-        ? `"The properties by which entities of the type ${type} are grouped."
+        ? `"The properties and single associations by which entities of the type ${type} are grouped."
            enum ${key} { ${fieldsTextOfEnum(grouped)} }
            "The values that the entities of a group have in common."
            type ${keys} { ${fieldsText(grouped, typeOf)} }
            "Numbers about the entities of the type ${type} that have the same values."
            type ${group} {
-             "Their values. Properties by which they are not grouped are null."
+             "Their values. Those by which they are not grouped are null."
              keys: ${keys}
              ${all}
-           }`
+           }
+           ${ranking.definitions}`
         : ''
     }
     ${summed.length === 0 ? '' : `"A number for each property." type ${numbers} { ${fieldsText(summed, () => 'Float')} }`}
     "A value for each property."
     type ${bounds} { ${fieldsText(bounded, typeOf)} }`;
+}
+
+/** The input of `orderBy`. Its name is chosen last, and no other generated name has its ending, so it takes none away. */
+function rankingOf(result: string, summed: readonly string[], known: KnownDefinitions) {
+  const [name, ofSums] = [
+    nameFor(result, 'Ranking', isAbsentOr(known)),
+    nameFor(result, 'SumRanking', isAbsentOr(known)),
+  ];
+  const sums = `
+    "The property by whose sum groups are sorted. Exactly one."
+    input ${ofSums} { ${summed.map((each) => `"By the sum of \`${each}\`." ${each}: SortDirection`).join('\n')} }`;
+  const definitions = `
+    "The number by which groups are sorted. Exactly one."
+    input ${name} {
+      "By the number of their entities."
+      count: SortDirection
+      ${summed.length === 0 ? '' : `"By a sum. A group in which no entity has a value has no sum." sum: ${ofSums}`}
+    }
+    ${summed.length === 0 ? '' : sums}`;
+  return { name, definitions };
 }
 
 function fieldsTextOfEnum(names: readonly string[]): string {

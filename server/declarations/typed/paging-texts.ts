@@ -12,7 +12,7 @@ export const pagingArguments = `
 `;
 
 export const countBeforeField = `
-  "The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches."
+  "The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs \`sortBy\` for it."
   countBefore(
     "The cursor of an entry, which may be gone. Without it, all entries count."
     cursor: String

@@ -3,6 +3,7 @@ import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'g
 import { stringCharactersMax } from '#server/graph/limits.ts';
 import { directiveOf, directiveValue, namedType } from '../type-nodes.ts';
 import { capitalized, nameFor, type EntityOperations } from './entity-operations.ts';
+import { inputsOf } from './filters.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
 /** The field of Query; null if no property is searched. The same before and after it is added to the schema. */
@@ -23,13 +24,14 @@ export function searchFieldOf(
 export function searchFieldText(
   entity: ObjectTypeDefinitionNode,
   operations: EntityOperations,
-  { known, filter }: { readonly known: KnownDefinitions; readonly filter: string },
+  known: KnownDefinitions,
 ): string {
   const name = searchFieldOf(entity, operations, known);
   if (name === null) return '';
   const searched = (entity.fields ?? []).filter(isSearchable).map((field) => `\`${field.name.value}\``);
   const names = [searched.slice(0, -1).join(', '), searched.at(-1)].filter(Boolean).join(' and ');
   const order = searchOrderOf(entity, known);
+  const inputs = inputsOf(entity, known);
   return `
     """
     Entities of the type ${operations.type} that have all words of a text in ${names}, each at least by its beginning or as a part of a longer word.
@@ -45,8 +47,16 @@ export function searchFieldText(
       "The cursor after which the page starts."
       after: String
       "Only entities that meet all of these conditions."
-      where: ${filter}
+      where: ${inputs.filter}
       ${order === null ? '' : `"Another order of the results." orderBy: ${order}`}
+      "Sorts the results by a property. They then lack the entities with a typing error, and \`totalCount\` has no limit."
+      sortBy: ${inputs.order}
+      "How entities are sorted that have the same value by \`sortBy\`: by the first of these properties, then by the next one. At most 3."
+      thenBy: [${inputs.order}!]
+      "With \`sortBy\`: the size of a page that is counted back from \`before\`, or from the end of the results. At most 1,000."
+      last: Int
+      "With \`sortBy\`: the cursor before which the page ends."
+      before: String
     ): ${operations.connection}`;
 }
 

@@ -5,7 +5,14 @@
  * Most results have no doomed entity. So a list or a page is first read as usual and checked, and only otherwise asked with a further condition.
  */
 import { bound } from '#server/graph/bound.ts';
-import { idsIn, withOnly, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import {
+  idsIn,
+  withAllConditions,
+  withOnly,
+  type ListPrefix,
+  type StoreQuery,
+  type StoreResult,
+} from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { amongStaying, areDoomed, cascadesFrom } from '#server/graph/deletion/doomed-conditions.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
@@ -171,7 +178,7 @@ export class RemainingReader {
   }
 
   #amongStaying(query: StoreQuery): StoreQuery {
-    return 'where' in query ? { ...query, where: amongStaying(this.#declarations, query.where) } : query;
+    return withAllConditions(query, (where) => amongStaying(this.#declarations, where));
   }
 
   #ofStaying<Query extends WithConditions>(query: Query): Query {

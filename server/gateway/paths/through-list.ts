@@ -8,7 +8,7 @@ import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { formsOf } from '#server/graph/query/property-indexes.ts';
-import { compareValues } from '#server/graph/query/operators.ts';
+import { compareInDirection, directionMark, directions } from '#server/graph/query/directions.ts';
 import { indexedValue } from '#server/graph/query/scan.ts';
 import { ordersIn, type Filterable } from '#server/graph/query/where.ts';
 import { edgeOrders, type ThroughField } from '#server/graph/through-fields.ts';
@@ -335,15 +335,19 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   compare(left: Sorted<Position>, right: Sorted<Position>): number {
     for (let index = 0; index < this.#orders.length; index++) {
       const [one = '', other = ''] = [left.values?.[index], right.values?.[index]];
-      const order = typeof one === 'number' ? one - Number(other) : compareValues(one, String(other));
-      if (order !== 0) return this.#orders[index]?.isDescending === true ? -order : order;
+      const direction = this.#orders[index] ?? directions.ASC;
+      const order =
+        typeof one === 'number'
+          ? (direction.isDescending ? -1 : 1) * (one - Number(other))
+          : compareInDirection(direction, one, String(other));
+      if (order !== 0) return order;
     }
     return this.#walk.compare(left, right);
   }
 
   /** Names the order in a cursor. Null: the time and the end are enough, so the cursor is that of a list of associations. */
   #cursorKind(): string | null {
-    const orders = this.#orders.map(({ property, isDescending }) => `${isDescending ? '-' : '+'}${property}`);
+    const orders = this.#orders.map((order) => directionMark(order) + order.property);
     return orders.length === 0 && !this.#walk.field.repeats ? null : orders.join('');
   }
 

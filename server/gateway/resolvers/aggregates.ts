@@ -4,9 +4,16 @@ import type { Aggregate } from '#server/declarations/typed/aggregates.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { groupsMax, type Conditions, type Group, type GroupsQuery } from '#server/graph/query/indexed-query.ts';
-import { numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
-import { propertyNamed, type Filterable, type Where } from '#server/graph/query/where.ts';
+import {
+  groupsMax,
+  type Conditions,
+  type Group,
+  type GroupOrder,
+  type GroupsQuery,
+} from '#server/graph/query/indexed-query.ts';
+import { directions, type SortDirection } from '#server/graph/query/directions.ts';
+import { absentValue, endIn, numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
+import { associated, propertyNamed, type Filterable, type OrderBy, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
@@ -33,7 +40,7 @@ interface Part {
 export function aggregateResolvers(aggregate: Aggregate): ResolverMap {
   const { type, field, result, group, keys, numbers, bounds } = aggregate;
   const parts = partResolvers(aggregate.summed.length > 0);
-  const isGrouped = aggregate.grouped.length > 0;
+  const isGrouped = aggregate.grouped.length + aggregate.associated.length > 0;
   return {
     Query: {
       [field]: (_, { where }: Filtered, context, info) => {
@@ -46,10 +53,12 @@ export function aggregateResolvers(aggregate: Aggregate): ResolverMap {
       ? {
           [group]: {
             ...parts,
-            keys: ({ example, by }: GroupSummary, _args, { reader }) =>
-              andThen(reader.entity(example), (entity) => entity && { entity, by }),
+            keys: (summary: GroupSummary) => summary,
           },
-          [keys]: Object.fromEntries(aggregate.grouped.map((name) => [name, keyResolver(type, name)])),
+          [keys]: Object.fromEntries([
+            ...aggregate.grouped.map((name) => [name, keyResolver(type, name)] as const),
+            ...aggregate.associated.map((name) => [name, endResolver(name)] as const),
+          ]),
         }
       : {}),
     ...(aggregate.summed.length > 0 ? { [numbers]: numberResolvers(aggregate.summed) } : {}),
@@ -105,22 +114,32 @@ interface GroupArguments {
   readonly by: readonly string[];
   readonly first?: number | null;
   readonly skip?: number | null;
+  readonly orderBy?: { readonly count?: SortDirection | null; readonly sum?: OrderBy | null } | null;
+}
+
+/** The groups that a client asks for. Properties and associations have the names of the schema here. */
+interface Grouping extends Pick<GroupsQuery, 'length'> {
+  readonly by: readonly string[];
+  readonly order?: GroupOrder | undefined;
 }
 
 const groupResolvers: FieldResolvers = {
-  groups: (aggregation: Aggregation, { by, first = null, skip }: GroupArguments, context) => {
+  groups: (aggregation: Aggregation, { by, first = null, skip, orderBy }: GroupArguments, context) => {
     const start = skip ?? 0;
     const end = start + pageLength(first);
     if (start < 0 || end > groupsMax)
       throw new GraphError('BAD_INPUT', `skip must be from 0 to ${groupsMax - pageLength(first)}, not ${start}`);
     // A client that names no length expects all groups. One more shows whether it gets them.
-    return andThen(aggregation.groups(groupingOf(by), first === null ? end + 1 : end), (groups) => {
+    const grouping = { by: groupingOf(by), order: orderOf(orderBy), length: first === null ? end + 1 : end };
+    return andThen(aggregation.groups(grouping), (groups) => {
       if (groups.length > end) context.markPartial('groups');
       return groups.slice(start, end);
     });
   },
   groupCount: (aggregation: Aggregation, { by }: GroupArguments) =>
-    andThen(aggregation.groups(groupingOf(by), groupsMax + 1), ({ length }) => (length > groupsMax ? null : length)),
+    andThen(aggregation.groups({ by: groupingOf(by), length: groupsMax + 1 }), ({ length }) =>
+      length > groupsMax ? null : length,
+    ),
 };
 
 function groupingOf(by: readonly string[]): readonly string[] {
@@ -130,19 +149,38 @@ function groupingOf(by: readonly string[]): readonly string[] {
   return names;
 }
 
-/** The value of a group, as the entity type shows that of one of its entities. */
-function keyResolver(type: string, name: string): Resolver {
-  return ({ entity, by }: { readonly entity: Entity; readonly by: readonly string[] }, args, context, info) => {
-    const shown = info.schema.getType(type);
-    // The schema has only resolvers of this type (`executable-schema.ts`).
-    const resolve: Resolver | undefined = isObjectType(shown) ? shown.getFields()[name]?.resolve : undefined;
-    return by.includes(name) ? resolve?.(entity, args, context, info) : null;
+/** Undefined: the largest groups come first, which a leader of any version can answer. */
+function orderOf(orderBy: GroupArguments['orderBy']): GroupOrder | undefined {
+  const given = [[null, orderBy?.count] as const, ...Object.entries(orderBy?.sum ?? {})].flatMap(([sumOf, direction]) =>
+    direction ? { sumOf, ...directions[direction] } : [],
+  );
+  if (given.length > 1)
+    throw new GraphError('BAD_INPUT', `orderBy of groups takes the count or one sum, not ${given.length} numbers`);
+  const [order] = given;
+  return order?.sumOf === null && order.isDescending ? undefined : order;
+}
+
+/** The entity to which a single association leads from all entities of a group. */
+function endResolver(name: string): Resolver {
+  return ({ by, values }: GroupSummary, _args, { reader }) => {
+    const id = endIn(values[by.indexOf(name)] ?? absentValue);
+    return id === null ? null : reader.entity(id);
   };
 }
 
-interface GroupSummary extends Summary {
+/** The value of a group, as the entity type shows that of one of its entities. */
+function keyResolver(type: string, name: string): Resolver {
+  return ({ example, by }: GroupSummary, args, context, info) => {
+    const shown = info.schema.getType(type);
+    // The schema has only resolvers of this type (`executable-schema.ts`).
+    const resolve: Resolver | undefined = isObjectType(shown) ? shown.getFields()[name]?.resolve : undefined;
+    if (!by.includes(name)) return null;
+    return andThen(context.reader.entity(example), (entity) => entity && resolve?.(entity, args, context, info));
+  };
+}
+
+interface GroupSummary extends Summary, Pick<Group, 'values' | 'example'> {
   readonly by: readonly string[];
-  readonly example: Group['example'];
 }
 
 class Aggregation implements Summary {
@@ -178,42 +216,53 @@ class Aggregation implements Summary {
   }
 
   about(property: string): MaybePromise<Group | null> {
-    return andThen(this.#groups([], property, 1), ([all = null]) => all);
+    return andThen(this.#groups({ by: [], length: 1 }, property), ([all = null]) => all);
   }
 
-  groups(by: readonly string[], length: number): MaybePromise<readonly GroupSummary[]> {
-    return andThen(this.#groups(by, null, length), (groups) =>
-      groups.map(({ values, example, count }): GroupSummary => ({
+  groups(grouping: Grouping): MaybePromise<readonly GroupSummary[]> {
+    const { by, order, length } = grouping;
+    // The sum that sorts the groups is mostly shown too, and then takes no second query.
+    return andThen(this.#groups(grouping, order?.sumOf ?? null), (groups) =>
+      groups.slice(0, length).map(({ values, example, count }): GroupSummary => ({
         by,
+        values,
         example,
         count: () => count,
         about: (property) =>
           andThen(
-            this.#groups(by, property, length),
+            this.#groups(grouping, property),
             (all) => all.findLast((each) => each.values.every((value, position) => value === values[position])) ?? null,
           ),
       })),
     );
   }
 
-  #groups(by: readonly string[], of: string | null, length: number): MaybePromise<readonly Group[]> {
-    const key = `${by.join()} ${of ?? ''} ${length}`;
-    const groups = this.#results.get(key) ?? this.#askGroups(by, of, length);
+  #groups(grouping: Grouping, of: string | null): MaybePromise<readonly Group[]> {
+    const key = JSON.stringify([grouping, of]);
+    const groups = this.#results.get(key) ?? this.#askGroups(grouping, of);
     this.#results.set(key, groups);
     return groups;
   }
 
-  #askGroups(by: readonly string[], of: string | null, length: number): MaybePromise<readonly Group[]> {
+  #askGroups({ by, order, length }: Grouping, of: string | null): MaybePromise<readonly Group[]> {
     if (length === 0) return [];
     const query = {
       kind: 'groups',
       ...this.#list,
       where: this.#where,
-      by: by.map((name) => this.#keyOf(name)),
+      by: by.map((name) => this.#groupedBy(name)),
       of: of === null ? null : this.#keyOf(of),
+      ...(order && { order: { ...order, sumOf: order.sumOf && this.#keyOf(order.sumOf) } }),
       length,
     } as const;
     return andThen(this.#ask(query), (result) => (result.kind === 'groups' ? result.groups : []));
+  }
+
+  #groupedBy(name: string): GroupsQuery['by'][number] {
+    const meaning = this.#asked.properties.get(name)?.property.isIndexed === true ? null : this.#asked.meaningOf(name);
+    if (meaning?.kind !== 'association') return this.#keyOf(name);
+    const { declaration, inverse } = meaning;
+    return { association: declaration.type, when: [associated(declaration, inverse, [])] };
   }
 
   #keyOf(name: string): string {

@@ -49,7 +49,7 @@ export class Connection<Item extends ListPosition = Edge> {
 
   countBefore(cursor: string | null, max: number): MaybePromise<number | null> {
     if (this.#options.countBefore !== undefined) return this.#options.countBefore(cursor, pageLength(max, 'max'));
-    throw new GraphError('BAD_INPUT', 'a search has no countBefore: ask for its totalCount');
+    throw new GraphError('BAD_INPUT', 'a search has no countBefore without sortBy: ask for its totalCount');
   }
 
   cursor(edge: Item | undefined): string | null {

@@ -85,9 +85,9 @@ function eventOf(sequence: number): ClusterEvent {
   return { source: 'n1' as NodeId, incarnation: 'n1', sequence, atMicros: 1, term: 1 as Term, details };
 }
 
-/** Conditions can hold others without end: see filtered-list.test.ts. */
+/** Conditions can hold others without end: see filtered-list.test.ts. For the orders of groups, see tests/integration/rankings.test.ts. */
 function isFilter({ name }: GraphQLNamedType): boolean {
-  return /(Filter|Order)$/.test(name);
+  return /(Filter|Order|Ranking)$/.test(name);
 }
 
 function inputType(name: string): GraphQLInputObjectType {

@@ -12,9 +12,10 @@ import type { Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
-import { reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
-import { compareValues, isScattered } from '#server/graph/query/operators.ts';
+import { compareInDirection } from '#server/graph/query/directions.ts';
+import { isScattered } from '#server/graph/query/operators.ts';
 import { edgeTime, formsOf, indexValue, listOrder, numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
@@ -78,13 +79,14 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   readonly cursor = cursorOfEdge;
 
   positionOf(cursor: string, argument: string): IndexCursor {
-    const { orders } = this.#plan;
+    const { orders, isSearch } = this.#plan;
     if (orders.length === 0) {
       const { time, to } = decodeCursor(cursor);
       return { value: this.#within && indexValue(edgeTime, time), id: to };
     }
     const position = inTextOrderOf(orders, decodeIndexCursor(cursor));
-    const isOfThisOrder = position.order === undefined ? orders.length === 1 : position.order === orderKey(orders);
+    const isOfThisOrder =
+      position.order === undefined ? orders.length === 1 && !isSearch : position.order === orderKey(orders);
     if (isOfThisOrder && [position.value].flat().length === orders.length) return position;
     throw ofAnotherOrder(argument);
   }
@@ -172,13 +174,11 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
 /** Entities with the same values are sorted by id, in the direction of the last order. */
 function compareSorted(orders: readonly IndexOrder[], left: IndexCursor, right: IndexCursor): number {
   const [ofLeft, ofRight] = [[left.value ?? []].flat(), [right.value ?? []].flat()];
-  let sign = 1;
-  for (const [nth, { isDescending }] of orders.entries()) {
-    sign = isDescending ? -1 : 1;
-    const order = compareValues(ofLeft[nth] ?? '', ofRight[nth] ?? '');
-    if (order !== 0) return sign * order;
+  for (const [nth, direction] of orders.entries()) {
+    const order = compareInDirection(direction, ofLeft[nth] ?? '', ofRight[nth] ?? '');
+    if (order !== 0) return order;
   }
-  return sign * (left.id - right.id);
+  return hasAscendingIds({ order: orders }) ? left.id - right.id : right.id - left.id;
 }
 
 function inListOrder({ value, id }: IndexCursor): ListPosition {
@@ -223,9 +223,9 @@ class SortedEdge implements Edge {
   }
 
   cursor(): string {
-    const { columns, orders } = this.#plan;
+    const { columns, orders, isSearch } = this.#plan;
     const [value = '', ...others] = columns.map(({ valueOf }) => valueOf(this.#entity, this.#edge));
-    const order = others.length > 0 || columns[0]?.isChanging === true ? orderKey(orders) : undefined;
+    const order = isSearch || others.length > 0 || columns[0]?.isChanging === true ? orderKey(orders) : undefined;
     return encodeIndexCursor({ value: others.length === 0 ? value : [value, ...others], id: this.to, order });
   }
 }
@@ -240,7 +240,8 @@ export function available(result: StoreResult, asked: Filterable): StoreResult {
   const isMissing = ({ property }: ListProperty): boolean =>
     formsOf(property).some(({ key }) => key === result.property);
   const property = [...asked.properties.values()].find(isMissing)?.property;
-  const name = property === undefined ? 'a property' : propertyName(property);
+  const unnamed = result.property === '@search' ? 'the searched words' : 'a property';
+  const name = property === undefined ? unnamed : propertyName(property);
   throw new GraphError('DATABASE_BEHIND', `the database is still building the index of ${name}: try again`);
 }
 
@@ -263,6 +264,7 @@ function reasonsOf(condition: Conditions[number]): readonly string[] {
     case 'time':
     case 'type':
     case 'deleting':
+    case 'words':
       return [];
     case 'any':
       return condition.of.flat().flatMap(reasonsOf);

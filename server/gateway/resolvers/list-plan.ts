@@ -2,7 +2,7 @@
 import type { FilteredList } from '#server/declarations/filterable.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
-import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import { valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
@@ -16,6 +16,8 @@ export interface ListArguments extends ConnectionArguments {
   readonly where?: Where | null;
   readonly orderBy?: OrderBy | null;
   readonly thenBy?: readonly OrderBy[] | null;
+  /** Set by a search. */
+  readonly words?: WordsCondition;
 }
 
 /** A property by which a list is sorted. */
@@ -36,6 +38,8 @@ export interface ListPlan {
   readonly isGuarded: boolean;
   /** There is no order, and no condition but `since` and `until`. */
   readonly isPlain: boolean;
+  /** Its cursors must name their order, since they would look like those of a search that is not sorted. */
+  readonly isSearch: boolean;
   /** The same plan with another form of the values. */
   readonly withForm: (formOf: FormOf) => ListPlan;
 }
@@ -51,7 +55,8 @@ export function planList(
   const { since = null, until = null } = args;
   const hasTimes = association !== null && (since !== null || until !== null);
   const withForm = (formOf: FormOf): ListPlan => {
-    const stated = args.where ? statedConditions(context, asked, args.where, formOf) : [];
+    const filter = args.where ? statedConditions(context, asked, args.where, formOf) : [];
+    const stated = args.words ? [args.words, ...filter] : filter;
     const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...stated] : stated;
     const orders =
       args.orderBy || args.thenBy ? ordersIn(asked, [args.orderBy ?? {}, ...(args.thenBy ?? [])], formOf) : [];
@@ -64,6 +69,7 @@ export function planList(
       columns: orders.map((order) => columnOf(asked, order, formOf)),
       isGuarded: rightsOf(context.inForce).guardsOf(query).length > 0,
       isPlain: stated.length === 0 && orders.length === 0,
+      isSearch: args.words !== undefined,
       withForm,
     };
   };

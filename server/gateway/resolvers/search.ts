@@ -6,29 +6,29 @@ import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { decodeRankCursor, encodeRankCursor, otherCursor, type RankPosition } from '#server/graph/query/relevance.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
 import { isQueryCut, partBeginning, partSign, queryWords } from '#server/graph/query/search-words.ts';
-import type { Filterable, Where } from '#server/graph/query/where.ts';
+import type { Filterable, OrderBy } from '#server/graph/query/where.ts';
 import {
   decodeFindCursor,
   encodeFindCursor,
   foundCountMax,
-  hasPosts,
+  searchedType,
   type FindPosition,
 } from '#server/graph/query/word-search.ts';
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
 import { filterableOf, statedConditions } from './filterable.ts';
-import { available } from './filtered-list.ts';
+import { available, listOfType } from './filtered-list.ts';
+import type { ListArguments } from './list-plan.ts';
+import type { PagingArguments } from './paging.ts';
 import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
 import type { Page } from './pages.ts';
 import type { FieldResolvers } from './resolver.ts';
 
-interface SearchArguments {
+interface SearchArguments extends PagingArguments, Pick<ListArguments, 'where' | 'thenBy'> {
   readonly text: string;
-  readonly first?: number | null;
-  readonly after?: string | null;
-  readonly where?: Where | null;
   readonly orderBy?: 'RELEVANCE' | null;
+  readonly sortBy?: OrderBy | null;
 }
 
 /** What is searched for. */
@@ -58,11 +58,15 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
     [field]: (_, args: SearchArguments, context, info) => {
       // The type may be stored under a former name.
       const { type } = declaredEntity(context.declarations, name);
+      const { ofPosts = false, isRanked = false } = searchedType(context.declarations, type) ?? {};
+      const words = { type, text: args.text, ofPosts, isFormer: context.hasFormerTexts };
+      if (isQueryCut(args.text, words)) context.markPartial(field);
+      if (isSorted(args)) {
+        const sorted = { ...args, orderBy: args.sortBy ?? null, words: { kind: 'words', ...words, isRanked } } as const;
+        return listOfType(context, name, sorted, info);
+      }
       const asked = filterableOf(context, info, { type, association: null });
-      const where = statedConditions(context, asked, args.where ?? {});
-      const ofPosts = hasPosts(context.declarations, type);
-      const sought = { type, text: args.text, where, asked, ofPosts, isFormer: context.hasFormerTexts };
-      if (isQueryCut(args.text, sought)) context.markPartial(field);
+      const sought = { ...words, where: statedConditions(context, asked, args.where ?? {}), asked };
       const first = pageLength(args.first);
       const after = args.after ?? null;
       const read = (args.orderBy === 'RELEVANCE' ? byRelevance : byWords)(context, sought, after);
@@ -77,6 +81,19 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       });
     },
   };
+}
+
+/** Whether a property sorts the results. Throws if the other arguments do not fit that. */
+function isSorted({ sortBy, thenBy, orderBy = null, last = null, before = null }: SearchArguments): boolean {
+  const hasProperty = [sortBy ?? {}, ...(thenBy ?? [])].some((order) => Object.values(order).some(Boolean));
+  if (hasProperty && orderBy !== null)
+    throw new GraphError(
+      'BAD_INPUT',
+      'a search is sorted by relevance or by properties: leave out orderBy, or sortBy and thenBy',
+    );
+  if (!hasProperty && (last !== null || before !== null))
+    throw new GraphError('BAD_INPUT', 'a search pages backwards only with sortBy: give it, or use first and after');
+  return hasProperty;
 }
 
 type ReadPage = (length: number) => MaybePromise<FoundPage>;

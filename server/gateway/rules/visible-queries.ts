@@ -3,7 +3,7 @@ import { bound } from '#server/graph/bound.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { groupsMax } from '#server/graph/query/indexed-query.ts';
+import { groupsMax, withGroupedWhen } from '#server/graph/query/indexed-query.ts';
 import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
@@ -69,7 +69,8 @@ export class VisibleQueries {
     const forClient = yield* this.#forClient(query, left);
     if (query.kind === 'count-indexed') return yield* this.#count(query, forClient);
     const { conditions, where, rule, others } = forClient;
-    const asked = query.kind === 'groups' ? this.#withAllGroups(query) : query;
+    const asked =
+      query.kind === 'groups' ? withGroupedWhen(this.#withAllGroups(query), (when) => conditions.asSeen(when)) : query;
     return yield* this.#ask(asked, where, [...others, ...conditions.ofRule(rule)], left.hidesOthers);
   }
 

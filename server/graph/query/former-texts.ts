@@ -3,7 +3,7 @@
  * upgrade, all nodes go on with this _former_ order and these words while `StoredSchema.hasFormerTexts` is set. The leader
  * clears it when the new indexes are built and every member can read them. So all nodes change over at one commit.
  */
-import type { StoreQuery } from '../cache-key.ts';
+import { withAllConditions, type StoreQuery } from '../cache-key.ts';
 import type { IndexCursor } from '../opaque-text.ts';
 import type { Conditions } from './indexed-query.ts';
 import { absentValue, textOrderSuffix, valuePrefix } from './property-indexes.ts';
@@ -17,7 +17,7 @@ export function asFormerCondition(key: string, value: unknown): unknown {
 
 /** The query, with the conditions of its rules on the former indexes. */
 export function withFormerConditions(query: StoreQuery): StoreQuery {
-  return 'where' in query ? { ...query, where: formerConditions(query.where) } : query;
+  return withAllConditions(query, formerConditions);
 }
 
 function formerConditions(where: Conditions): Conditions {

@@ -1,6 +1,7 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
 import type { AssociationType, EntityId, EntityType, TimeMs } from '../identifiers.ts';
 import type { IndexOperator } from './operators.ts';
+import type { QueryOptions } from './search-words.ts';
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
@@ -28,7 +29,17 @@ export type Condition =
   /** Not all of the conditions hold. */
   | { readonly kind: 'not'; readonly where: Conditions }
   | AssociatedCondition
-  | TimeCondition;
+  | TimeCondition
+  | WordsCondition;
+
+/** The searched properties of the entity have all words of a text, each as the beginning of a word or as a part of one. A text without words finds nothing. */
+export interface WordsCondition extends QueryOptions {
+  readonly kind: 'words';
+  readonly type: EntityType;
+  readonly text: string;
+  /** See `SearchedType`. It decides in which table the words are. */
+  readonly isRanked: boolean;
+}
 
 /** The entity is in its list by an association with `since` <= time < `until`. Null: there is no such bound. */
 export interface TimeCondition {
@@ -65,11 +76,16 @@ export type UniquePair = {
   readonly associations: readonly AssociationType[];
 };
 
-export interface IndexOrder {
+export interface Direction {
+  readonly isDescending: boolean;
+  /** A missing value counts as greater than all others. Absent: it counts as smaller. */
+  readonly isMissingGreatest?: boolean;
+}
+
+export interface IndexOrder extends Direction {
   readonly property: string;
   /** As in `IndexCondition`. */
   readonly isOfAssociation?: boolean;
-  readonly isDescending: boolean;
 }
 
 /** A position in a sorted list. Entities with the same values are sorted by id, in the direction of the last order. */
@@ -116,13 +132,29 @@ export interface IndexedCountQuery extends Asked {
 /** The numbers of the entities that meet all conditions, in groups of the same values. */
 export interface GroupsQuery extends Asked {
   readonly kind: 'groups';
-  /** The keys of the indexes by whose values they are grouped. Without any, all entities are one group. */
-  readonly by: readonly string[];
+  /** The keys of indexes, and single associations. Without any, all entities are one group. */
+  readonly by: readonly (string | GroupedAssociation)[];
   /** The key of the index whose values are added up and compared. Null: the entities are only counted. */
   readonly of: string | null;
-  /** The most groups, the largest ones. */
+  /** Absent: the largest groups come first. Ties are sorted by their ascending values. */
+  readonly order?: GroupOrder;
+  /** The most groups. */
   readonly length: number;
 }
+
+/** A single association by whose end entities are grouped. Its value in a group is `endValue`. */
+export interface GroupedAssociation {
+  readonly association: AssociationType;
+  /** An entity that does not meet these conditions counts as one without the association. They say that it has one, and that the client may see it. */
+  readonly when: Conditions;
+}
+
+export interface GroupOrder extends Direction {
+  /** The key of the index by whose sum the groups are sorted. A group without any value has no sum. Null: they are sorted by their counts. */
+  readonly sumOf: string | null;
+}
+
+export const largestFirst: GroupOrder = { sumOf: null, isDescending: true };
 
 export interface Group {
   /** The values by which the entities are grouped, as the indexes hold them. */
@@ -157,6 +189,16 @@ export function reversed(query: IndexedQuery): IndexedQuery {
   return { ...query, order: others.length === 0 ? first : [first, ...others] };
 }
 
+/** The query, with other conditions under which its grouped associations count. */
+export function withGroupedWhen(query: GroupsQuery, change: (when: Conditions) => Conditions): GroupsQuery {
+  return { ...query, by: query.by.map((key) => (typeof key === 'string' ? key : { ...key, when: change(key.when) })) };
+}
+
+/** The conditions of all associations by which a query groups. */
+export function groupedWhen({ by }: Pick<GroupsQuery, 'by'>): Conditions {
+  return by.flatMap((key) => (typeof key === 'string' ? [] : key.when));
+}
+
 /** Whether a condition needs the association by which the entity is listed. */
 export function isAboutEdge(condition: Condition): boolean {
   switch (condition.kind) {
@@ -171,6 +213,7 @@ export function isAboutEdge(condition: Condition): boolean {
     case 'ids':
     case 'type':
     case 'deleting':
+    case 'words':
     case 'associated':
       return false;
   }

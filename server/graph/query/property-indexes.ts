@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { EntityType } from '../identifiers.ts';
+import type { EntityId, EntityType } from '../identifiers.ts';
 import { typesIn, type PropertyDeclaration, type Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import type { Entity, JsonValue } from '../entity.ts';
@@ -44,6 +44,8 @@ const enumOrderVersion = '1.1';
 /** Stands for a missing value, and sorts before all values. */
 export const absentValue = '0';
 const present = '1';
+/** Stands for a missing value in an order that takes it for the greatest. */
+export const afterAllValues = '2';
 const [falseValue, trueValue] = [`${present}0`, `${present}1`];
 /** Sorts after every character that follows in an index value. */
 export const lastCharacter = '\u{10ffff}';
@@ -208,6 +210,16 @@ export function indexValue({ kind, defaultValue }: PropertyDeclaration, value: J
   }
 }
 
+/** The end of a single association as the value of a group, which sorts as the ids do. Null: there is none. */
+export function endValue(id: EntityId | null): string {
+  return id === null ? absentValue : numberValue(id);
+}
+
+/** The opposite of `endValue`. */
+export function endIn(value: string): EntityId | null {
+  return value === absentValue ? null : (numberOf(value) as EntityId);
+}
+
 /** The beginning that the values of all texts with this beginning have. */
 export function valuePrefix(text: string): string {
   return `${present}${text}`;
@@ -217,7 +229,7 @@ export function valuePrefix(text: string): string {
  * The bits of a double, so changed that they sort as unsigned numbers: those of negative numbers are inverted, and the others get the first bit.
  * A value of another type, from before the property was declared, counts as absent.
  */
-function numberValue(number: number): string {
+export function numberValue(number: number): string {
   if (Number.isNaN(number)) return absentValue;
   // There are two zeros, which are equal.
   double.setFloat64(0, number === 0 ? 0 : number);

@@ -4,6 +4,8 @@ import type { ListPrefix } from '../cache-key.ts';
 import type { Association, Entity, Properties } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
+import { hasWords, soughtBeginnings } from './has-words.ts';
+import { searchedType } from './word-search.ts';
 import { boundIds, type IdParameters } from './id-parameters.ts';
 import { withJoinedSteps } from './joined-steps.ts';
 import { isAboutEdge } from './indexed-query.ts';
@@ -37,6 +39,8 @@ export interface ScannedGraph {
   once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
   askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
+  /** Asked before texts of this length are split into words. False: that is too much work, so the condition stays undecided. */
+  maySplit?(characters: number): boolean;
 }
 
 /** Stands for properties of the past that are no longer known. Conditions on them stay undecided. */
@@ -227,14 +231,21 @@ function checkOf(condition: Condition): Check {
       return checkOfEntity(({ deletingKey }) => deletingKey !== null);
     case 'value':
       return checkOfValue(condition);
+    case 'words': {
+      const sought = soughtBeginnings(condition);
+      return checkOfEntity((entity, { declarations, graph }) => {
+        const searched = searchedType(declarations, entity.type);
+        return searched !== undefined && hasWords(searched, sought, entity, graph);
+      });
+    }
   }
 }
 
-function checkOfEntity(isMet: (entity: Entity) => boolean): Check {
-  return (candidate, { graph }) => {
-    const entity = (candidate.entity ??= graph.entity(candidate.id));
+function checkOfEntity(isMet: (entity: Entity, source: Source) => Truth): Check {
+  return (candidate, source) => {
+    const entity = (candidate.entity ??= source.graph.entity(candidate.id));
     if (!entity) return entity === null ? false : undefined;
-    return isMet(entity);
+    return isMet(entity, source);
   };
 }
 

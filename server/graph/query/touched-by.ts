@@ -1,7 +1,7 @@
 import { typesIn } from '../declarations.ts';
 import type { AssociationType } from '../identifiers.ts';
-import { ordersOf } from './indexed-query.ts';
-import type { AnyIndexedQuery, Conditions, IndexCondition } from './indexed-query.ts';
+import { groupedWhen, ordersOf } from './indexed-query.ts';
+import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexCondition, WordsCondition } from './indexed-query.ts';
 import { edgeTime } from './property-indexes.ts';
 
 /** Something that a query depends on. */
@@ -18,19 +18,27 @@ export type Touched =
     }
   /** Whether entities of these types are being deleted. */
   | { readonly kind: 'deleting'; readonly type: string }
+  /** The searched properties of a type. */
+  | WordsCondition
   | { readonly kind: 'association'; readonly type: AssociationType; readonly toType: string };
 
 /** Everything by which the query chooses, sorts and groups. Access rules and cached responses depend on it, so each query must name all. */
 export function touchedBy(query: AnyIndexedQuery): readonly Touched[] {
   const { type, within, where } = query;
   const scope = { type, association: within?.association ?? '', isOfAssociated: false };
-  const keys = query.kind === 'groups' ? [...query.by, ...(query.of === null ? [] : [query.of])] : [];
+  const keys = query.kind === 'groups' ? aggregatedKeys(query) : [];
   const orders = query.kind === 'indexed' ? ordersOf(query).filter(({ property }) => property !== edgeTime.name) : [];
   const touched: Touched[] = [];
   addTouched(touched, where, scope);
+  if (query.kind === 'groups') addTouched(touched, groupedWhen(query), scope);
   for (const order of orders) touched.push(propertyIn(scope, order));
   for (const property of keys) touched.push(propertyIn(scope, { property }));
   return touched;
+}
+
+/** The keys of the indexes by whose values a query groups, adds up and sorts. */
+export function aggregatedKeys({ by, of, order }: GroupsQuery): readonly string[] {
+  return [...new Set([...by, of, order?.sumOf].filter((key) => typeof key === 'string'))];
 }
 
 /** The type whose properties the conditions are about: of several, the one that they ask for. */
@@ -61,6 +69,9 @@ function addTouched(touched: Touched[], where: Conditions, outer: Scope): void {
       case 'time':
       case 'ids':
       case 'type':
+        break;
+      case 'words':
+        touched.push(condition);
         break;
       case 'deleting':
         touched.push({ kind: 'deleting', type: scope.type });

@@ -7,6 +7,7 @@ import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import { isClient } from '../rules/client-conditions.ts';
+import { directions, type SortDirection } from './directions.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 import {
   absentValue,
@@ -24,7 +25,7 @@ import { propertyName, shownProperties, storedValue } from '../schema-names.ts';
 
 /** The conditions of a client, by the names of properties, associations and operators. */
 export type Where = Readonly<Record<string, unknown>>;
-export type OrderBy = Readonly<Record<string, 'ASC' | 'DESC' | null>>;
+export type OrderBy = Readonly<Record<string, SortDirection | null>>;
 
 /** The value of `isMe`, once the gateway knows the caller. */
 export class IsCaller {
@@ -118,15 +119,15 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
   if (orders.length > ordersMax)
     throw new GraphError('BAD_INPUT', `a list is sorted by at most ${ordersMax} properties, not ${orders.length}`);
   const found = orders.flatMap((orderBy): readonly IndexOrder[] => {
-    const given = membersOf(orderBy).filter(([, direction]) => direction !== null);
+    const given = membersOf(orderBy).flatMap(([name, direction]) => (direction ? { name, direction } : []));
     if (given.length > 1)
       throw new GraphError(
         'BAD_INPUT',
-        `orderBy takes one property, not ${given.map(([name]) => name).join(' and ')}: give the others in thenBy, in their order`,
+        `orderBy takes one property, not ${given.map(({ name }) => name).join(' and ')}: give the others in thenBy, in their order`,
       );
-    return given.map(([name, direction]) => {
+    return given.map(({ name, direction }) => {
       const property = propertyNamed(asked, name);
-      return { ...indexOf(property, formOf(property.property)), isDescending: direction === 'DESC' };
+      return { ...indexOf(property, formOf(property.property)), ...directions[direction] };
     });
   });
   const isRepeated = ({ property, isOfAssociation }: IndexOrder, position: number): boolean =>

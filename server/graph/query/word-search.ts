@@ -40,7 +40,7 @@ export function searchedType(declarations: Pick<Declarations, 'entities'>, type:
 }
 
 /** See `SearchedType`. */
-export function hasPosts({ entities }: Pick<Declarations, 'entities'>, type: EntityType): boolean {
+function hasPosts({ entities }: Pick<Declarations, 'entities'>, type: EntityType): boolean {
   return (
     entities
       .get(type)

@@ -8,6 +8,7 @@ import type { StoreQuery } from '../cache-key.ts';
 import type { Declarations } from '../declarations.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
+import { groupedWhen } from '../query/indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexedList } from '../query/indexed-query.ts';
 import { isOpen, noRule, type Rule } from './access-rules.ts';
 import { isAboutCaller, leadsToClient } from './client-conditions.ts';
@@ -38,6 +39,8 @@ export interface AskedList {
   readonly where: Conditions;
   /** The rules of the properties by which it is filtered, sorted or grouped. */
   readonly guards: readonly Rule[];
+  /** The conditions under which the associations count by which it is grouped. */
+  readonly grouped?: Conditions;
 }
 
 /** What is left to decide for each entry. */
@@ -46,6 +49,8 @@ export interface Restriction {
   readonly where: Conditions;
   /** The others: they ask about entities that may be hidden (`RuleConditions.asSeen`). */
   readonly unseen: Conditions;
+  /** An association by which the list is grouped may be hidden, or its end. */
+  readonly hidesGrouped: boolean;
   /** What the rule of the list's associations asks of an entry. */
   readonly ofEdges: Rule;
   /** What is left of the entry's own rule. Null: all of it. */
@@ -63,13 +68,15 @@ export interface ListHistory {
   hasDeclaredOwners(type: AssociationType): boolean;
 }
 
-export function isPlain({ unseen, ofEdges, ofEntries, guards }: Restriction): boolean {
+export function isPlain({ unseen, hidesGrouped, ofEdges, ofEntries, guards }: Restriction): boolean {
+  if (hidesGrouped) return false;
   return unseen.length + guards.length === 0 && isOpen(ofEdges) && ofEntries !== null && isOpen(ofEntries);
 }
 
 export function askedList(rights: ReadRights, query: Extract<StoreQuery, { readonly where?: Conditions }>): AskedList {
   const within = 'within' in query ? query.within : null;
-  return { type: query.type, within, where: query.where ?? [], guards: rights.guardsOf(query) };
+  const list = { type: query.type, within, where: query.where ?? [], guards: rights.guardsOf(query) };
+  return query.kind === 'groups' ? { ...list, grouped: groupedWhen(query) } : list;
 }
 
 export function wholeList(rights: ReadRights, from: EntityId, association: AssociationType): AskedList {
@@ -88,7 +95,7 @@ export class ListRestrictions {
   }
 
   /** Null: the caller may read no entry. */
-  *of({ type, within, where: stated, guards }: AskedList): Asking<Restriction | null> {
+  *of({ type, within, where: stated, guards, grouped }: AskedList): Asking<Restriction | null> {
     // «Liked by me» names nobody for a visitor.
     if (stated.some((each) => each.kind === 'ids' && each.ids.length === 0)) return null;
     const ofEdges = within === null ? noRule : yield* this.ofEdgesAt(within);
@@ -97,12 +104,13 @@ export class ListRestrictions {
       ? yield* this.#withSeenEnds(stated)
       : { where: stated, unseen: noConditions, isDecided: false };
     if (isNever(where)) return null;
+    const hidesGrouped = grouped !== undefined && (yield* this.#seen(grouped, { isDecided: false })) !== grouped;
     const rule = this.#rights.ruleOf(type);
     if (this.#rights.isOpen(type) || (yield* holdsEverywhere(rule)))
-      return { where, unseen, ofEdges, ofEntries: noRule, guards, hidesOthers: isDecided };
+      return { where, unseen, hidesGrouped, ofEdges, ofEntries: noRule, guards, hidesOthers: isDecided };
     const ofEntries = (within && (yield* this.#pastOwner(within))) ?? (yield* this.#pastNamed(type, where));
     if (ofEntries === null && !(yield* this.#mayHaveSome(type, within))) return null;
-    return { where, unseen, ofEdges, ofEntries, guards, hidesOthers: true };
+    return { where, unseen, hidesGrouped, ofEdges, ofEntries, guards, hidesOthers: true };
   }
 
   /** What the rule of a list's associations asks of each entry, when the part about the owner is decided. */

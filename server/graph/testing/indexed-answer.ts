@@ -15,6 +15,7 @@ import { touchedBy } from '../query/touched-by.ts';
 import {
   absentValue,
   edgeTime,
+  endValue,
   indexedProperties,
   indexValue,
   numberOf,
@@ -57,13 +58,15 @@ export function indexedAnswer(
     if (isListed && scan.meets({ entity, edge }, where) === true) found.push({ entity, edge });
   }
   if (query.kind === 'count-indexed') return { kind: 'number', value: found.length };
-  if (query.kind === 'groups') return { kind: 'groups', groups: groupsOf(declarations, found, query) };
+  if (query.kind === 'groups') return { kind: 'groups', groups: groupsOf({ declarations, graph }, found, query) };
   const { after, length } = query;
   const orders = ordersOf(query);
   const directions = [...orders.map(({ isDescending }) => (isDescending ? -1 : 1)), hasAscendingIds(query) ? 1 : -1];
   const compare = (left: Position, right: Position): number => {
     const position = left.values.findIndex((value, nth) => value !== right.values[nth]);
-    const order = position < 0 ? left.id - right.id : compareLists(left.values, right.values);
+    const isMissing = [left, right].some(({ values }) => values[position] === absentValue);
+    const turn = isMissing && orders[position]?.isMissingGreatest === true ? -1 : 1;
+    const order = position < 0 ? left.id - right.id : turn * compareLists(left.values, right.values);
     return (directions.at(position) ?? -1) * order;
   };
   const start = after === null ? null : { values: after.value === null ? [] : [after.value].flat(), id: after.id };
@@ -88,13 +91,18 @@ interface Position {
   readonly id: EntityId;
 }
 
-/** The groups of the entities, the largest ones first. */
 function groupsOf(
-  declarations: IndexDeclarations,
+  { declarations, graph }: { readonly declarations: IndexDeclarations; readonly graph: ScannedGraph },
   members: readonly Scanned[],
-  { by, of, length }: Pick<GroupsQuery, 'by' | 'of' | 'length'>,
+  { by, of, order = { sumOf: null, isDescending: true }, length }: GroupsQuery,
 ): readonly Group[] {
-  const valueOf = (each: Scanned, property: string): string => {
+  const scan = new Scan(declarations, graph);
+  const sums = new Map<string, number>();
+  const valueOf = (each: Scanned, property: GroupsQuery['by'][number]): string => {
+    if (typeof property !== 'string') {
+      const end = graph.list(each.entity.id, property.association, 1)?.edges[0]?.to;
+      return endValue(end !== undefined && scan.meets(each, property.when) === true ? end : null);
+    }
     const value = indexedValue(declarations, each, { property });
     assert(value !== undefined, `${property} has an index`);
     return value;
@@ -107,6 +115,8 @@ function groupsOf(
     const group = groups.get(key) ?? { values, example: id, count: 0, present: 0, sum: 0, least: null, greatest: null };
     groups.set(key, group);
     group.count += 1;
+    const added = order.sumOf === null ? null : valueOf(member, order.sumOf);
+    if (added !== absentValue) sums.set(key, (sums.get(key) ?? 0) + (added === null ? 1 : numberOf(added)));
     if (id < group.example) group.example = id;
     const value = of === null ? absentValue : valueOf(member, of);
     if (value !== absentValue) {
@@ -116,9 +126,11 @@ function groupsOf(
       if (group.greatest === null || compareValues(value, group.greatest) > 0) group.greatest = value;
     }
   }
-  const largestFirst = (left: Group, right: Group): number =>
-    right.count - left.count || compareLists(left.values, right.values);
-  return [...groups.values()].toSorted(largestFirst).slice(0, length);
+  const measureOf = ({ values }: Group): number =>
+    sums.get(JSON.stringify(values)) ?? (order.isMissingGreatest === true ? Infinity : -Infinity);
+  const compare = (left: Group, right: Group): number =>
+    (order.isDescending ? -1 : 1) * (measureOf(left) - measureOf(right)) || compareLists(left.values, right.values);
+  return [...groups.values()].toSorted(compare).slice(0, length);
 }
 
 /** Negative if the first list comes first, by its first different value. */

@@ -185,6 +185,7 @@ export class ClauseExplainer {
       // Rules cannot state these.
       case 'deleting':
       case 'time':
+      case 'words':
         return [];
     }
   }

@@ -1,6 +1,7 @@
 /** Rules are decided in memory for some queries, and in SQL for others. For each person, all of them must agree with the model. */
 import { deepStrictEqual } from 'node:assert/strict';
 import { words } from '../draw/draw-changes.ts';
+import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
 import { abstractOf, hasSecret, readFieldsOf } from '../model/app.ts';
 import { idOf, View, type Query } from '../model/reads.ts';
@@ -43,7 +44,7 @@ async function explainSome(run: Run, draws: Draws, handle: string | null, node: 
   }
 }
 
-function queriesOf({ app }: Run, draws: Draws, type: string): Query[] {
+function queriesOf({ app, graph }: Run, draws: Draws, type: string): Query[] {
   const select = { properties: [], fields: [] };
   // A required association to a hidden entity would turn the whole entry into null.
   const fields = readFieldsOf(app, type)
@@ -55,6 +56,7 @@ function queriesOf({ app }: Run, draws: Draws, type: string): Query[] {
     { kind: 'list', type, select: { properties: hasSecret(app, type) ? ['secret'] : [], fields } },
     { kind: 'list', type, select, where: { kind: isSingle ? 'leadsTo' : 'some', field, to: any } },
   ];
+  lists.push(new QueryDraws(draws.aside.aside, graph).ranking(type));
   if (type === app.person || type === 'Status') return lists;
   return [...lists, { kind: 'aggregate', type }, { kind: 'search', type, word: draws.pick(words), select }];
 }

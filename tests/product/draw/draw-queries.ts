@@ -37,6 +37,45 @@ export class QueryDraws {
     return draws.pick([...candidates, ...candidates.slice(0, 1)]);
   }
 
+  /** A leaderboard, a sorted search, or a list whose missing values count as the greatest, also along paths. */
+  ranking(type = this.#draws.pick(this.#graph.app.types).name): Query {
+    const draws = this.#draws;
+    const { app } = this.#graph;
+    const isSearched = typeOf(app, type).properties.some((each) => each.isSearched);
+    const withMissingGreatest = <Sorted extends List>(list: Sorted): Sorted => ({
+      ...list,
+      order: list.order && { ...list.order, isMissingGreatest: draws.chance(0.7) },
+    });
+    const sorted = (of: string): List => {
+      const where = draws.maybe(0.4, () => this.condition(of));
+      return { ...withMissingGreatest(this.#list(of, 0, 1)), where };
+    };
+    const candidates: Query[] = [{ kind: 'list', type, ...sorted(type) }];
+    const lists = [
+      ...app.throughs.filter((each) => each.type === type),
+      ...readFieldsOf(app, type).filter(({ isSingle }) => !isSingle),
+    ];
+    const fields = draws
+      .shuffled(lists.filter(({ to }) => to !== 'Entity' && !abstractOf(app, to)))
+      .slice(0, 2)
+      .map(({ name: field, to }) => ({ field, ...sorted(to) }));
+    candidates.push({ kind: 'list', type, select: { properties: [], fields } });
+    if (isSearched) candidates.push({ kind: 'search', type, word: draws.pick(words), ...sorted(type) });
+    for (const { name: field } of draws
+      .shuffled(readFieldsOf(app, type).filter(({ isSingle }) => isSingle))
+      .slice(0, 2)) {
+      const by = isSearched && draws.chance(0.5) ? 'size' : 'count';
+      const order = {
+        by,
+        isDescending: draws.chance(0.5),
+        isMissingGreatest: draws.chance(0.3),
+        first: draws.between(1, 3),
+      };
+      candidates.push({ kind: 'leaderboard', type, field, order, where: draws.maybe(0.3, () => this.condition(type)) });
+    }
+    return draws.pick(candidates);
+  }
+
   /** One list along paths, of each entity that has it. Undefined: the app has none whose entities are of one type. */
   alongPaths(): Query | undefined {
     const lists = this.#graph.app.throughs.filter(({ to }) => to !== 'Entity');

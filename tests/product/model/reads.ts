@@ -27,7 +27,15 @@ export interface List {
   readonly select: Selection;
   readonly where?: Condition | undefined;
   /** Without it, the list is read whole and compared in any order. */
-  readonly order?: { readonly by: string; readonly isDescending: boolean; readonly first: number } | undefined;
+  readonly order?: Order | undefined;
+}
+
+export interface Order {
+  readonly by: string;
+  readonly isDescending: boolean;
+  /** Missing values come last if it ascends, and otherwise first. */
+  readonly isMissingGreatest?: boolean;
+  readonly first: number;
 }
 
 export function namesToRead(properties: Selection['properties']): readonly string[] {
@@ -59,10 +67,12 @@ export type Query = { readonly type: string } & (
   | { readonly kind: 'by id' | 'feed'; readonly tag: string; readonly select: Selection }
   | { readonly kind: 'by key'; readonly property: string; readonly value: Value; readonly select: Selection }
   | ({ readonly kind: 'list' } & List)
+  | ({ readonly kind: 'search'; readonly word: string } & List)
+  /** Groups by a single association. They are sorted by `count`, or by the sum of a property. */
   | {
-      readonly kind: 'search';
-      readonly word: string;
-      readonly select: Selection;
+      readonly kind: 'leaderboard';
+      readonly field: string;
+      readonly order: Order;
       readonly where?: Condition | undefined;
     }
   | { readonly kind: 'aggregate'; readonly where?: Condition | undefined }
@@ -96,10 +106,12 @@ export class View {
         return this.#list(rowsOf(all), query, query.type !== 'Status');
       case 'search': {
         const found = all.filter((entity) => String(this.#value(entity, 'title')).split(' ').includes(query.word));
-        return this.#list(rowsOf(found), { select: query.select }, true);
+        return this.#list(rowsOf(found), query, true);
       }
       case 'aggregate':
         return this.#aggregate(all);
+      case 'leaderboard':
+        return this.#leaderboard(all, query.field, query.order);
       case 'feed': {
         const user = all.find(({ tag }) => tag === query.tag);
         const statuses = user && this.ends(user, 'friends').flatMap((friend) => this.ends(friend, 'statuses'));
@@ -188,7 +200,7 @@ export class View {
     };
     if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
     const orderOf = (row: Row): number =>
-      rankOf(measure ? (row[measure] ?? null) : this.#value(row.end, order.by)) * (order.isDescending ? -1 : 1);
+      rankIn(order, measure ? (row[measure] ?? null) : this.#value(row.end, order.by));
     const sorted = listed.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.end.tag < b.end.tag ? -1 : 1));
     return {
       ...counted,
@@ -201,6 +213,30 @@ export class View {
     const groups = [...Map.groupBy(all, (entity) => this.#value(entity, 'shade'))];
     const unordered = groups.map(([shade, entities]) => ({ keys: { shade }, ...this.#numbers(entities) }));
     return { ...this.#numbers(all), groupCount: groups.length, unordered };
+  }
+
+  /** The model does not know the ids by which ties are sorted. So the sorted groups show only the number that sorts them. */
+  #leaderboard(all: readonly Entity[], field: string, order: Order): object {
+    const groups = [...Map.groupBy(all, (entity) => this.ends(entity, field)[0]?.tag ?? null)];
+    const measureOf = (entities: readonly Entity[]): number | null => {
+      if (order.by === 'count') return entities.length;
+      const values = entities
+        .map((entity) => this.#value(entity, order.by))
+        .filter((value) => typeof value === 'number');
+      return values.length === 0 ? null : sum(values);
+    };
+    const shown = (measure: number | null) =>
+      order.by === 'count' ? { count: measure } : { sum: { [order.by]: measure } };
+    const measured = groups.map(([tag, entities]) => ({ tag, measure: measureOf(entities) }));
+    const sorted = measured.toSorted((a, b) => rankIn(order, a.measure) - rankIn(order, b.measure));
+    return {
+      groupCount: groups.length,
+      unordered: measured.map(({ tag, measure }) => ({
+        keys: { [field]: tag && { id: idOf(tag) } },
+        ...shown(measure),
+      })),
+      leaders: sorted.slice(0, order.first).map(({ measure }) => shown(measure)),
+    };
   }
 
   #numbers(entities: readonly Entity[]): object {
@@ -231,6 +267,11 @@ export class View {
   #value(entity: Entity, name: string): Value {
     return this.#reads(entity, name) ? this.#graph.value(entity, name) : null;
   }
+}
+
+function rankIn({ isDescending, isMissingGreatest }: Order, value: Value): number {
+  const rank = value === null && isMissingGreatest === true ? Number.MAX_SAFE_INTEGER : rankOf(value);
+  return isDescending ? -rank : rank;
 }
 
 function rowsOf(entities: readonly Entity[]): Row[] {

@@ -8,6 +8,7 @@ import {
   measures,
   namesToRead,
   type List,
+  type Order,
   type Query,
   type Selection,
 } from '../model/reads.ts';
@@ -43,9 +44,15 @@ export function queryRequest(app: App, query: Query): Request {
       };
     case 'list':
       return { query: `{ it: ${all}${listText(app, query, query.type !== 'Status')} }` };
-    case 'search':
+    case 'search': {
+      const list = listText(app, query).replace('(', `(text: "${query.word}", `);
       return {
-        query: `{ it: search${plural(query.type)}${listText(app, query).replace('(', `(text: "${query.word}", `)} }`,
+        query: `{ it: search${plural(query.type)}${query.order ? list.replace('orderBy:', 'sortBy:') : list} }`,
+      };
+    }
+    case 'leaderboard':
+      return {
+        query: `{ it: ${all}Aggregate${whereText(query.where)} ${leaderboardText(app, query.field, query.order)} }`,
       };
     case 'aggregate':
       return { query: `{ it: ${all}Aggregate${whereText(query.where)} ${sums} }` };
@@ -76,6 +83,19 @@ export function selectionText(app: App, { fields, properties }: Selection): stri
   return `{ ${['id', 'tag', ...namesToRead(properties), ...nested, ...ranks, ...aggregates].join(' ')} }`;
 }
 
+function leaderboardText(app: App, field: string, order: Order): string {
+  const direction = `{ ${order.by}: ${directionOf(order)} }`;
+  const [shown, orderBy] =
+    order.by === 'count' ? ['count', direction] : [`sum { ${order.by} }`, `{ sum: ${direction} }`];
+  const end = abstractOf(app, fieldOf(app, field).to) ? '... on Entity { id }' : 'id';
+  return `{ groupCount(by: [${field}]) unordered: groups(by: [${field}], ${whole}) { keys { ${field} { ${end} } } ${shown} } leaders: groups(by: [${field}], first: ${order.first}, orderBy: ${orderBy}) { ${shown} } }`;
+}
+
+function directionOf({ isDescending, isMissingGreatest }: Order): string {
+  if (isMissingGreatest === true) return isDescending ? 'DESC_NULLS_FIRST' : 'ASC_NULLS_LAST';
+  return isDescending ? 'DESC' : 'ASC';
+}
+
 function whereText(where: Condition | undefined): string {
   return where === undefined ? '' : `(where: ${literal(filterOf(where))})`;
 }
@@ -87,7 +107,7 @@ function listText(app: App, { order, select, where }: List, isCounted = true, of
     ? `edges { ${[...ofEdge, 'node'].join(' ')} ${selected} }`
     : `nodes ${selected}`;
   if (order === undefined) return `(${whole}${filter}) { ${count}unordered: ${items} }`;
-  const sorted = `orderBy: { ${order.by}: ${order.isDescending ? 'DESC' : 'ASC'} }, thenBy: [{ tag: ASC }]`;
+  const sorted = `orderBy: { ${order.by}: ${directionOf(order)} }, thenBy: [{ tag: ASC }]`;
   return `(first: ${order.first}${filter}, ${sorted}) { ${count}items: ${items} pageInfo { hasNextPage } }`;
 }
 

@@ -37,6 +37,7 @@ export const readSteps = {
       if ('order' in query && query.order) run.saw('an order');
       if (listsOf(query).some(({ order }) => measures.some((name) => name === order?.by)))
         run.saw('an order by the paths');
+      await readRanking(run, draws.aside, client);
     },
   },
   'earlier queries again': { weight: 8, play: askFavourites },
@@ -197,6 +198,17 @@ interface Page {
   readonly pageInfo: { readonly endCursor: string | null; readonly hasNextPage: boolean };
 }
 
+/** It stays live for a while, so later steps check that their changes reach it. */
+async function readRanking(run: Run, draws: Draws, client: Client): Promise<void> {
+  const query = new QueryDraws(draws, run.graph).ranking();
+  for (let times = 0; times < 2; times++) await run.read(client, query, { node: draws.below(3) });
+  if (client().isRefused) return;
+  if (draws.chance(0.15)) await watch(run, client, query);
+  if (query.kind === 'leaderboard') run.saw('leaderboard');
+  if (query.kind === 'search' && query.order) run.saw('a sorted search');
+  if (query.kind === 'list' && query.order?.isMissingGreatest === true) run.saw('missing values as the greatest');
+}
+
 function answerIn(graph: Graph, client: Client, query: Query): unknown {
   return sorted(new View(graph, client().actor).answer(query));
 }
@@ -230,7 +242,7 @@ async function watch(run: Run, client: Client, query: Query): Promise<void> {
   const request = queryRequest(run.app, query);
   run.trace.push(`${JSON.stringify(client().actor)}, live: ${request.query}`);
   run.live.push({ client, query, ...run.site.watch(client(), request) });
-  if (run.live.length > 3) run.live.shift()?.stop();
+  if (run.live.length > 4) run.live.shift()?.stop();
   await checkLive(run);
 }
 
