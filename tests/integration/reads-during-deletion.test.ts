@@ -38,6 +38,8 @@ const queries = [
   `person(name: "ada") { posts(first: 2, orderBy: { stars: DESC }) ${page} feed(first: 2, orderBy: { stars: DESC }) ${page} }`,
   `searchPosts(text: "hello", first: 2) ${page} best: searchPosts(text: "hello", first: 2, orderBy: RELEVANCE) ${page}`,
   'postsAggregate { sum { stars } groups(by: [stars]) { count } }',
+  'postsAggregate { groups(by: [quotes], orderBy: { sum: { stars: ASC } }) { keys { quotes { slug } } count } }',
+  `searchPosts(text: "hello", first: 2, sortBy: { stars: DESC_NULLS_FIRST }) ${page}`,
   'replies(first: 2) { nodes { id } }',
 ];
 

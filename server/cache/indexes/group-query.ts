@@ -19,25 +19,41 @@ export function groupsOfList(read: IndexRead, query: GroupsQuery, attempt: Attem
   const { type, within, where, by, of, order = largestFirst, length } = query;
   const list = { type, within, where, order: null, after: null, length: Infinity, ...columnsOf(read, query) };
   const tallies = new Tallies();
+  const isSortedByOther = order.sumOf !== of;
+  const numberIn = knownNumbers();
   visitAllMatches(read, planOf(read, list, attempt), (source) => {
     const grouping = by.map((key) => cellsOfKey(source, key));
-    const [added, sorting] = [of, order.sumOf].map((key) => (key === null ? undefined : cellsOfKey(source, key)));
+    const [added, sorting] = [of, isSortedByOther ? order.sumOf : null].map((key) =>
+      key === null ? undefined : cellsOfKey(source, key),
+    );
     return (id) => {
       const tally = tallies.of(id, grouping);
-      tally.add(id, String(added?.(id) ?? absentValue));
-      if (sorting !== undefined) tally.sorting.add(String(sorting(id)));
+      const value = String(added?.(id) ?? absentValue);
+      tally.add(id, value, numberIn(value));
+      if (sorting !== undefined) tally.sorting.add(numberIn(String(sorting(id))));
     };
   });
   return tallies.all
     .map((tally) => {
       const group = tally.group();
-      const { present, total } = tally.sorting;
+      const { present, total } = isSortedByOther ? tally.sorting : tally.sum;
       const sum = present === 0 ? absentValue : numberValue(total);
       return { group, value: order.sumOf === null ? numberValue(group.count) : sum };
     })
     .sort((one, other) => compareInDirection(order, one.value, other.value) || compareKeys(one.group, other.group))
     .slice(0, length)
     .map(({ group }) => group);
+}
+
+/** Reads the number in a value of an index, or null if there is none. Many entities have the same one, which is parsed only once. */
+function knownNumbers(): (value: string) => number | null {
+  const known = new Map<string, number>();
+  return (value) => {
+    if (value === absentValue) return null;
+    let number = known.get(value);
+    if (number === undefined) known.set(value, (number = numberOf(value)));
+    return number;
+  };
 }
 
 /** Only a whole cache can keep an association in a table. Without the columns, each entity is read. */
@@ -97,10 +113,10 @@ class Tallies {
 
 /** The numbers of one group. */
 class Tally {
-  /** Of the property by whose sum the groups are sorted. */
+  readonly sum = new Sum();
+  /** Of the property by whose sum the groups are sorted, if that is another one. */
   readonly sorting = new Sum();
   readonly #values: readonly string[];
-  readonly #sum = new Sum();
   #example: EntityId;
   #count = 0;
   #least: string | null = null;
@@ -111,17 +127,17 @@ class Tally {
     this.#example = example;
   }
 
-  add(id: EntityId, value: string): void {
+  add(id: EntityId, value: string, number: number | null): void {
     this.#count += 1;
     if (id < this.#example) this.#example = id;
-    if (value === absentValue) return;
+    if (number === null) return;
     if (this.#least === null || value < this.#least) this.#least = value;
     if (this.#greatest === null || value > this.#greatest) this.#greatest = value;
-    this.#sum.add(value);
+    this.sum.add(number);
   }
 
   group(): Group {
-    const [{ present, total }, least, greatest] = [this.#sum, this.#least, this.#greatest];
+    const [{ present, total }, least, greatest] = [this.sum, this.#least, this.#greatest];
     const mayOverflow = [least, greatest].some((each) => each !== null && !Number.isFinite(present * numberOf(each)));
     const sum = mayOverflow ? Infinity : total;
     return { values: this.#values, example: this.#example, count: this.#count, present, sum, least, greatest };
@@ -140,9 +156,8 @@ class Sum {
     return Number.isFinite(this.#sum) ? this.#sum + this.#lost : this.#sum;
   }
 
-  add(value: string): void {
-    if (value === absentValue) return;
-    const number = numberOf(value);
+  add(number: number | null): void {
+    if (number === null) return;
     const sum = this.#sum + number;
     this.#lost += Math.abs(this.#sum) > Math.abs(number) ? this.#sum - sum + number : number - sum + this.#sum;
     this.#sum = sum;
