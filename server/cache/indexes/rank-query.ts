@@ -29,8 +29,9 @@ export function rankedPositions(read: IndexRead, query: RankQuery, searched: Sea
   if (found.length === 0 || !read.charge(found.length * stepsPerMatch)) return [];
   const sample = after?.sample ?? sampleOf(read, narrowed, all);
   const scoreOf = scorerOf(sample);
+  const frequencies = all.map(() => 0);
   const ranked = found.map((document) => {
-    const frequencies = all.map((each) => each.frequencies[document.slot] ?? 0);
+    for (let nth = 0; nth < all.length; nth++) frequencies[nth] = all[nth]?.frequencies[document.slot] ?? 0;
     return { score: scoreOf(frequencies, document.length), id: document.id, sample, document };
   });
   const first = firstSorted(

@@ -16,9 +16,9 @@ const slotsPerStep = 256;
 export interface Narrowed {
   /** All candidates. */
   readonly newestFirst: () => readonly Document[];
-  /** It takes no look-up, so it comes before any other work on a document. */
+  /** False: it cannot meet the conditions. This takes no look-up, so it comes before any other work on a document. */
   readonly isCandidate: DocumentTest;
-  /** Whether a candidate meets the conditions. */
+  /** Whether a document meets the conditions. */
   readonly meets: DocumentTest;
 }
 
@@ -49,8 +49,20 @@ export class WordRead {
     return this.#read.charge(1 / 4 + postings / postingsPerStep);
   }
 
-  /** What the conditions of the search leave. */
+  /** What the conditions of the search leave. The candidates are found only when they are needed, since most searches for parts and typing errors find nothing. */
   narrowedBy(where: Conditions = []): Narrowed {
+    let known: Narrowed | undefined;
+    let unchecked = this.#read.limits.shortList;
+    const narrowed = (): Narrowed => (known ??= this.#narrowed(where));
+    return {
+      newestFirst: () => narrowed().newestFirst(),
+      isCandidate: (document) => unchecked-- > 0 || narrowed().isCandidate(document),
+      meets: (document) =>
+        known ? known.isCandidate(document) && known.meets(document) : this.#read.meets(document.id, where) !== false,
+    };
+  }
+
+  #narrowed(where: Conditions): Narrowed {
     const { words } = this;
     const among = searchedAmong(this.#read, this.#index.definition.shape.type, where);
     const meets = this.#testOf(among?.where ?? where);

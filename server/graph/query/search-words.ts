@@ -171,7 +171,16 @@ export function isQueryCut(text: string, options: QueryOptions): boolean {
   return text.length > queryCharactersMax || allQueryWords(text, options).length > queryWordsMax;
 }
 
+/** Each stage of a search asks for its words again, so the last ones are kept. */
+let lastQuery: QueryOptions & { readonly text: string; readonly words: readonly QueryWord[] } = { text: '', words: [] };
+
 function allQueryWords(text: string, { ofPosts = false, isFormer = false }: QueryOptions): readonly QueryWord[] {
+  if (lastQuery.text !== text || lastQuery.ofPosts !== ofPosts || lastQuery.isFormer !== isFormer)
+    lastQuery = { text, ofPosts, isFormer, words: splitQuery(text, { ofPosts, isFormer }) };
+  return lastQuery.words;
+}
+
+function splitQuery(text: string, { ofPosts = false, isFormer = false }: QueryOptions): readonly QueryWord[] {
   const whole = text.slice(0, queryCharactersMax);
   const tags = ofPosts ? tagsIn(whole) : [];
   const asked = tags.length === 0 ? whole : withoutTags(whole);

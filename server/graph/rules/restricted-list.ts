@@ -56,7 +56,7 @@ export interface Restriction {
   /** What is left of the entry's own rule. Null: all of it. */
   readonly ofEntries: Rule | null;
   readonly guards: readonly Rule[];
-  /** Other entities of the type, or those that the conditions name, may be hidden even if the list is plain. */
+  /** A rule was decided for the list as a whole. It may hide other entities, also if the list is plain. */
   readonly hidesOthers: boolean;
 }
 
@@ -110,7 +110,7 @@ export class ListRestrictions {
       return { where, unseen, hidesGrouped, ofEdges, ofEntries: noRule, guards, hidesOthers: isDecided };
     const ofEntries = (within && (yield* this.#pastOwner(within))) ?? (yield* this.#pastNamed(type, where));
     if (ofEntries === null && !(yield* this.#mayHaveSome(type, within))) return null;
-    return { where, unseen, hidesGrouped, ofEdges, ofEntries, guards, hidesOthers: true };
+    return { where, unseen, hidesGrouped, ofEdges, ofEntries, guards, hidesOthers: isDecided || ofEntries !== null };
   }
 
   /** What the rule of a list's associations asks of each entry, when the part about the owner is decided. */
