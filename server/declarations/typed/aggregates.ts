@@ -125,23 +125,7 @@ export function aggregateText(
     "Numbers about entities of the type ${type}."
     type ${result} {
       ${all}
-      ${
-        isGrouped
-          ? `"The same for the groups of entities that have the same values. The largest groups come first, unless \`orderBy\` is given."
-             groups(
-               "One or two properties or single associations."
-               by: [${key}!]!
-               "The most groups: 20 by default, at most 1,000. If the default leaves some out, \`extensions.instaface.partial\` contains \`groups\`."
-               first: Int
-               "How many groups to skip. With \`first\`, it can reach the 10,000th."
-               skip: Int
-               "The order of the groups. Ties are sorted by their values."
-               orderBy: ${ranking.name}
-             ): [${group}!]
-             "How many groups there are. Null if there are more than 10,000."
-             groupCount("One or two properties or single associations." by: [${key}!]!): Int`
-          : ''
-      }
+      ${isGrouped ? groupFieldsText({ key, group, ranking: ranking.name }) : ''}
     }
     ${
       isGrouped
@@ -161,6 +145,23 @@ export function aggregateText(
     ${summed.length === 0 ? '' : `"A number for each property." type ${numbers} { ${fieldsText(summed, () => 'Float')} }`}
     "A value for each property."
     type ${bounds} { ${fieldsText(bounded, typeOf)} }`;
+}
+
+function groupFieldsText({ key, group, ranking }: Readonly<Record<'key' | 'group' | 'ranking', string>>): string {
+  return `
+    "The same for the groups of entities that have the same values. The largest groups come first, unless \`orderBy\` is given."
+    groups(
+      "One or two properties or single associations."
+      by: [${key}!]!
+      "The most groups: 20 by default, at most 1,000. If the default leaves some out, \`extensions.instaface.partial\` contains \`groups\`."
+      first: Int
+      "How many groups to skip. With \`first\`, it can reach the 10,000th."
+      skip: Int
+      "The order of the groups. Ties are sorted by their values."
+      orderBy: ${ranking}
+    ): [${group}!]
+    "How many groups there are. Null if there are more than 10,000."
+    groupCount("One or two properties or single associations." by: [${key}!]!): Int`;
 }
 
 /** The input of `orderBy`. Its name is chosen last, and no other generated name has its ending, so it takes none away. */
