@@ -21,13 +21,18 @@ import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
 import { namedIds } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { askedList, isPlain, type Restriction } from '#server/graph/rules/restricted-list.ts';
+import {
+  askedList,
+  isPlain,
+  type AskedList,
+  type Place,
+  type Restriction,
+} from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { firstVisible, type Head } from './first-visible.ts';
 import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
 import type { UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
-import type { VisibleGraph } from './visible-graph.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithConditions } from './visible-queries.ts';
 
 const limits = {
@@ -59,9 +64,20 @@ interface Listed {
   readonly within?: IndexedList | null;
 }
 
-/** Everything that depends on the client is asked of `graph`, which may record it. */
+/** All that lists ask about their client. `VisibleGraph` answers, and a cached part records the answers. */
+interface ClientGraph {
+  isVisible(id: EntityId, types: string): MaybePromise<boolean>;
+  allows(rule: Rule, at: Place): MaybePromise<boolean>;
+  restrictionOf(list: AskedList): MaybePromise<Restriction | null>;
+  restrictionOfEdges(from: EntityId, type: AssociationType): MaybePromise<Restriction | null>;
+  noteReadable(ids: readonly EntityId[], type: EntityType): void;
+  withRules(query: QueryWithConditions): MaybePromise<StoreResult>;
+  countUnderRules(from: EntityId, type: AssociationType): MaybePromise<number>;
+  namedEdges(from: EntityId, type: AssociationType): MaybePromise<readonly Association[] | null>;
+}
+
 export class VisibleLists {
-  readonly #graph: VisibleGraph;
+  readonly #graph: ClientGraph;
   readonly #options: AuthorizerOptions;
   readonly #reader: UnfilteredReader;
   readonly #rights: ReadRights;
@@ -71,7 +87,7 @@ export class VisibleLists {
   #areChecked: Map<string, boolean> | undefined;
   #countLookups = 0;
 
-  constructor(graph: VisibleGraph, options: AuthorizerOptions, authorizer: Authorizer) {
+  constructor(graph: ClientGraph, options: AuthorizerOptions, authorizer: Authorizer) {
     this.#graph = graph;
     this.#options = options;
     this.#reader = options.reader;
