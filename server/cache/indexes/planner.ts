@@ -193,12 +193,16 @@ class Planner implements SourceContext {
 
   readonly #isIndexed = (condition: IndexCondition): boolean => columnOf(this.holders, condition) !== undefined;
 
-  /** A page checks few entities, so what it asks about their ends is not worth a column, unless it names them. */
+  /**
+   * Most pages check few entities, so what they ask about the ends of these is not worth a column, unless it names them. But a page gets its rules as
+   * conditions only if most of its head is hidden.
+   */
   #isTested(condition: Condition): boolean {
     if (columnsFor(this.holders, condition) === null) return false;
     const ends = leafConditions([condition]).flatMap((each) => (each.kind === 'associated' ? [each.where] : []));
     if (ends.length > 0 && !this.read.graph.isWhole(this.holders.type)) return false;
-    return this.#list.length === Infinity || ends.flat().every(({ kind }) => kind === 'ids');
+    const { length, ruleConditions } = this.#list;
+    return length === Infinity || ruleConditions !== undefined || ends.flat().every(({ kind }) => kind === 'ids');
   }
 
   /** They are sorted, so that queries share an index however they are written. */
