@@ -17,7 +17,7 @@ import { groupsOfList } from './group-query.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
 import { foundInLongTexts } from './long-text-query.ts';
 import { firstMatches } from './matching.ts';
-import { attempts, planOf, type Attempt } from './planner.ts';
+import { attemptsAt, planOf, type Attempt } from './planner.ts';
 import { rankedPositions } from './rank-query.ts';
 import { foundPositions } from './word-query.ts';
 
@@ -91,7 +91,7 @@ function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {
   const weight = weightOf(graph, query);
   if (weight === null) return refused(graph, reasons.undeclared);
   let steps = 0;
-  const usual: readonly Attempt[] = query.where.length === 0 ? ['own'] : attempts;
+  const usual = attemptsAt(query);
   for (let nth = 0; nth < usual.length + (query.kind === 'indexed' ? 0 : 1); nth++) {
     const read = new IndexRead(graph, weight, nth < usual.length ? 1 : longStepsFactor);
     const result = resultOfList(read, query, usual[nth] ?? 'own');

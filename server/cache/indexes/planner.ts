@@ -10,7 +10,7 @@ import {
   type Conditions,
   type IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
-import type { IndexedList, IndexedQuery, WordsCondition } from '#server/graph/query/indexed-query.ts';
+import type { AnyIndexedQuery, IndexedList, IndexedQuery, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import { edgeTime } from '#server/graph/query/property-indexes.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
@@ -26,11 +26,18 @@ import { restOf, Starts, type Start } from './starts.ts';
 import { wordMatches } from './word-matches.ts';
 
 /**
- * The attempts at a list, in their order. Each has its own bound on steps. `few` and `many` start from what a condition leads back to, such as the
- * posts of my communities. `own` reads the list or type of the query.
+ * One attempt at a list, with its own bound on steps. `few` and `many` start from what a condition leads back to, such as the posts of my
+ * communities. `own` reads the list or type of the query.
  */
-export const attempts = ['few', 'own', 'many'] as const;
-export type Attempt = (typeof attempts)[number];
+export type Attempt = 'few' | 'own' | 'many';
+
+/** In their order. A page of a type may be full soon, but its count would pass over the entities of everybody else. */
+export function attemptsAt({ kind, within, where }: AnyIndexedQuery): readonly Attempt[] {
+  if (where.length === 0) return ['own'];
+  return kind !== 'indexed' && within === null && where.some(namesIds)
+    ? ['few', 'many', 'own']
+    : ['few', 'own', 'many'];
+}
 
 /** A list, and what is wanted of it. With the length `Infinity` that is all entities in any order, for a count or for groups. */
 export interface WantedList extends Omit<IndexedQuery, 'kind'> {
