@@ -19,6 +19,8 @@ type DeclaredMap = ReadonlyMap<string, PropertyDeclaration>;
 
 /** The name of an entity type, which may be undeclared. For an end of an association that may have several types, `Comment or Photo`. */
 export function entityTypeName({ entities }: Pick<Declarations, 'entities'>, types: string): string {
+  const declared = entities.get(types);
+  if (declared !== undefined) return declared.renamed ?? types;
   return typesIn(types)
     .map((type) => entities.get(type)?.renamed ?? type)
     .join(' or ');

@@ -66,12 +66,14 @@ export function entityResolvers(
   for (const property of declaration.properties.values()) {
     const read = storedValue(property, shown);
     const { computed } = property;
+    // Apart from the resolver, where its closure would take memory for every value.
+    const withText = (entity: Entity, text: MaybePromise<string>): MaybePromise<JsonValue> =>
+      andThen(text, (ready) => read({ ...entity, properties: { [property.name]: ready } }));
     resolvers[propertyName(property)] = (entity: Entity, _args, context) => {
       check(entity);
       if (computed !== undefined && !context.isComputed(computed)) throw notComputedYet(propertyName(property));
       const value = read(entity);
-      if (!isTextReference(value)) return value;
-      return andThen(readText(value, context), (text) => read({ ...entity, properties: { [property.name]: text } }));
+      return isTextReference(value) ? withText(entity, readText(value, context)) : value;
     };
   }
   for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
@@ -136,7 +138,8 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
     if (holder.unreadable?.has(property.name) === true) return null;
     const value =
       valueIn(property, holder.properties) ?? defaultValue ?? (required ? undeclaredThen(holder, type, shown) : null);
-    if (value === null || isWritable(property, value) || isTextReference(value)) return value;
+    // `isWritable` comes last, since it refuses a reference by making an error.
+    if (value === null || isTextReference(value) || isWritable(property, value)) return value;
     if (property.computed !== undefined)
       throw new GraphError('LIMIT_EXCEEDED', `${shown} of this ${type} is too large for the type ${property.kind}`);
     const declared = property.list ? `a list of ${property.kind}` : property.kind;
@@ -144,12 +147,12 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
     throw schemaDiffers(holder, message);
   };
   if (values === undefined) return read;
+  const allowed = new Set<JsonValue>([null, ...values]);
+  const isStrange = (item: JsonValue): boolean => !allowed.has(item);
   return (holder) => {
     const value = read(holder);
-    if (isTextReference(value)) return value;
-    const strange = (Array.isArray(value) ? value : [value]).find(
-      (item) => item !== null && !values.some((allowed) => allowed === item),
-    );
+    if (allowed.has(value) || isTextReference(value)) return shownValue(property, value);
+    const strange = Array.isArray(value) ? value.find(isStrange) : value;
     if (strange === undefined) return shownValue(property, value);
     const message = `${shown} of this ${type} is ${JSON.stringify(strange)}, which its enum does not declare (any more)`;
     throw schemaDiffers(holder, message);
