@@ -140,7 +140,7 @@ export class Signal<Topic = never, News = undefined> {
     if (known !== undefined) return known;
     const caller: Caller<Topic, News> = { topics: [], spent: new Set(), waiter: null };
     this.#repeating.set(signal, caller);
-    signal.addEventListener('abort', () => this.#note(caller, []), { once: true });
+    signal.addEventListener('abort', () => this.#forget(caller), { once: true });
     return caller;
   }
 
@@ -149,26 +149,34 @@ export class Signal<Topic = never, News = undefined> {
     this.#due.delete(waiter);
     this.#size -= 1;
     if (this.#size === 0) this.#timer.stop();
-    if (caller.spent === null) this.#note(caller, []);
+    if (caller.spent === null) this.#forget(caller);
   }
 
-  /** Replaces the topics of a caller. Those that keep their position cost almost nothing. */
+  /** Replaces the topics of a caller. Those that stay are not noted again, and cost almost nothing if they keep their position. */
   #note(caller: Caller<Topic, News>, topics: readonly (Topic | null)[]): void {
     const { topics: before, spent } = caller;
-    before.forEach((topic, position) => {
-      if (topic === topics[position]) return;
-      const waiting = this.#waiting.get(topic);
-      if (waiting?.delete(caller) === true && waiting.size === 0) this.#waiting.delete(topic);
-    });
+    const left = new Set(before.filter((topic, position) => topic !== topics[position]));
     topics.forEach((topic, position) => {
-      if (topic === before[position] && spent?.has(topic) !== true) return;
+      if ((topic === before[position] || left.delete(topic)) && spent?.has(topic) !== true) return;
       const others = this.#waiting.get(topic);
       if (others === undefined) this.#waiting.set(topic, new Set([caller]));
       else others.add(caller);
     });
+    for (const topic of left) this.#leave(caller, topic);
     spent?.clear();
     caller.topics = topics;
     this.#topics += topics.length - before.length;
+  }
+
+  #forget(caller: Caller<Topic, News>): void {
+    for (const topic of caller.topics) this.#leave(caller, topic);
+    this.#topics -= caller.topics.length;
+    caller.topics = [];
+  }
+
+  #leave(caller: Caller<Topic, News>, topic: Topic | null): void {
+    const waiting = this.#waiting.get(topic);
+    if (waiting?.delete(caller) === true && waiting.size === 0) this.#waiting.delete(topic);
   }
 
   /** Ends the waits whose time is over, and returns the earliest of the other deadlines. */
