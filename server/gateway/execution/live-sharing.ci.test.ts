@@ -45,13 +45,15 @@ function liveGateway(node: MemoryNode) {
     const sharing = new LiveSharing(requestOf(subject, query), holders);
     let read: WhatWasRead | null = null;
     let [text, record] = ['', node.storedSchema()];
+    let sent: unknown;
     const answer = async (): Promise<string> => {
       if (read !== null && !isTouched(read) && record === node.storedSchema()) return text;
       record = node.storedSchema();
       const { data } = await executor.execute(sharing.nextRequest((now) => void (read = now)));
+      sent = data;
       return (text = JSON.stringify(data));
     };
-    return { subject, query, sharing, answer };
+    return { subject, query, sharing, answer, sent: () => sent };
   };
   return { hold, holders, hits: () => responseCache.stats().hits };
 }
@@ -133,6 +135,20 @@ test('a page runs once when a public entity enters it, which stays hidden from s
     for (const { subject, answer } of all) expect((await answer()).includes(`${stars}`)).toBe(subject !== 'gus');
   }
   expect(hits() - before).toBe(2);
+});
+
+test('a page is made once when a private entity enters it, although that changes the verdicts of all holders', async () => {
+  const { alone, create, clubs, people } = await forum();
+  const members = ['dan', 'eve', 'fay'];
+  await create([...members.map((login) => ({ createPerson: { login, clubs } })), { createPerson: { login: 'gus' } }]);
+  const { hold } = liveGateway(alone.node);
+  const query = '{ notes(orderBy: { stars: DESC }) { nodes { stars } } }';
+  const all = [...members, 'gus'].map((login) => hold(login, query));
+  for (const stars of [7, 8, 9]) {
+    await create([{ createNote: { stars, club: clubs[1], author: people[1] } }]);
+    for (const { subject, answer } of all) expect((await answer()).includes(`${stars}`)).toBe(subject !== 'gus');
+  }
+  expect(all[2]?.sent()).toBe(all[1]?.sent());
 });
 
 test('the first vote on a shared page is shown only to its voter', async () => {

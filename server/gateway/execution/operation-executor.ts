@@ -411,7 +411,7 @@ export class OperationExecutor {
     if (data === null || (parts === null && cacheKey === null)) return { data, extensions };
     const text = parts?.textOf(data) ?? JSON.stringify(data);
     this.#cache(execution, text);
-    return { data: parts === null ? data : new JsonText(text), extensions };
+    return { data: parts === null || data instanceof JsonText ? data : new JsonText(text), extensions };
   }
 
   /** What the client may learn of the execution. If that was slow, all of it is also logged. */

@@ -9,7 +9,7 @@ import { JsonText, type AnswerParts } from './answer-parts.ts';
 import type { OperationRequest } from './operation-plan.ts';
 import { newSelection } from './operation-program.ts';
 import type { ProgramResult } from './program-run.ts';
-import { CacheBenefit, wholeAnswer, type PartKey } from './response-cache.ts';
+import { CacheBenefit, wholeAnswer, type CachedPart, type PartKey } from './response-cache.ts';
 import { policyOf } from '../context/run-policy.ts';
 
 type Result = MaybePromise<ProgramResult>;
@@ -33,11 +33,9 @@ export class SharedAnswer {
 
   /** Null: the answer is not shared. */
   static of(request: OperationRequest, parts: AnswerParts): SharedAnswer | null {
-    const { operation, role, settled, variableValues, onVerdicts } = request;
+    const { operation, role, settled, variableValues } = request;
     // The pieces of a deferred answer share what was settled, such as random numbers.
     if (!parts.isUnderRules || settled !== undefined) return null;
-    // The holders of a live page find each other by their verdicts, which must not depend on who made an answer first.
-    if (onVerdicts !== undefined) return null;
     const variables = JSON.stringify(variableValues ?? null);
     if (variables.length > variablesLengthMax) return null;
     const { selection, benefit } = sharingOf(operation);
@@ -62,7 +60,8 @@ export class SharedAnswer {
     const agrees = cached !== null && parts.agreesWith(cached.decisions);
     if (cached !== null && agrees === true) {
       benefit.onHit();
-      return resultOf(parts.use(cached));
+      parts.use(cached);
+      return resultOfPart(cached);
     }
     this.#isWanted = agrees === false && parts.isWanted(this.#key, cached) && benefit.admits();
     // It counts as wasted until hits pay for it.
@@ -80,6 +79,9 @@ export class SharedAnswer {
 function completeData(result: Result): ProgramResult['data'] {
   return isPromise(result) || result.errors.length > 0 ? null : result.data;
 }
+
+/** The holders of a live query get the same object, so its text is digested once. */
+const resultOfPart = oncePer(({ data }: CachedPart) => resultOf(data));
 
 function resultOf(text: string): ProgramResult {
   return { data: new JsonText(text), errors: [], errorsLeftOut: 0 };
