@@ -316,6 +316,11 @@ export class OperationContext {
     return this.#options.service.isPaired(type);
   }
 
+  /** `isPaired` and `isComputed` for what outlives the operation. Their results change only with `storedSchema`. */
+  get schemaState(): Pick<NodeService, 'isPaired' | 'isComputed'> {
+    return this.#options.service;
+  }
+
   /** Null: this node has not read the record yet. */
   storedSchema(): StoredSchema | null {
     return this.#options.service.storedSchema();

@@ -350,8 +350,9 @@ class Compiler {
     if (field.args.length === 0) return (source, { context }) => resolve(source, nothing, context, info);
     const readArguments = compileArguments(field, node);
     if (!(node.arguments ?? []).some(({ value }) => holdsVariable(value))) {
+      // All operations get the same object. It is frozen, which tells a resolver that it may keep what follows from it.
       let args: Inputs | undefined;
-      return (source, { context }) => resolve(source, (args ??= readArguments(nothing)), context, info);
+      return (source, { context }) => resolve(source, (args ??= Object.freeze(readArguments(nothing))), context, info);
     }
     const slot = this.#slots++;
     return (source, { args, context, variables }) => {

@@ -21,7 +21,7 @@ export function knowingCaller(resolver: Resolver): Resolver {
   const personal: Resolver = (parent, args: Arguments, context, info) =>
     andThen(forClient(args, context, context.client), (own) => resolver(parent, own, context, info));
   return withTraits(resolver, (parent: Entity, args: Arguments, context, info) => {
-    if (!args.where || !isAboutCaller(args.where, context)) return resolver(parent, args, context, info);
+    if (!args.where || !isAboutCaller(args.where)) return resolver(parent, args, context, info);
     const ofOthers = listsPeople !== undefined && context.isRecording && forUnlisted(args, context);
     if (!ofOthers) return personal(parent, args, context, info);
     // "Liked by me" is the same for all who are not in the list. Asked as a rule, that becomes a decision which others can repeat.
@@ -43,7 +43,7 @@ const forUnlisted = oncePerRun(
     !namesCaller({ ...args.where, id: null }) && { ...args, where: replaced(args.where ?? {}, null) },
 );
 
-const isAboutCaller = oncePerRun(namesCaller);
+const isAboutCaller = oncePer<Where, boolean>(namesCaller);
 
 /** All rows get the same object, so that they share its plan. Each must still read `context.client`, which marks it as personal. */
 const forClient = oncePerRun((args: Arguments, { unfiltered, declarations }, client: OperationContext['client']) =>

@@ -1,4 +1,4 @@
-/** What `where` can ask of the entities of a list, in one operation. */
+/** What `where` can ask of the entities of a list. */
 import type { GraphQLResolveInfo } from 'graphql';
 import { filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
@@ -12,19 +12,19 @@ import { isIntact } from '../rules/schema-history.ts';
 
 export type SchemaOfList = Pick<GraphQLResolveInfo, 'schema'>;
 
+/** The result does not keep the operation in memory, so it may outlive it. */
 export function filterableOf(
-  context: Pick<OperationContext, 'declarations' | 'isPaired' | 'isComputed'>,
+  { declarations, schemaState }: Pick<OperationContext, 'declarations' | 'schemaState'>,
   { schema }: SchemaOfList,
   list: FilteredList,
 ): Filterable {
-  const { declarations } = context;
   return filterableIn(
     {
       declarations,
       schema,
       idOf: (id, type) => idOfType(id, type, 'id', declarations),
-      isPaired: (type) => context.isPaired(type),
-      isComputed: (computation) => context.isComputed(computation),
+      isPaired: (type) => schemaState.isPaired(type),
+      isComputed: (computation) => schemaState.isComputed(computation),
     },
     list,
   );
@@ -35,14 +35,13 @@ export function statedConditions(
   context: Pick<OperationContext, 'markPartial' | 'sortForm'>,
   asked: Filterable,
   where: Where,
-  formOf = context.sortForm,
 ): Conditions {
-  const conditions = conditionsOf(asked, where, formOf);
+  const conditions = conditionsOf(asked, where, context.sortForm);
   if (hasShortenedBound(conditions)) context.markPartial('where');
   return conditions;
 }
 
-function hasShortenedBound(where: Conditions): boolean {
+export function hasShortenedBound(where: Conditions): boolean {
   return where.some((each) => {
     if (each.kind === 'value')
       return /^[<>]/.test(each.operator) && each.values.some((value) => mayBeShortened(value.slice(1)));

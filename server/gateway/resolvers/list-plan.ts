@@ -1,16 +1,21 @@
-/** What `where`, `orderBy` and `thenBy` ask of a list. It is the same for all rows of a field, so it is planned once in each run. */
+/**
+ * What `where`, `orderBy` and `thenBy` ask of a list. It is the same for all rows of a field, so it is planned once in each
+ * run. If the arguments have no variables, all operations of the document share the plan.
+ */
 import type { FilteredList } from '#server/declarations/filterable.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import { valueOfEntity } from '#server/graph/query/property-indexes.ts';
-import { ordersIn } from '#server/graph/query/where.ts';
+import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
+import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { ConnectionArguments } from './connections.ts';
-import { filterableOf, statedConditions, type SchemaOfList } from './filterable.ts';
+import { filterableOf, hasShortenedBound, type SchemaOfList } from './filterable.ts';
 
 export interface ListArguments extends ConnectionArguments {
   readonly where?: Where | null;
@@ -44,36 +49,65 @@ export interface ListPlan {
   readonly withForm: (formOf: FormOf) => ListPlan;
 }
 
+/** A plan that refers to nothing of an operation. */
+interface SharedPlan {
+  readonly plan: Omit<ListPlan, 'withForm'>;
+  /** Its conditions compare with more of a text than an index holds. */
+  readonly isPartial: boolean;
+  /** It holds while these three stay the same. */
+  readonly inForce: Declarations;
+  readonly stored: StoredSchema | null;
+  readonly formOf: FormOf;
+}
+
+/** By arguments without variables. These belong to one field of a compiled document, so the cache of documents bounds the plans. */
+const sharedPlans = new WeakMap<ListArguments, SharedPlan>();
+
 export function planList(
   context: OperationContext,
   list: FilteredList,
   args: ListArguments,
   schema: SchemaOfList,
 ): ListPlan {
-  const { type, association } = list;
-  const asked = filterableOf(context, schema, list);
-  const { since = null, until = null } = args;
-  const hasTimes = association !== null && (since !== null || until !== null);
   const withForm = (formOf: FormOf): ListPlan => {
-    const filter = args.where ? statedConditions(context, asked, args.where, formOf) : [];
-    const stated = args.words ? [args.words, ...filter] : filter;
-    const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...stated] : stated;
-    const orders =
-      args.orderBy || args.thenBy ? ordersIn(asked, [args.orderBy ?? {}, ...(args.thenBy ?? [])], formOf) : [];
-    const query = { kind: 'indexed', type, within: null, where, order: orders, after: null, length: 0 } as const;
-    return {
-      type,
-      asked,
-      where,
-      orders,
-      columns: orders.map((order) => columnOf(asked, order, formOf)),
-      isGuarded: rightsOf(context.inForce).guardsOf(query).length > 0,
-      isPlain: stated.length === 0 && orders.length === 0,
-      isSearch: args.words !== undefined,
-      withForm,
-    };
+    let shared = sharedPlans.get(args);
+    if (shared?.inForce !== context.inForce || shared.stored !== context.storedSchema() || shared.formOf !== formOf) {
+      shared = newPlan(context, filterableOf(context, schema, list), list, args, formOf);
+      if (Object.isFrozen(args)) sharedPlans.set(args, shared);
+    }
+    if (shared.isPartial) context.markPartial('where');
+    return { withForm, ...shared.plan };
   };
   return withForm(context.sortForm);
+}
+
+function newPlan(
+  context: OperationContext,
+  asked: Filterable,
+  { type, association }: FilteredList,
+  args: ListArguments,
+  formOf: FormOf,
+): SharedPlan {
+  const { inForce } = context;
+  const { since = null, until = null } = args;
+  const hasTimes = association !== null && (since !== null || until !== null);
+  const filter = args.where ? conditionsOf(asked, args.where, formOf) : [];
+  const stated = args.words ? [args.words, ...filter] : filter;
+  const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...stated] : stated;
+  const orders =
+    args.orderBy || args.thenBy ? ordersIn(asked, [args.orderBy ?? {}, ...(args.thenBy ?? [])], formOf) : [];
+  const query = { kind: 'indexed', type, within: null, where, order: orders, after: null, length: 0 } as const;
+  const plan = {
+    type,
+    asked,
+    where,
+    orders,
+    columns: orders.map((order) => columnOf(asked, order, formOf)),
+    isGuarded: rightsOf(inForce).guardsOf(query).length > 0,
+    isPlain: stated.length === 0 && orders.length === 0,
+    isSearch: args.words !== undefined,
+  };
+  return { plan, isPartial: hasShortenedBound(filter), inForce, stored: context.storedSchema(), formOf };
 }
 
 function columnOf(asked: Filterable, { property: key, isOfAssociation = false }: IndexOrder, formOf: FormOf): Column {
