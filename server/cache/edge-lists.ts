@@ -63,14 +63,10 @@ export class EdgeLists {
 
   newest(owner: Owner, list: number, length: number): Association[] {
     const packed = this.#get(list);
-    // A feed asks thousands of lists for one edge each. An array that grows by `push` would take more memory than that edge.
-    if (Math.min(length, edgesIn(packed)) === 1)
-      return [this.#unpack(owner, list, packed, packed.length - numbersPerEdge)];
-    const edges: Association[] = [];
-    const end = Math.max(0, packed.length - length * numbersPerEdge);
-    for (let offset = packed.length - numbersPerEdge; offset >= end; offset -= numbersPerEdge) {
-      edges.push(this.#unpack(owner, list, packed, offset));
-    }
+    // oxlint-disable-next-line unicorn/no-new-array -- An array that grows by `push` would take more memory than a few edges.
+    const edges = new Array<Association>(Math.min(length, edgesIn(packed)));
+    for (let nth = 0; nth < edges.length; nth++)
+      edges[nth] = this.#unpack(owner, list, packed, packed.length - (nth + 1) * numbersPerEdge);
     return edges;
   }
 

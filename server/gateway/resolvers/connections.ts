@@ -6,11 +6,11 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions, decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { mapKeepingErrors } from '../context/reader.ts';
+import { mapKeepingErrors, type GraphReader } from '../context/reader.ts';
 import { answered } from '../rules/visible-queries.ts';
 import { pageLength } from './arguments.ts';
-import { readPage, readPageBackwards, type Page } from './pages.ts';
-import { countBefore, pageReader, type PagingArguments, type TwoWayList } from './paging.ts';
+import { readPage, readPageBackwards, type Page, type PageRequest } from './pages.ts';
+import { Paging, type PagingArguments, type TwoWayList } from './paging.ts';
 import type { FieldResolvers } from './resolver.ts';
 
 /** An edge of a list, as clients see it. An Association is one. */
@@ -58,15 +58,10 @@ export class Connection<Item extends ListPosition = Edge> {
 }
 
 export function twoWayConnection<Item extends ListPosition, Position>(
-  list: TwoWayList<Item, Position> & Pick<ConnectionOptions<Item>, 'count' | 'cursor'>,
+  list: TwoWayList<Item, Position>,
   args: PagingArguments,
 ): Connection<Item> {
-  return new Connection({
-    page: pageReader(list, args),
-    count: list.count,
-    countBefore: (cursor, max) => countBefore(list, cursor, max),
-    cursor: list.cursor,
-  });
+  return new Connection(new Paging(list, args));
 }
 
 export const connectionResolvers: FieldResolvers = {
@@ -114,17 +109,41 @@ export function associationConnection(
   { from, type }: { readonly from: EntityId; readonly type: string },
   args: ConnectionArguments,
 ): Connection {
-  const { since = null, until = null } = args;
-  return twoWayConnection<Edge, ListPosition>(
-    {
-      positionOf: decodeCursor,
-      compare: comparePositions,
-      forwards: (first, after) => readPage(reader, { from, type, first, after, since, until }),
-      backwards: (first, after) => readPageBackwards(reader, { from, type, first, after, since, until }),
-      count: () => reader.count(from, type),
-    },
-    args,
-  );
+  return twoWayConnection<Edge, ListPosition>(new AssociationList(reader, from, type, args), args);
+}
+
+/** A class, because each row of an answer makes one, and closures would take several times the memory. */
+class AssociationList implements TwoWayList<Edge, ListPosition> {
+  readonly #reader: GraphReader;
+  readonly #from: EntityId;
+  readonly #type: string;
+  readonly #args: ConnectionArguments;
+  readonly positionOf = decodeCursor;
+  readonly compare = comparePositions;
+
+  constructor(reader: GraphReader, from: EntityId, type: string, args: ConnectionArguments) {
+    this.#reader = reader;
+    this.#from = from;
+    this.#type = type;
+    this.#args = args;
+  }
+
+  forwards(first: number, after: ListPosition | null): MaybePromise<Page<Edge>> {
+    return readPage(this.#reader, this.#request(first, after));
+  }
+
+  backwards(first: number, after: ListPosition | null): MaybePromise<Page<Edge>> {
+    return readPageBackwards(this.#reader, this.#request(first, after));
+  }
+
+  count(): MaybePromise<number> {
+    return this.#reader.count(this.#from, this.#type);
+  }
+
+  #request(first: number, after: ListPosition | null): PageRequest {
+    const { since = null, until = null } = this.#args;
+    return { from: this.#from, type: this.#type, first, after, since, until };
+  }
 }
 
 /** All entities of a type, newest first. */

@@ -115,9 +115,10 @@ function isReached(prefix: ListPrefix, offset: number, start: ListPosition | nul
 }
 
 function cut(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): Page<Association> {
-  const rest = prefix.edges.slice(offset, offset + first + 1);
-  const inTime = since === null ? rest : rest.filter((edge) => edge.time >= since);
-  return { edges: inTime.slice(0, first), hasNextPage: inTime.length > first, hasPreviousPage: offset > 0 };
+  const isInTime = (edge: Association | undefined): boolean => edge !== undefined && edge.time >= (since ?? edge.time);
+  const edges = prefix.edges.slice(offset, offset + first);
+  const hasNextPage = isInTime(prefix.edges[offset + first]);
+  return { edges: since === null ? edges : edges.filter(isInTime), hasNextPage, hasPreviousPage: offset > 0 };
 }
 
 function pageOfStore(

@@ -19,47 +19,72 @@ export interface TwoWayList<Item, Position> {
   forwards(length: number, after: Position | null): MaybePromise<Page<Item>>;
   /** The same for the reversed list: the nearest entry comes first, and the next page is the one nearer to the start. */
   backwards(length: number, before: Position | null): MaybePromise<Page<Item>>;
+  /** Null: too many to be counted. */
+  count?(): MaybePromise<number | null>;
+  /** Default: its time and id. */
+  readonly cursor?: (edge: Item) => string;
 }
 
 /** Most lists have few unread entries, so a count begins with a short page. */
 const countedAtFirst = 4;
 const growth = 5;
 
-/** Checks the arguments, and returns a function that reads their page. */
-export function pageReader<Item, Position>(
-  list: TwoWayList<Item, Position>,
-  { first = null, after = null, last = null, before = null }: PagingArguments,
-): () => MaybePromise<Page<Item>> {
-  const [firstLength, lastLength] = [pageLength(first), pageLength(last, 'last')];
-  const start = after === null ? null : list.positionOf(after, 'after');
-  const end = before === null ? null : list.positionOf(before, 'before');
-  const isBackwards = first === null && (last !== null || (end !== null && start === null));
-  if (isBackwards) return () => andThen(between(mirrored(list), lastLength, end, start), turned);
-  if (last === null) return () => between(list, firstLength, start, end);
-  return () =>
-    andThen(between(list, Math.max(firstLength, lastLength), start, end), (page) => {
-      const edges = page.edges.slice(0, firstLength);
-      return {
-        ...(edges.length < page.edges.length ? endingWith(edges, page, true) : page),
-        edges: edges.slice(Math.max(0, edges.length - lastLength)),
-        hasPreviousPage: page.hasNextPage || page.edges.length > lastLength,
-      };
-    });
+/** A list with the page that its arguments ask for. */
+export class Paging<Item, Position> {
+  readonly cursor: TwoWayList<Item, Position>['cursor'];
+  readonly #list: TwoWayList<Item, Position>;
+  readonly #first: number;
+  /** Null: the page is not cut from its end. */
+  readonly #last: number | null;
+  readonly #start: Position | null;
+  readonly #end: Position | null;
+  readonly #isBackwards: boolean;
+
+  /** Checks the arguments, and reads nothing. */
+  constructor(list: TwoWayList<Item, Position>, args: PagingArguments) {
+    const { first = null, after = null, last = null, before = null } = args;
+    this.cursor = list.cursor;
+    this.#list = list;
+    this.#first = pageLength(first);
+    this.#last = last === null ? null : pageLength(last, 'last');
+    this.#start = after === null ? null : list.positionOf(after, 'after');
+    this.#end = before === null ? null : list.positionOf(before, 'before');
+    this.#isBackwards = first === null && (last !== null || (before !== null && after === null));
+  }
+
+  page(): MaybePromise<Page<Item>> {
+    const [first, last] = [this.#first, this.#last];
+    if (this.#isBackwards) return andThen(between(mirrored(this.#list), last ?? first, this.#end, this.#start), turned);
+    const page = between(this.#list, Math.max(first, last ?? 0), this.#start, this.#end);
+    return last === null ? page : andThen(page, lastOfFirst(first, last));
+  }
+
+  count(): MaybePromise<number | null> {
+    return this.#list.count?.() ?? null;
+  }
+
+  /** The number of entries before a cursor, up to `max`. Null: the list gave up its search for them. */
+  countBefore(cursor: string | null, max: number): MaybePromise<number | null> {
+    const end = cursor === null ? null : this.#list.positionOf(cursor, 'cursor');
+    const countUpTo = (length: number): MaybePromise<number | null> =>
+      andThen(between(this.#list, length, null, end), ({ edges, hasNextPage }) => {
+        if (!hasNextPage || edges.length === max) return edges.length;
+        return length === max ? null : countUpTo(Math.min(max, growth * length));
+      });
+    return countUpTo(Math.min(max, countedAtFirst));
+  }
 }
 
-/** The number of entries before a cursor, up to `max`. Null: the list gave up its search for them. */
-export function countBefore<Item, Position>(
-  list: TwoWayList<Item, Position>,
-  cursor: string | null,
-  max: number,
-): MaybePromise<number | null> {
-  const end = cursor === null ? null : list.positionOf(cursor, 'cursor');
-  const countUpTo = (length: number): MaybePromise<number | null> =>
-    andThen(between(list, length, null, end), ({ edges, hasNextPage }) => {
-      if (!hasNextPage || edges.length === max) return edges.length;
-      return length === max ? null : countUpTo(Math.min(max, growth * length));
-    });
-  return countUpTo(Math.min(max, countedAtFirst));
+/** Cuts a page to its first entries, and these to their last ones. */
+function lastOfFirst(first: number, last: number): <Item>(page: Page<Item>) => Page<Item> {
+  return (page) => {
+    const edges = page.edges.slice(0, first);
+    return {
+      ...(edges.length < page.edges.length ? endingWith(edges, page, true) : page),
+      edges: edges.slice(Math.max(0, edges.length - last)),
+      hasPreviousPage: page.hasNextPage || page.edges.length > last,
+    };
+  };
 }
 
 type OneWayList<Item, Position> = Pick<TwoWayList<Item, Position>, 'forwards' | 'compare'>;
