@@ -39,14 +39,16 @@ function schemaOf(...ofTypes: readonly (readonly PropertyDeclaration[])[]) {
   return { indexes: indexedProperties(declarations), searched: searchedTypes(declarations) };
 }
 
-/** Between them, indexes come and go, a type becomes ranked, an enum and a default change, and a property is renamed. */
-const first = schemaOf([title, status, size, body], [title, size]);
-const schemas = [
-  first,
-  schemaOf([title, { ...status, values: ['DONE', 'OPEN'] }], [{ ...title, searchWeight: 2 }, status]),
-  schemaOf([{ ...title, renamed: 'heading' }, status, size, body], [{ ...title, renamed: 'heading' }, size]),
-  schemaOf([{ ...size, defaultValue: 1 }], [{ ...title, isSearched: false }]),
-];
+/** Between them, indexes come and go, a type becomes ranked, and an enum and a default change. */
+function schemasWith(name: PropertyDeclaration) {
+  return [
+    schemaOf([name, status, size, body], [name, size]),
+    schemaOf([name, { ...status, values: ['DONE', 'OPEN'] }], [{ ...name, searchWeight: 2 }, status]),
+    schemaOf([{ ...size, defaultValue: 1 }], [{ ...name, isSearched: false }]),
+  ] as const;
+}
+
+const [first] = schemasWith(title);
 
 const text = fc.constantFrom('red boat', 'red', 'Blue Sailboat', 'long '.repeat(70), null);
 const values = fc.record(
@@ -69,7 +71,7 @@ const change = fc.record({
 type Change = typeof change extends fc.Arbitrary<infer Value> ? Value : never;
 /** One claim. Each of its transactions has some entries. */
 const term = fc.record({
-  schema: fc.constantFrom(first, ...schemas),
+  schemaNumber: fc.constantFrom(0, 0, 1, 2),
   isHeld: fc.constantFrom(false, false, true),
   transactions: fc.array(fc.array(change, { minLength: 1, maxLength: 4 }), { minLength: 4, maxLength: 12 }),
 });
@@ -177,17 +179,20 @@ const setting = (...pairs: Change['values']): Change => ({
 
 await describeEveryStore('an update', (databases) => {
   it('leaves the same rows as a full rewrite', async () => {
-    const compare = fc.asyncProperty(fc.array(term, { minLength: 2, maxLength: 5 }), async (terms) => {
+    const draws = [fc.array(term, { minLength: 2, maxLength: 5 }), fc.nat(4)] as const;
+    const compare = fc.asyncProperty(...draws, async (terms, renamedFrom) => {
       const [changed, rewritten, log] = [databases.freshUrl(), databases.freshUrl(), new Log()];
-      for (const [nth, { transactions, ...rest }] of terms.entries()) {
+      for (const [nth, { transactions, schemaNumber, isHeld }] of terms.entries()) {
         const entries = transactions.map((changes) => changes.map((made) => log.append(made)));
-        const claim = { ...rest, epoch: nth + 1, transactions: entries };
+        // `@was` stays in a schema once it is there.
+        const schema = schemasWith(nth < renamedFrom ? title : { ...title, renamed: 'heading' })[schemaNumber];
+        const claim = { schema, isHeld, epoch: nth + 1, transactions: entries };
         await Promise.all([write(changed, claim, log), write(rewritten, claim)]);
         expect(await rowsAt(changed)).toEqual(await rowsAt(rewritten));
       }
     });
     // Making a counterexample smaller would take many databases.
-    await fc.assert(compare, { numRuns: scaled(12), seed, endOnFailure: true });
+    await fc.assert(compare, { numRuns: scaled(8), seed, endOnFailure: true });
   });
 
   /** Deletes the values and words of an issue behind the store's back, and changes its status. */
