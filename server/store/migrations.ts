@@ -18,6 +18,8 @@ export interface Migration {
   readonly tables: NamedTables;
   /** The name of the migration that replaces this one. This one is then kept up to date only in databases that have it. */
   readonly successor?: string;
+  /** Whether any node still reads its rows. It is asked at each claim. If not, they are leftovers (`leftover-rows.ts`). */
+  readonly isRead?: (db: Kysely<Tables>) => Promise<boolean>;
   /** Called after each claim and each failed step: what `backfill` remembers of earlier steps may not be in the database. */
   readonly begin?: () => void;
   /** Statements for the next rows after a position (0: all), and the position that they reach; null: none are left. They can be repeated. */
@@ -137,7 +139,7 @@ export class Migrations {
     const { db } = this.#engine;
     const rows = await db.selectFrom('migration').selectAll().where('place', '>=', 0).execute();
     const positions = new Map(rows.map(({ name, place }) => [name, place]));
-    const next = this.#all.find(({ name }) => positions.has(name));
+    const next = this.#all.find(({ name }) => positions.has(name) && this.#added.has(name));
     if (next === undefined) return false;
     try {
       return await this.#backfill(guard, next, positions.get(next.name) ?? 0);
@@ -169,7 +171,11 @@ export class Migrations {
   async #wanted(): Promise<readonly Migration[]> {
     const rows = await this.#engine.db.selectFrom('migration').select('name').execute();
     const present = new Set(rows.map(({ name }) => name));
-    return this.#all.filter(({ name, successor }) => successor === undefined || present.has(name));
+    const known = this.#all.filter(({ name, successor }) => successor === undefined || present.has(name));
+    const unread = new Set<Migration['isRead']>();
+    for (const isRead of new Set(known.flatMap((each) => each.isRead ?? [])))
+      if (!(await isRead(this.#engine.db))) unread.add(isRead);
+    return known.filter(({ isRead }) => !unread.has(isRead));
   }
 
   async #add({ name, tables }: Migration, index: LogIndex): Promise<void> {

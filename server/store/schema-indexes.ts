@@ -14,6 +14,7 @@ import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/q
 import { foldingVersion } from '#server/graph/query/fold-letters.ts';
 import { indexParts, indexWords, partSign, wordsVersion } from '#server/graph/query/search-words.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
+import { schemaEntityId, storedSchemaOf } from '#server/graph/stored-schema.ts';
 import { backfillCountedWords } from './counted-words.ts';
 import { piecesKey } from './criteria.ts';
 import { hasChanged, type EntityUpdate } from './entity-updates.ts';
@@ -91,7 +92,7 @@ export class EntityIndexes {
       .map((index) => ({ id: entity.id, key: index.form.key, rows: entityValues(index, entity) }));
   }
 
-  /** Only a database that 0.4.0 has written has the former order of texts. */
+  /** Only a database that 0.4.0 has written has the former order of texts, and only until no node reads it. */
   #kept(indexes: readonly StoredIndex[] = []): readonly StoredIndex[] {
     return indexes.filter(
       (index) => index.form.textOrder !== formerTextOrder || this.#migrations.isKept(indexName(index)),
@@ -283,10 +284,18 @@ export function indexMigration(index: StoredIndex): Migration {
 }
 
 /** For stored data of 0.4.0: its order of texts serves until the present one is built. */
-function successorOf(index: StoredIndex): Pick<Migration, 'successor'> {
+function successorOf(index: StoredIndex): Pick<Migration, 'successor' | 'isRead'> {
   if (index.form.textOrder !== formerTextOrder) return {};
   const form = sortForm(index.property);
-  return { successor: indexName({ ...index, form: index.isPieces ? { ...form, key: piecesKey(form.key) } : form }) };
+  const successor = indexName({ ...index, form: index.isPieces ? { ...form, key: piecesKey(form.key) } : form });
+  return { successor, isRead: hasFormerTexts };
+}
+
+/** False once the database has the commit with which all nodes change over to the present order. */
+async function hasFormerTexts(db: Kysely<Tables>): Promise<boolean> {
+  const record = await db.selectFrom('entity').select('properties').where('id', '=', schemaEntityId).executeTakeFirst();
+  if (record === undefined) return true;
+  return storedSchemaOf({ properties: JSON.parse(record.properties) as Properties }).hasFormerTexts === true;
 }
 
 /** An association, in the order of this migration. */

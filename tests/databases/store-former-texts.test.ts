@@ -5,6 +5,7 @@ import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { formerSortForm, indexedProperties, sortForm } from '#server/graph/query/property-indexes.ts';
 import { textOrder } from '#server/graph/query/sorted-text.ts';
+import { emptyStoredSchema, schemaEntityId, schemaEntityType, schemaProperties } from '#server/graph/stored-schema.ts';
 import type { Migration } from '#server/store/migrations.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
 import { formerSearchMigrations, indexMigration } from '#server/store/schema-indexes.ts';
@@ -75,6 +76,25 @@ await describeEveryStore('the indexes of texts', (databases) => {
       [1, 3],
       [3, 1],
     ]);
+  });
+
+  it('of 0.4.0 are written until a claim finds that all nodes have changed over', async () => {
+    const url = databases.freshUrl();
+    const { name: former, tables, backfill } = indexMigration({ type, property: name, form: formerSortForm(name) });
+    await (await write(url, 1, ['Ada'], { indexes, migrations: [{ name: former, tables, backfill }] })).store.close();
+    for (const [nth, hasFormerTexts] of [true, false].entries()) {
+      const index = 2 + 2 * nth;
+      const { store, ask } = await write(url, index, ['Bob'], { indexes });
+      const properties = schemaProperties({ ...emptyStoredSchema, hasFormerTexts });
+      const times = { createdAt: 0, updatedAt: 0, version: (index + 1) as LogIndex, deletingKey: null };
+      const entity = { id: schemaEntityId, type: schemaEntityType, properties, ...times };
+      const entries = [entryWith(index + 1, [{ kind: 'entity-put', entity, created: false }])];
+      await store.materialize({ ...claimOf(index), after: index as LogIndex, entries });
+      expect((await ask(inFormerOrder))[0]).toContain(index);
+      await store.close();
+    }
+    const { ask } = await write(url, 6, ['Abe'], { indexes });
+    expect(await ask(inFormerOrder, inOrder)).toEqual([null, [6, 1, 2, 4]]);
   });
 
   it('of words of 0.5.0 serve during the rebuild, which adds the words that they lack', async () => {
