@@ -95,28 +95,26 @@ export function canonicalJson(value: JsonValue): string {
 export function jsonEqual(left: JsonValue, right: JsonValue): boolean {
   if (left === right) return true;
   if (typeof left !== 'object' || typeof right !== 'object' || left === null || right === null) return false;
-  return canonicalJson(left) === canonicalJson(right);
+  if (Array.isArray(left) !== Array.isArray(right)) return false;
+  // The names of a list are its positions.
+  const names = Object.keys(left);
+  if (names.length !== Object.keys(right).length) return false;
+  return names.every(
+    (name) =>
+      Object.hasOwn(right, name) && jsonEqual(Reflect.get(left, name) ?? null, Reflect.get(right, name) ?? null),
+  );
 }
 
 /** Merges `changes` over `before`. Null removes a property, and -0 becomes 0, because JSON cannot write it. */
 export function mergeProperties(before: Properties, changes: Properties): Properties {
-  // Most are the properties of something new. They need no Map, unless an assignment would not create a member.
-  if (Object.keys(before).length === 0 && !Object.hasOwn(changes, '__proto__')) return withoutNulls(changes);
+  const isAsStored = (value: JsonValue = null): boolean => value !== null && !hasNegativeZero(value);
+  if (Object.values(changes).every(isAsStored)) return { ...before, ...changes };
   const merged = new Map(Object.entries(before));
-  for (const [name, value] of Object.entries(changes)) {
+  for (const [name, value = null] of Object.entries(changes)) {
     if (value === null) merged.delete(name);
     else merged.set(name, withoutNegativeZero(value));
   }
   return Object.fromEntries(merged);
-}
-
-function withoutNulls(changes: Properties): Properties {
-  const properties: Record<string, JsonValue> = {};
-  for (const name of Object.keys(changes)) {
-    const value = changes[name] ?? null;
-    if (value !== null) properties[name] = withoutNegativeZero(value);
-  }
-  return properties;
 }
 
 /** Bytes of compact JSON in UTF-8. */
