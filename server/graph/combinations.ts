@@ -60,13 +60,21 @@ export function combinedKey(
   declaration: EntityDeclaration | undefined,
   { properties, ends }: { readonly properties: Properties; readonly ends: readonly (EntityId | string | null)[] },
 ): string | null {
-  const values = combination.properties.map((part) => {
+  const all = [...combinedValues(combination, declaration, properties), ...ends];
+  return all.includes(null) ? null : keyOfValues(all);
+}
+
+/** The values of its properties, in the form in which they are compared. */
+export function combinedValues(
+  combination: Combination,
+  declaration: EntityDeclaration | undefined,
+  properties: Properties,
+): JsonValue[] {
+  return combination.properties.map((part) => {
     const declared = declaration?.properties.get(part.name);
     const value = declared === undefined ? properties[part.name] : valueIn(declared, properties);
     return comparable(part, value ?? part.defaultValue);
   });
-  const all = [...values, ...ends];
-  return all.includes(null) ? null : keyOfValues(all);
 }
 
 /** `values`: those of the properties, and then the ends of the associations. */

@@ -2,7 +2,7 @@
  * Keeps the keys of unique combinations true. They follow from the effects of a whole commit, because an entity gets
  * its parts in several operations, and an association can change from either end.
  */
-import { combinationsOf, combinedKey, fieldsText } from '../combinations.ts';
+import { combinationsOf, combinedKey, combinedValues, fieldsText } from '../combinations.ts';
 import { isOneOf, type Combination, type Declarations } from '../declarations.ts';
 import { isDoomed } from '../deletion/doomed.ts';
 import { GraphError } from '../errors.ts';
@@ -26,9 +26,10 @@ interface CombinedEntity {
  */
 export function followCombinations(draft: GraphDraft, view: GraphView): readonly CombinedEntity[] {
   const { declarations, index, now } = draft;
-  if (combinationsOf(declarations).size === 0) return [];
+  const changed = changedEntities(draft, view);
+  if (changed.length === 0) return [];
   const before = new GraphDraft({ view, declarations, index, now });
-  const changes = readEach(changedEntities(draft), (entity) => {
+  const changes = readEach(changed, (entity) => {
     const graphs = draft.view.hasCreated(entity.id) ? [draft] : [draft, before];
     const [key = null, old = null] = readEach(graphs, (graph) => combinationKey(graph, entity));
     if (key === old) return [];
@@ -44,11 +45,31 @@ export function followCombinations(draft: GraphDraft, view: GraphView): readonly
   }).flat();
 }
 
-function changedEntities({ declarations, effects }: GraphDraft): readonly CombinedEntity[] {
-  return [...combinationsOf(declarations).values()].flatMap((combination) => {
-    const ids = new Set(effects.flatMap((effect) => changedBy(effect, combination) ?? []));
-    return [...ids].map((id) => ({ combination, id }));
-  });
+function changedEntities({ declarations, effects }: GraphDraft, view: GraphView): readonly CombinedEntity[] {
+  const changed: CombinedEntity[] = [];
+  for (const combination of combinationsOf(declarations).values()) {
+    const ids = new Set<EntityId>();
+    for (const effect of effects) {
+      const id = changedBy(effect, combination);
+      if (id !== null && !keepsParts(effect, combination, { declarations, view })) ids.add(id);
+    }
+    for (const id of ids) changed.push({ combination, id });
+  }
+  return changed;
+}
+
+/** Whether the effect updates only other properties. Most do, and then no association has to be read for the key. */
+function keepsParts(
+  effect: Effect,
+  combination: Combination,
+  { declarations, view }: { readonly declarations: Declarations; readonly view: GraphView },
+): boolean {
+  if (effect.kind !== 'entity-put' || effect.created) return false;
+  const [before, after] = [view.entity(effect.entity.id), effect.entity];
+  if (!before || before.deletingKey !== after.deletingKey) return false;
+  const declaration = declarations.entities.get(after.type);
+  const former = combinedValues(combination, declaration, before.properties);
+  return combinedValues(combination, declaration, after.properties).every((value, nth) => value === former[nth]);
 }
 
 /** The entity whose key the effect may change. Null: none. */
