@@ -21,7 +21,7 @@ import type { Command, Operation, PropertyChanges, OperationOf } from './command
 import { GraphDraft } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
 import { Refusal } from './refusal.ts';
-import { readEach, type GraphView } from './graph-view.ts';
+import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
 
@@ -256,30 +256,41 @@ export class CalledFunctions {
 
   /** Lets a function change the graph with operations like those of clients. It may catch a refusal, so that leaves no effects. */
   #carryOut(change: Command): readonly OperationResult[] {
-    const { context, evaluateOperation } = this.#options;
-    const { declarations, view } = context.draft;
-    const rules = change.actor === undefined ? undefined : declarations.rules;
+    const { draft } = this.#options.context;
+    const { declarations, view } = draft;
     validateCommand(change, declarations);
-    const results: OperationResult[] = [];
-    context.draft.allOrNothing((draft) => {
+    let results: readonly OperationResult[];
+    try {
+      results = draft.allOrNothing((step) => this.#evaluateOn(step, change));
+    } catch (error) {
       // Loaded together: one by one, each unknown value would be a read of the database.
-      draft.need(keysOfCommand(change, declarations, view));
-      const authorization = rules && new CommandAuthorization({ draft, progress: context.progress }, rules, change);
-      authorization?.authorizeBefore();
-      for (const operation of change.operations) {
-        const hidden = authorization?.hiddenFrom(operation) ?? new Set();
-        results.push(evaluateOperation(operation, { ...context, draft, results, alone: false, hidden }));
-        draft.refuseTooMany();
-      }
-      authorization?.authorizeAfter(results);
-      // Only the effects of this step: following all effects for each read would take quadratic time.
-      if (this.#followsComputed) followComputed(draft, view);
-    });
+      if (error instanceof KeysMissing) draft.need(keysOfCommand(change, declarations, view));
+      throw error;
+    }
     this.#callerGraph = null;
-    context.draft.refuseTooMany();
+    draft.refuseTooMany();
+    return results;
+  }
+
+  #evaluateOn(draft: GraphDraft, change: Command): readonly OperationResult[] {
+    const { context, evaluateOperation } = this.#options;
+    const rules = change.actor === undefined ? undefined : draft.declarations.rules;
+    const results: OperationResult[] = [];
+    const authorization = rules && new CommandAuthorization({ draft, progress: context.progress }, rules, change);
+    authorization?.authorizeBefore();
+    for (const operation of change.operations) {
+      const hidden = authorization?.hiddenFrom(operation) ?? nothing;
+      results.push(evaluateOperation(operation, { ...context, draft, results, alone: false, hidden }));
+      draft.refuseTooMany();
+    }
+    authorization?.authorizeAfter(results);
+    // Only the effects of this step: following all effects for each read would take quadratic time.
+    if (this.#followsComputed) followComputed(draft, context.draft.view);
     return results;
   }
 }
+
+const nothing: ReadonlySet<EntityId> = new Set();
 
 const askedJobs = oncePer<DeletionWalk, AskedJobs>(() => new AskedJobs());
 
