@@ -117,6 +117,7 @@ export function checkEntityProperties(options: {
   checkProperties(properties, options.path, longNames(declaration.properties), declaration.properties);
   for (const property of declaration.properties.values()) {
     const value = Object.hasOwn(properties, property.name) ? properties[property.name] : undefined;
+    if (value === undefined && !create) continue;
     const path = `${options.path}.${propertyName(property)}`;
     try {
       if (property.computed !== undefined && value !== undefined)

@@ -6,6 +6,7 @@ import { operationsMax, timeMsMax, timeMsMin } from '../limits.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
 import { longNames, withImportedTexts } from '../long-texts.ts';
+import { oncePer } from '../once-per.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import { checkPurgedName } from './evaluate-purge.ts';
 import { moduleOperation } from './graph-module.ts';
@@ -144,9 +145,8 @@ function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration): voi
 function checkCall(check: Check, { name, input }: OperationOf<'call'>): void {
   if (typeof name !== 'string' || check.operations.length > 1) throw badInput(check, 'must be a function alone');
   // Only the function knows which of its texts it writes to a long property.
-  const hasLong = check.declarations.entities.values().some(({ properties }) => longNames(properties).length > 0);
   try {
-    checkProperties(hasLong ? withoutTexts(input, 'input') : input, 'input');
+    checkProperties(hasLongProperties(check.declarations) ? withoutTexts(input, 'input') : input, 'input');
   } catch (error) {
     // The caller has sent the members of `input` as arguments.
     throw error instanceof GraphError
@@ -154,6 +154,10 @@ function checkCall(check: Check, { name, input }: OperationOf<'call'>): void {
       : error;
   }
 }
+
+const hasLongProperties = oncePer(({ entities }: Declarations) =>
+  entities.values().some(({ properties }) => longNames(properties).length > 0),
+);
 
 function checkOfModule(check: Check, { name, input }: OperationOf<'module'>): void {
   const operation = moduleOperation(check.declarations, name);
