@@ -17,8 +17,15 @@ export function* multiRowTexts(write: RowWrite, escape: (text: string) => string
   let rows = 0;
   for (let at = 0; at < values.length; at += width) {
     let written = before;
-    for (let column = 0; column < width; column++) written += literal(values[at + column], escape) + between[column];
-    const writtenBytes = Buffer.byteLength(written) + joiner.length;
+    // Measuring the whole row would copy it. All but the escaped texts are ASCII.
+    let extraBytes = 0;
+    for (let column = 0; column < width; column++) {
+      const value = values[at + column];
+      const isEscaped = typeof value === 'string' && !plainText.test(value);
+      if (isEscaped) extraBytes += Buffer.byteLength(value) - value.length;
+      written += (isEscaped ? escape(value) : plainLiteral(value)) + between[column];
+    }
+    const writtenBytes = written.length + extraBytes + joiner.length;
     if (rows === rowsMax || (rows > 0 && bytes + writtenBytes > textBytesMax)) {
       yield head + text + tail;
       text = '';
@@ -35,8 +42,8 @@ export function* multiRowTexts(write: RowWrite, escape: (text: string) => string
 /** Most texts are names, keys and hashes, which have nothing to escape. */
 const plainText = /^[\w-]*$/;
 
-function literal(value: SqlValue | undefined, escape: (text: string) => string): string {
-  if (typeof value === 'string') return plainText.test(value) ? `'${value}'` : escape(value);
+function plainLiteral(value: SqlValue | undefined): string {
+  if (typeof value === 'string') return `'${value}'`;
   return typeof value === 'number' ? String(value) : 'NULL';
 }
 
