@@ -1,9 +1,9 @@
-import { sql, type Kysely } from 'kysely';
+import { sql, type Kysely, type RawBuilder } from 'kysely';
 import type { Entity, Association } from '#server/graph/entity.ts';
 import { propertiesJson } from '#server/graph/payload/large-properties.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import type { LogIndex, Term, TimeMs } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex, Term, TimeMs } from '#server/graph/identifiers.ts';
 import { countedWordWrites, leftoverWordRemovals } from './counted-words.ts';
 import { statementOf, type Statement, type RowWrite, type SqlValue } from './engine.ts';
 import { updatesOf, type EntityUpdate, type FormerEntities } from './entity-updates.ts';
@@ -38,8 +38,6 @@ export class RowWrites {
   readonly #search: EntitySearch;
   readonly #upserts: ReadonlyMap<string, Template>;
   readonly #removals: ReadonlyMap<string, Template>;
-  /** Each removes values from the index with this key. There is at most one for each declared index. */
-  readonly #valueRemovals = new Map<string, Template>();
 
   constructor(db: Kysely<Tables>, flavour: Flavour, indexes: EntityIndexes, search: EntitySearch) {
     this.#db = db;
@@ -108,35 +106,34 @@ export class RowWrites {
     ];
   }
 
-  /** Removes rows by their index and not by their value, so that an outdated one goes too. */
+  /**
+   * Removes rows by their index and not by their value, so that an outdated one goes too. Indexes in which the same
+   * entities have changed share a statement: these rows lie side by side, so that takes half the time.
+   */
   #removalsOf(changed: readonly ChangedValues[]): readonly RowWrite[] {
-    return [...Map.groupBy(changed, ({ key }) => key)].flatMap(([key, some]) => {
-      const removal =
-        this.#valueRemovals.get(key) ?? removalFrom(this.#db, 'entity_value', ['id'], sql`property = ${sql.lit(key)}`);
-      this.#valueRemovals.set(key, removal);
-      return withRows(
-        removal,
-        some.map(({ id }) => ({ id })),
-      );
+    const indexes = [...Map.groupBy(changed, ({ key }) => key)].map(([key, some]) => ({
+      key,
+      ids: some.map(({ id }) => id),
+    }));
+    return [...Map.groupBy(indexes, ({ ids }) => ids.join()).values()].map((alike) => {
+      const keys = sql.join(alike.map(({ key }) => sql.lit(key)));
+      return this.#valueRemoval(sql`property in (${keys})`, alike[0]?.ids ?? []);
     });
   }
 
   /** Removes the values of these entities from the indexes that are no longer written (`leftover-rows.ts`). */
   #leftoverRemovalsOf(updates: readonly EntityUpdate[]): readonly RowWrite[] {
-    return [...Map.groupBy(updates, ({ entity }) => entity.type)].flatMap(([type, some]) => {
-      const kept = ['', ...this.#indexes.keysOf(type)].map((key) => sql.lit(key));
+    return [...Map.groupBy(updates, ({ entity }) => entity.type)].map(([type, some]) => {
+      // A type may have no index, and a list must not be empty.
+      const kept = sql.join(['', ...this.#indexes.keysOf(type)].map((key) => sql.lit(key)));
+      const ids = some.map(({ entity }) => entity.id);
       // With the plain column, a planner would make a range of each gap between the keys.
-      const removal = removalFrom(
-        this.#db,
-        'entity_value',
-        ['id'],
-        sql`concat(property, '') not in (${sql.join(kept)})`,
-      );
-      return withRows(
-        removal,
-        some.map(({ entity: { id } }) => ({ id })),
-      );
+      return this.#valueRemoval(sql`concat(property, '') not in (${kept})`, ids);
     });
+  }
+
+  #valueRemoval(only: RawBuilder<unknown>, ids: readonly EntityId[]): RowWrite {
+    return { ...removalFrom(this.#db, 'entity_value', ['id'], only), values: ids };
   }
 
   async #ofAssociationValues(changes: RowChanges): Promise<readonly RowWrite[]> {
