@@ -1,14 +1,17 @@
 // Goal: every entry reaches the database once, whatever happens between. Method: a store in memory that fails, is fenced, or goes back.
 import { expect, test } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
-import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import { StoreError, type GraphStore, type MaterializedMark, type StoreErrorKind } from '#server/graph/store-port.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
+import type { CommandRecord } from '#server/graph/payload/log-payload.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { Materializer, type DatabaseState } from './materializer.ts';
+
+const watched = 1 as EntityId;
 
 class MemoryStore implements GraphStore {
   readonly kind = 'memory';
@@ -16,6 +19,8 @@ class MemoryStore implements GraphStore {
   mark: MaterializedMark = { cluster: 'c', epoch: 0 as Term, index: 0 as LogIndex, term: 0 as Term, owner: null };
   /** Every entry that was ever written, in order. */
   readonly written: number[] = [];
+  /** For each transaction, the version that the watched entity had before it. Undefined: it was not told. */
+  readonly formerVersions: (number | undefined)[] = [];
   claims = 0;
   preparations = 0;
   isOpen = false;
@@ -46,6 +51,7 @@ class MemoryStore implements GraphStore {
     await this.work();
     if (write.entries.length > this.entriesMax) throw new StoreError('unavailable', 'no answer in time');
     if (write.after !== this.mark.index || write.epoch !== this.mark.epoch) throw new StoreError('fenced', 'not ours');
+    this.formerVersions.push(write.entityAt?.(watched, write.after)?.version);
     for (const entry of write.entries) {
       this.written.push(entry.index);
       this.mark = { ...this.mark, index: entry.index, term: entry.term };
@@ -109,15 +115,28 @@ class Bench {
   async apply(count: number, bytes = 0): Promise<void> {
     const outcome = { kind: 'done', results: [] } as const;
     const records = bytes === 0 ? [] : [{ key: 'k'.repeat(bytes), hash: '', outcome, effects: [] }];
-    for (let i = 0; i < count; i++) {
-      const index = (this.raft.status_.lastIndex + 1) as LogIndex;
-      const data = encodePayload({ kind: 'mutations', time: index, leader: self, records }, index);
-      this.raft.propose({ kind: 'command', data });
-      this.raft.status_ = { ...this.raft.status_, commitIndex: index };
-      this.cache.apply(new LoggedEntry({ index, term: 3 as Term, data }));
-      this.materializer.wake();
-    }
+    for (let i = 0; i < count; i++) this.#append(() => records);
     await this.clock.settle();
+  }
+
+  /** Applies so many updates of the watched entity at once. */
+  async update(count: number): Promise<void> {
+    const fields = { id: watched, type: 'User', properties: {}, createdAt: 0, updatedAt: 0, deletingKey: null };
+    for (let i = 0; i < count; i++)
+      this.#append((version) => {
+        const effects = [{ kind: 'entity-put', entity: { ...fields, version }, created: false }] as const;
+        return [{ key: `k${version}`, hash: '', outcome: { kind: 'done', results: [] }, effects }];
+      });
+    await this.clock.settle();
+  }
+
+  #append(recordsAt: (index: LogIndex) => readonly CommandRecord[]): void {
+    const index = (this.raft.status_.lastIndex + 1) as LogIndex;
+    const data = encodePayload({ kind: 'mutations', time: index, leader: self, records: recordsAt(index) }, index);
+    this.raft.propose({ kind: 'command', data });
+    this.raft.status_ = { ...this.raft.status_, commitIndex: index };
+    this.cache.apply(new LoggedEntry({ index, term: 3 as Term, data }));
+    this.materializer.wake();
   }
 
   async lead(term: number): Promise<void> {
@@ -324,4 +343,15 @@ test.each([
   expect(bench.materializer.state).toMatchObject({ kind: 'foreign', reason: expect.stringMatching(reason) });
   expect(bench.handedOver).toEqual([]);
   expect(bench.store.written).toEqual([]);
+});
+
+test('the store is told an entity as the database has it, also if that went back, and never a guess', async () => {
+  const bench = new Bench();
+  await bench.lead(3);
+  await bench.update(2);
+  await bench.update(2);
+  bench.store.mark = { ...bench.store.mark, index: 1 as LogIndex };
+  bench.materializer.claimAgain();
+  await bench.clock.settle();
+  expect(bench.store.formerVersions).toEqual([undefined, 2, 1]);
 });
