@@ -122,8 +122,12 @@ function effectsOf(made: Change, state: ReadonlyMap<number, Entity>, version: Lo
 
 async function withEngine<Result>(url: string, act: (engine: Engine) => Promise<Result>): Promise<Result> {
   const engine = engineAt(url, { timeoutMs: 60_000, log: { info: () => {}, warn: () => {} } });
-  await engine.open();
-  return act(engine).finally(() => engine.close());
+  try {
+    await engine.open();
+    return await act(engine);
+  } finally {
+    await engine.close();
+  }
 }
 
 function rowsAt(url: string): Promise<readonly string[]> {
