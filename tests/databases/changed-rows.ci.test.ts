@@ -73,7 +73,11 @@ type Change = typeof change extends fc.Arbitrary<infer Value> ? Value : never;
 const term = fc.record({
   schemaNumber: fc.constantFrom(0, 0, 1, 2),
   isHeld: fc.constantFrom(false, false, true),
-  transactions: fc.array(fc.array(change, { minLength: 1, maxLength: 4 }), { minLength: 4, maxLength: 12 }),
+  transactions: fc.array(fc.array(change, { minLength: 1, maxLength: 4 }), {
+    minLength: 4,
+    maxLength: 12,
+    size: 'max',
+  }),
 });
 
 /** Makes entries of changes, and remembers the entities after each. */
