@@ -1,9 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { StatementTooLarge } from '#server/graph/store-port.ts';
-import { MemoryEngine, SqliteThread, timeFor } from './sqlite-engine.ts';
+import { MemoryEngine, SqliteEngine, SqliteThread, timeFor } from './sqlite-engine.ts';
 
 it('gives a transaction more time if it has many rows', () => {
   const first = { sql: '', parameters: [] };
@@ -28,6 +28,20 @@ it('answers after it was prepared, closed, and prepared again', async () => {
   }
   thread.prepare();
   await thread.close();
+});
+
+it('reads nothing between being closed and being opened again', async () => {
+  const file = join(testFolder(), 'graph.db');
+  const engine = new SqliteEngine({ file, timeoutMs: 60_000, log: { info: () => undefined, warn: () => undefined } });
+  onTestFinished(() => engine.close());
+  const read = () => engine.read([[{ sql: 'select 1 as one', parameters: [] }]]);
+  await engine.open();
+  await engine.close();
+  rmSync(file);
+  await expect(read()).rejects.toThrow('the database was closed');
+  expect(existsSync(file)).toBe(false);
+  await engine.open();
+  expect(await read()).toHaveLength(1);
 });
 
 it('tells a statement that is too large from other failures', async () => {

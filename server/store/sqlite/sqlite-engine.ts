@@ -35,6 +35,7 @@ export class SqliteEngine implements Engine {
   /** Starts with the first long read. */
   readonly #longReader: SqliteThread;
   readonly #holders: FileHolders;
+  #isClosed = false;
 
   constructor(options: { file: string; timeoutMs: number; log: Pick<Log, 'info' | 'warn'> }) {
     const { file, timeoutMs } = options;
@@ -55,6 +56,7 @@ export class SqliteEngine implements Engine {
   }
 
   async open(): Promise<void> {
+    this.#isClosed = false;
     // Both threads start at the same time: the first read follows soon.
     this.prepare();
     try {
@@ -90,6 +92,8 @@ export class SqliteEngine implements Engine {
   }
 
   async read(reads: readonly JoinedSelects[], { isLong } = { isLong: false }): Promise<readonly (readonly SqlRow[])[]> {
+    // A late read would start a new thread, which would create the file again and never end.
+    if (this.#isClosed) throw new StoreError('unavailable', 'the database was closed');
     try {
       return await (isLong ? this.#longReader : this.#reader).call({ kind: 'read', reads });
     } catch (error) {
@@ -100,6 +104,7 @@ export class SqliteEngine implements Engine {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([this.#writer.close(), this.#reader.close(), this.#longReader.close()]);
     this.#holders.leave();
   }
