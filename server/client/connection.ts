@@ -406,7 +406,8 @@ export class Connection {
     const { isLive, extensions, variables, ...operation } = stream.request;
     // A document with an argument `fromCommit` of its own continues by this variable.
     const continued = stream.arrived > 0 ? { ...variables, fromCommit: stream.commit } : { ...variables };
-    const instaface = { live: isLive, atLeast: String(this.#seen), fromCommit: stream.commit };
+    const own = { live: isLive, atLeast: String(this.#seen), fromCommit: stream.commit };
+    const instaface = Object.assign({}, extensions?.['instaface'], own);
     const payload = { ...operation, variables: continued, extensions: { ...extensions, instaface } };
     this.#send({ id, type: 'subscribe', payload });
   }

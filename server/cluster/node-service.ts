@@ -92,6 +92,8 @@ export interface ReadSession {
   queryIfIndexed(query: StoreQuery, missRows: number, note?: OnDependencies): StoreResult | undefined;
   /** Whether the cache has all entities of the type. This may only decide how something is found. */
   holdsAll(type: EntityType): boolean;
+  /** Which source in memory has given the result of the last query, as operators read it, and in how many steps. Null: the database has. */
+  lastWork(): { readonly source: string; readonly steps: number } | null;
   /** Why the database answers a query. Null: memory does, perhaps after values were loaded for it. It is final after the query's `fetch`. */
   reasonFor(query: StoreQuery): string | null;
   /**

@@ -186,6 +186,11 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await page.locator('.graphiql-execute-button').click();
     expect((await sent).headers()['authorization']).toMatch(/^Bearer as:bob;by=./);
     await page.locator('.graphiql-response').getByText('Saw').waitFor();
+    await page
+      .getByRole('table', { name: 'The plans of the lists' })
+      .getByText('tools', { exact: true })
+      .first()
+      .waitFor();
 
     await page.goto(new URL('/settings', page.url()).href);
     await page.getByText('To change your account, view the page as operator again.').waitFor();

@@ -59,6 +59,23 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
+  it('shows the plans of the lists, also for a live query, until they are turned off', async () => {
+    const query = 'query @live {\n  users(first: 2) { nodes { friends { totalCount } } }\n}';
+    const { page, troubles, close } = await visit(`/playground?q=${packed(query)}`);
+    await run(page);
+    const plans = page.getByRole('table', { name: 'The plans of the lists' });
+    await plans.getByRole('row', { name: /users.nodes.friends line\s2 count\s×\s2 none/ }).waitFor({ timeout: slowMs });
+    // The first click stops the live query.
+    await run(page);
+    await page.getByRole('checkbox', { name: 'Plans' }).uncheck();
+    await run(page);
+    await plans.waitFor({ state: 'detached' });
+    await page.getByRole('region', { name: 'Where the answer came from' }).waitFor({ timeout: slowMs });
+    expect(await plans.count()).toBe(0);
+    expect(troubles).toEqual([]);
+    await close();
+  });
+
   it('follows a live query, and says which fields asked the database', async () => {
     const query = 'query @live { user(handle: "newcomer") { name }\n  randomUsers(count: 2) { name }\n}';
     const { page, troubles, close } = await visit(`/playground?q=${packed(query)}`);

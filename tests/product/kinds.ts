@@ -66,6 +66,7 @@ export const kinds = {
   ],
   undelete: ['an entity that comes back', 'an entity that is left out', 'an account that comes back'],
   way: ['POST', 'GET', 'WebSocket', 'the client', 'start()', 'a retry', 'a lost answer'],
+  plans: ['plans for an operator', 'plans as a person', 'no plans for a person'],
   paths: ['a span of time', 'paths to several types', 'an order by the paths', 'a page backwards'],
   query: ['by id', 'by key', 'list', 'search', 'aggregate', 'feed', 'a filter', 'an order', 'an order by relevance'],
   ranking: ['leaderboard', 'a sorted search', 'missing values as the greatest'],

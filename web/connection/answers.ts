@@ -18,6 +18,9 @@ export interface Answer {
   readonly runs: number;
   /** For operators: the fields that memory could not answer. */
   readonly misses?: readonly FieldMiss[];
+  /** For operators who ask: how each list was read. */
+  readonly plans?: readonly PlanOfList[];
+  readonly plansLeftOut?: number;
   readonly ms: { readonly total: number; readonly fetch: number };
 }
 
@@ -27,6 +30,17 @@ export interface FieldMiss {
   readonly asked: string;
   readonly reason: string;
   readonly count: number;
+}
+
+export interface PlanOfList {
+  readonly field: string;
+  readonly line: number;
+  readonly wanted: string;
+  readonly times: number;
+  readonly rules: readonly { readonly how: string; readonly times: number; readonly entries?: number }[];
+  readonly sources: readonly { readonly from: string; readonly detail: string; readonly times: number }[];
+  readonly steps: number;
+  readonly failures?: number;
 }
 
 /** Reads the extensions of a response; null when they are not those of an Instaface node. */

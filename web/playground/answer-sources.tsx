@@ -2,14 +2,18 @@ import type { ReactNode } from 'react';
 import { useGraphiQL } from '@graphiql/react';
 import { readAnswer, type Answer, type FieldMiss } from '../connection/answers.ts';
 import { formatCount, formatMs } from '../parts/format.ts';
+import { ListPlans } from './list-plans.tsx';
 
-/** Says where the answer in the open tab came from: which of its fields asked the leader or the database, and why. */
+/** Says where the answer in the open tab came from: how its lists were read, and which fields asked the leader or the database. */
 export function AnswerSources(): ReactNode {
   const answer = answerIn(useGraphiQL(({ tabs, activeTabIndex }) => tabs[activeTabIndex]?.response));
+  const isFetching = useGraphiQL((state) => state.isFetching);
+  if (isFetching) return <p className="answer-sources faint">Waiting for the answer…</p>;
   if (answer === null || answer.hidesFigures) return null;
   return (
     <section className="answer-sources" aria-label="Where the answer came from" tabIndex={0}>
       <p>{summaryOf(answer)}</p>
+      {answer.plans ? <ListPlans plans={answer.plans} leftOut={answer.plansLeftOut} /> : null}
       {answer.misses ? <Misses misses={answer.misses} /> : null}
     </section>
   );
@@ -17,7 +21,7 @@ export function AnswerSources(): ReactNode {
 
 function Misses({ misses }: { readonly misses: readonly FieldMiss[] }): ReactNode {
   return (
-    <table>
+    <table aria-label="What memory could not answer">
       <thead>
         <tr>
           <th scope="col">Field</th>
@@ -44,7 +48,7 @@ function Misses({ misses }: { readonly misses: readonly FieldMiss[] }): ReactNod
 
 function summaryOf({ runs, cacheMisses, ms }: Answer): string {
   const total = `${formatMs(ms.total)} ms`;
-  if (runs === 0) return `${total}, from the cache of responses. Change the query to run it anew.`;
+  if (runs === 0) return `${total}, from the cache of responses. Turn on Plans to run it anew.`;
   if (cacheMisses === 0) return `${total}. Nothing was missing in memory.`;
   return `${total}, with ${formatMs(ms.fetch)} ms of waiting for what was not in memory.`;
 }

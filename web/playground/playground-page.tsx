@@ -12,6 +12,7 @@ import { useTheme } from '../parts/theme.ts';
 import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
 import { AnswerSources } from './answer-sources.tsx';
 import { examples } from './examples.ts';
+import { plansOption, PlansSwitch } from './plans-switch.tsx';
 import { namedByItsDocument, isStream, post } from './run-operation.ts';
 import { addressOf, unpackText, type TabContent } from './operation-address.ts';
 import 'graphiql/setup-workers/vite';
@@ -86,7 +87,9 @@ async function open({ q, v }: { readonly q: string | undefined; readonly v: stri
 const fetcher: Fetcher = (params, options) => {
   const variables = (params.variables ?? {}) as Record<string, unknown>;
   const { query, operationName } = namedByItsDocument({ ...params, variables });
-  const operation = { query, variables, ...(operationName ? { operationName } : {}) };
+  // GraphiQL asks for the schema by itself. That answer is long and has no plans, so it should come from the cache.
+  const extensions = operationName === 'IntrospectionQuery' ? undefined : plansOption();
+  const operation = { query, variables, extensions, ...(operationName ? { operationName } : {}) };
   if (!isStream(operation)) return post(operation, options?.headers ?? {});
   return {
     subscribe: (sink: unknown) => ({ unsubscribe: graph.subscribe(operation, sink as Sink<never>) }),
@@ -109,7 +112,7 @@ function useAddress(): NonNullable<GraphiQlProps['onTabChange']> {
   };
 }
 
-/** The keys that run an operation and leave the editor, and a button that copies a link to the content of the editors. */
+/** The keys that run an operation and leave the editor, the switch for plans, and a button that copies a link to the content of the editors. */
 function PlaygroundHead(): ReactNode {
   return (
     <header className="playground-head">
@@ -117,6 +120,7 @@ function PlaygroundHead(): ReactNode {
       <p className="faint playground-hint">
         <kbd>Ctrl</kbd> <kbd>Enter</kbd> runs it · <kbd>Esc</kbd>, then <kbd>Tab</kbd> leaves the editor
       </p>
+      <PlansSwitch />
       <CopyLink />
     </header>
   );

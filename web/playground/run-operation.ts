@@ -6,6 +6,7 @@ interface Operation {
   readonly query: string;
   readonly operationName?: string | null;
   readonly variables?: Readonly<Record<string, unknown>> | null;
+  readonly extensions?: Readonly<Record<string, unknown>> | undefined;
 }
 
 /** Subscriptions and live queries go over the socket of the page. A document that does not parse is sent by `post`, and the node returns the error. */
@@ -18,7 +19,7 @@ export function isStream({ query, operationName }: Operation): boolean {
 
 /** Sends a query or a mutation to the connected node, once and as it is, so that the reader sees what that node answers. */
 export async function post(
-  { query, operationName, variables }: Operation,
+  { query, operationName, variables, extensions }: Operation,
   ownHeaders: Readonly<Record<string, string>>,
 ): Promise<ExecutionResult> {
   const token = await graph.token();
@@ -30,7 +31,12 @@ export async function post(
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...Object.fromEntries(new Headers(ownHeaders)),
     },
-    body: JSON.stringify({ query, variables: variables ?? {}, ...(operationName ? { operationName } : {}) }),
+    body: JSON.stringify({
+      query,
+      variables: variables ?? {},
+      extensions,
+      ...(operationName ? { operationName } : {}),
+    }),
   });
   if (response.status === 401) tokenNeed.set('asked');
   return (await response.json()) as ExecutionResult;

@@ -33,6 +33,8 @@ const dependenciesMax = 2_000;
 export class MemoryQueries {
   /** Where the last result came from. Null: memory had none. */
   lastSource: SourceName | null = null;
+  /** The work for that result, with the attempts that were given up. */
+  lastSteps = 0;
   readonly #graph: IndexedGraph;
   readonly #view: PinnedValues;
   readonly #builds: NodeIndexes['builds'];
@@ -149,7 +151,7 @@ export class MemoryQueries {
 
   #resultOf(
     query: StoreQuery,
-    { result, read }: MemoryAnswer,
+    { result, read, steps }: MemoryAnswer,
     past: LogIndex | null,
     note?: OnDependencies,
   ): StoreResult | undefined {
@@ -158,6 +160,7 @@ export class MemoryQueries {
       return this.#noteOutdated();
     if (note !== undefined) this.#noteRead(query, read, note);
     this.lastSource = read.source;
+    this.lastSteps = steps;
     return result;
   }
 

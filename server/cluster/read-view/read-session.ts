@@ -3,7 +3,7 @@ import { checkHistory, type HistoryGap } from '#server/graph/cluster-identity.ts
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
-import type { SourceName } from '#server/cache/indexes/index-read.ts';
+import { sources, type SourceName } from '#server/cache/indexes/index-read.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
@@ -286,6 +286,11 @@ export class NodeReadSession implements ReadSession {
   /** Where the result of the last query came from. Null: from the database. */
   lastSource(): SourceName | null {
     return this.#inMemory.lastSource;
+  }
+
+  lastWork(): ReturnType<ReadSession['lastWork']> {
+    const { lastSource, lastSteps: steps } = this.#inMemory;
+    return lastSource && { source: sources[lastSource], steps };
   }
 
   reasonFor(query: StoreQuery): string | null {

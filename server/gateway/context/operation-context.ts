@@ -12,6 +12,7 @@ import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { toStoredNames, withoutUndeclared } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Actor } from '../rules/actors.ts';
+import { PlanGraph } from '../rules/plan-graph.ts';
 import { RecordingGraph } from '../rules/recording-graph.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import type { OnVerdicts } from '../rules/verdicts.ts';
@@ -20,6 +21,7 @@ import { OwnRights } from '../rules/own-rights.ts';
 import { admitCaller } from '../rules/admit-caller.ts';
 import type { AsyncFunctions } from './async-functions.ts';
 import type { Caller, CallerCheck } from './caller.ts';
+import type { ListPlans } from './list-plans.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
@@ -81,6 +83,7 @@ interface ContextOptions {
   readonly reader: Reader;
   readonly session: ReadSession | null;
   readonly request: RequestDetails;
+  readonly plans?: ListPlans | null;
   /** The idempotency key of a mutation whose input has none. Null: the node makes one. */
   readonly keyOf?: ((responseKey: string | number) => string) | null;
 }
@@ -97,6 +100,8 @@ export class OperationContext {
   readonly declarations: Declarations;
   /** The graph as the client sees it. Only `readAs` and `followRules` change it. */
   reader: GraphReader;
+  /** Null: the request does not ask for the plans of its lists. */
+  readonly plans: ListPlans | null;
   readonly #options: ContextOptions;
   readonly #settled: Map<string, Settled>;
   /** The fields that were marked with `markPartial`. Null: none. */
@@ -114,6 +119,7 @@ export class OperationContext {
     const { actor, role = 'operate', settled = new Map() } = request;
     this.#options = options;
     this.declarations = declarations;
+    this.plans = options.plans ?? null;
     this.#inForce = rules?.now() ?? declarations;
     // Former rules apply even if the schema has none any more.
     this.#actor = actor ?? (role === 'operate' || declarations.rules !== undefined ? undefined : anybody);
@@ -141,7 +147,8 @@ export class OperationContext {
   #seenBy(actor: Actor | undefined): GraphReader {
     const { reader, request, service } = this.#options;
     if (actor === undefined || !rightsOf(this.#inForce).hidesAny) return reader;
-    return new RecordingGraph({ actor, reader, declarations: this.#inForce, history: service }, request.onVerdicts);
+    const options = { actor, reader, declarations: this.#inForce, history: service };
+    return this.plans === null ? new RecordingGraph(options, request.onVerdicts) : new PlanGraph(options, this.plans);
   }
 
   /** From now on, the operation reads what this person may read: its client has signed in as them. */

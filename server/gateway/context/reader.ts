@@ -313,11 +313,15 @@ export class Reader {
   }
 
   protected storedQuery(query: StoreQuery): MaybePromise<StoreResult> {
-    const find = (session: ReadSession) => session.query(query, this.#onDependencies);
+    const find = (session: ReadSession) => this.resultIn(session, query);
     const session = this.#beginLookup();
     this.#throwIfFailed({ query });
     const found = find(session);
     return found === undefined ? this.#load(session, find, { query }) : found;
+  }
+
+  protected resultIn(session: ReadSession, query: StoreQuery): StoreResult | undefined {
+    return session.query(query, this.#onDependencies);
   }
 
   /** See `ReadSession`. */

@@ -1,8 +1,9 @@
-import { Kind, type DocumentNode, type FieldNode, type SelectionSetNode } from 'graphql';
+import type { DocumentNode, FieldNode } from 'graphql';
 import type { NodeRole, ReadSession } from '#server/cluster/node-service.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { MissPredictor } from '../context/miss-predictor.ts';
 import type { Need } from '../context/reader.ts';
+import { fieldPlacesIn } from '../documents/field-places.ts';
 
 /** Look-ups of one field that memory could not answer, for one reason. It holds names of the schema, but no arguments, aliases or ids. */
 export interface FieldMiss {
@@ -44,35 +45,17 @@ export class FieldMisses {
 
   /** In the order of the first miss of each field. `role`: that of this node. */
   list(document: DocumentNode, session: ReadSession, role: NodeRole): readonly FieldMiss[] {
-    const paths = pathsIn(document);
+    const places = fieldPlacesIn(document);
     const reasonOf = (need: Need): string =>
       'key' in need ? reasonsOfKeys[need.key.kind] : (session.reasonFor(need.query) ?? prepared);
     const all = [...this.#needs].flatMap(([node, needs]) =>
       [...Map.groupBy(needs, reasonOf)].map(([reason, same]): FieldMiss => {
         const source = role === 'LEADER' || same.some((need) => 'query' in need) ? 'database' : 'leader';
-        const field = paths.get(node) ?? node.name.value;
+        const field = places.get(node)?.field ?? node.name.value;
         const line = node.loc?.startToken.line ?? 1;
         return { field, line, asked: reason === prepared ? 'index' : source, reason, count: same.length };
       }),
     );
     return all.slice(0, fieldMissesMax);
   }
-}
-
-function pathsIn({ definitions }: DocumentNode): ReadonlyMap<FieldNode, string> {
-  const paths = new Map<FieldNode, string>();
-  const walk = (prefix: string, set: SelectionSetNode | undefined): void => {
-    for (const selection of set?.selections ?? []) {
-      if (selection.kind === Kind.INLINE_FRAGMENT) walk(prefix, selection.selectionSet);
-      if (selection.kind !== Kind.FIELD) continue;
-      const path = prefix + selection.name.value;
-      paths.set(selection, path);
-      walk(`${path}.`, selection.selectionSet);
-    }
-  };
-  for (const each of definitions) {
-    if (each.kind === Kind.OPERATION_DEFINITION) walk('', each.selectionSet);
-    if (each.kind === Kind.FRAGMENT_DEFINITION) walk(`${each.typeCondition.name.value}.`, each.selectionSet);
-  }
-  return paths;
 }

@@ -8,6 +8,7 @@ import { DocumentCache } from '../documents/document-cache.ts';
 import { TrustedDocuments, type AskedDocument } from '../documents/trusted-documents.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
 import type { KnownClient } from '../http/client.ts';
+import { asksForPlans } from '../http/request-options.ts';
 import { openModules } from '../open-modules.ts';
 import { Actors, isSameActor, type Actor } from '../rules/actors.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
@@ -31,7 +32,7 @@ export interface SentOperation extends AskedDocument {
 }
 
 /** Who has sent an operation, and what else came with it. */
-export type RequestOrigin = Omit<OperationRequest, 'operation' | 'variableValues'>;
+export type RequestOrigin = Omit<OperationRequest, 'operation' | 'variableValues' | 'wantsPlans'>;
 
 type Takes = 'one' | 'parts' | 'stream';
 
@@ -112,16 +113,18 @@ export class OperationEngine {
 
   /**
    * Whether a client may keep its subscriptions after its role has changed. Every role may subscribe, but not with every document, and
-   * rules bind all clients except operators.
+   * rules bind all clients except operators. Only these get plans.
    */
   mayKeep(
     subscriptions: ReadonlySet<OperationRequest>,
-    client: Pick<KnownClient, 'role' | 'subject' | 'session'>,
+    client: Pick<KnownClient, 'role' | 'subject' | 'session' | 'isOfOperator'>,
   ): boolean {
     const actor = this.actorOf(client);
     return [...subscriptions].every(
       (request) =>
-        isSameActor(request.actor, actor) && this.#trusted.mayRun(request.operation.document.text, client.role),
+        isSameActor(request.actor, actor) &&
+        (request.wantsPlans !== true || maySeePlans(client)) &&
+        this.#trusted.mayRun(request.operation.document.text, client.role),
     );
   }
 
@@ -133,7 +136,10 @@ export class OperationEngine {
       if (text === undefined) throw badRequest('the request has no document: send `query` or `documentId`');
       const document = this.#documents.compile(text);
       if (!(document instanceof CompiledDocument)) return this.refused(document);
-      return { ...from, operation: document.operation(operationName), variableValues: variables };
+      const request = { ...from, operation: document.operation(operationName), variableValues: variables };
+      if (!asksForPlans(sent.extensions)) return request;
+      // Nothing may be cached under the bytes of this request. An operator who views as the same person would get it, without plans.
+      return maySeePlans(from) ? { ...request, wantsPlans: true } : { ...request, cacheKey: undefined };
     } catch (error) {
       return this.refused(error);
     }
@@ -265,6 +271,11 @@ export class OperationEngine {
     clearInterval(this.#resizing);
     await Promise.all([...this.#streams].map((stream) => stream.return()));
   }
+}
+
+/** A plan tells of hidden data, so it is only for the operator who has really sent the request. */
+function maySeePlans({ role, isOfOperator }: Pick<RequestOrigin, 'role' | 'isOfOperator'>): boolean {
+  return role === 'operate' || isOfOperator === true;
 }
 
 /** The same events, each of which waits for `beforeResult`. */

@@ -6,14 +6,17 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { AsyncFunctions } from '../context/async-functions.ts';
+import { ListPlans } from '../context/list-plans.ts';
 import type { ModuleService } from '../context/module-services.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { andThen, isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
+import { PlanReader } from '../context/plan-reader.ts';
 import { policyOf, runsMax } from '../context/run-policy.ts';
 import { Reader, type Need } from '../context/reader.ts';
 import { RulesInForce } from '../context/rules-in-force.ts';
 import { inSlice } from '../context/time-slices.ts';
+import { fieldPlacesIn } from '../documents/field-places.ts';
 import type { StreamEvent } from '../resolvers/resolver.ts';
 import { AnswerParts, JsonText } from './answer-parts.ts';
 import { asRequestError, clientError, fittingErrors } from './client-errors.ts';
@@ -228,7 +231,8 @@ export class OperationExecutor {
     const cached = requested === null ? null : this.#fromCache(requested, begun, session);
     if (cached !== null) return cached;
     const cacheKey = requested !== null && responseCache.wants(requested, operation) ? requested : null;
-    const reader = new Reader(session);
+    const plans = request.wantsPlans === true ? new ListPlans(fieldPlacesIn(operation.document.node)) : null;
+    const reader = plans === null ? new Reader(session) : new PlanReader(session, plans);
     if (cacheKey !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
     const keyOf = idempotencyKey === null ? null : keysFromHeader(idempotencyKey, operation);
@@ -242,11 +246,12 @@ export class OperationExecutor {
       session,
       request,
       keyOf,
+      plans,
     });
     const start = (): MaybePromise<ExecutionResult> => {
       const isWhole = request.asText === true && operation.type === OperationTypeNode.QUERY;
       const parts =
-        isWhole && session !== null && !responseCache.isOff
+        isWhole && session !== null && plans === null && !responseCache.isOff
           ? new AnswerParts({ responseCache, reader, session, context })
           : null;
       const program = operation.program.start({ rootValue, context, variableValues, parts });
@@ -325,6 +330,7 @@ export class OperationExecutor {
     const { program, reader, session, shared } = execution;
     reader.beginRun({ isFindingMore: () => program.isFindingMore, onMiss: (need) => noteMiss(execution, need) });
     execution.context.followRules();
+    execution.context.plans?.beginRun(() => program.askingField);
     const failed = (error: unknown): MaybePromise<ExecutionResult> => {
       if (error === oversized) return this.#giveUp(execution, oversized);
       throw error;
@@ -374,6 +380,7 @@ export class OperationExecutor {
   #giveUp(execution: Execution, error: GraphError): MaybePromise<ExecutionResult> {
     const { program, reader } = execution;
     reader.fail(error);
+    execution.context.plans?.stop();
     if (!isTooLarge(execution)) return andThen(program.run(), (made) => this.#finish(execution, made));
     return this.#finish(execution, { data: null, errors: [], errorsLeftOut: 0 });
   }
@@ -423,6 +430,8 @@ export class OperationExecutor {
     const facts = { service, session, latestCommit, eventCommit, runs, partial, errorsLeftOut, totalMs, isRestricted };
     if (this.#slow.isSlow(totalMs))
       this.#slow.write(request, forOperators(reportOf({ ...facts, isRestricted: false }), execution));
+    if (context.plans !== null)
+      return { ...forOperators(reportOf({ ...facts, isRestricted: false }), execution), ...context.plans.report() };
     return request.role === 'operate' && !isRestricted ? forOperators(reportOf(facts), execution) : reportOf(facts);
   }
 

@@ -29,6 +29,10 @@ export interface OperationRequest extends RequestDetails {
   /** The key under which the client's subscriptions are counted. */
   readonly client: string;
   readonly role: ClientRole;
+  /** An operator has sent it with the rights of a person. */
+  readonly isOfOperator?: true | undefined;
+  /** An operator asks for the plans of its lists. It is then executed, and nothing of it is cached. Only `prepare` sets this. */
+  readonly wantsPlans?: true;
   /** The open subscriptions of its connection. The engine adds and removes them. */
   readonly subscriptions?: Set<OperationRequest> | undefined;
   /** The live queries of its connection. Each adds and removes itself. */

@@ -55,12 +55,14 @@ export function cacheKeyFor(
     readonly cacheKey?: ResponseCacheKey | null | undefined;
     readonly cacheKeyAt?: CacheKeyAt | undefined;
     readonly settled?: unknown;
+    readonly wantsPlans?: true;
   },
   session: ReadSession | null = null,
 ): ResponseCacheKey | null {
   const { document, definition, type } = request.operation;
   // The parts of an answer (`@defer`) share what was settled, such as random numbers.
   if (type !== OperationTypeNode.QUERY || request.settled !== undefined) return null;
+  if (request.wantsPlans === true) return null;
   if (request.cacheKeyAt !== undefined) return request.cacheKeyAt(session);
   // The bytes of a request do not say whether its client takes an answer in parts.
   if (request.cacheKey !== undefined && !document.mayDefer) return request.cacheKey;

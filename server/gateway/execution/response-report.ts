@@ -1,5 +1,6 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeRole, NodeService, ReadSession } from '#server/cluster/node-service.ts';
+import type { PlanOfList } from '../context/list-plans.ts';
 import type { FieldMiss } from './field-misses.ts';
 
 /** The content of `extensions.instaface` in a response. */
@@ -24,6 +25,10 @@ export interface ResponseReport {
   readonly runs: number;
   /** For operators: the fields that asked the leader or the database. Left out if there are none. */
   readonly misses?: readonly FieldMiss[];
+  /** For operators who ask for them, also as a person: how each list was read. Such an answer hides no figures, and has `misses`. */
+  readonly plans?: readonly PlanOfList[];
+  /** How many plans the answer does not list, since there are too many. Left out if it lists all. */
+  readonly plansLeftOut?: number;
   /** For operators: why other clients cannot get the answer of this query from the cache. Left out if they can. */
   readonly notShared?: string;
   /** Fields whose lists may be incomplete, since finding all items would take too long. Left out if there are none. */

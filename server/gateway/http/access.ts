@@ -204,6 +204,7 @@ function actorNamed(subject: string, address: string | undefined): Client {
     ...everyone(address),
     owner: `person ${hash('sha256', subject, 'base64url')}`,
     subject,
+    isOfOperator: true,
     role: 'write',
     problem: null,
   };

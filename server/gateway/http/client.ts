@@ -16,6 +16,8 @@ export interface Identity {
   readonly subject: string | null;
   /** Only for people who have signed in. */
   readonly session?: Session;
+  /** An operator acts as this person. */
+  readonly isOfOperator?: true;
   /** The session of the operator who acts as this person. The token ends with it. */
   readonly operatorSession?: Session;
   /** When its token expires, in milliseconds of the wall clock; null: never. */

@@ -222,6 +222,7 @@ function originOf(
     traceparent: traceparentOf(headers),
     signal: closingOf(socket),
     role: client.role,
+    isOfOperator: client.isOfOperator,
     token,
     access,
     actor,

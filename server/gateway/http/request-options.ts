@@ -26,6 +26,18 @@ export function optionsIn(extensions: unknown): Pick<OperationRequest, 'isLive' 
   };
 }
 
+/** Reads `extensions.instaface.plans`, which every route takes. Throws GraphQLError. */
+export function asksForPlans(extensions: unknown): boolean {
+  if (extensions === undefined) return false;
+  const plans = memberOf(memberOf(extensions, 'instaface'), 'plans') ?? false;
+  if (typeof plans === 'boolean') return plans;
+  throw badOption('extensions.instaface.plans', 'true or false', plans);
+}
+
+function memberOf(value: unknown, name: string): unknown {
+  return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
+}
+
 function indexOf(name: string, value: unknown): LogIndex | null {
   if (value === null || value === undefined) return null;
   try {

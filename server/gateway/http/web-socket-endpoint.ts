@@ -229,6 +229,7 @@ export class WebSocketEndpoint {
         session,
         owner,
         role,
+        isOfOperator: client.isOfOperator,
         token: extra.token,
         access,
         actor: engine.actorOf(client),

@@ -14,6 +14,7 @@ import {
 import { directions, type SortDirection } from '#server/graph/query/directions.ts';
 import { absentValue, endIn, numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
 import { associated, propertyNamed, type Filterable, type OrderBy, type Where } from '#server/graph/query/where.ts';
+import { planned } from '../context/list-plans.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
@@ -204,6 +205,10 @@ class Aggregation implements Summary {
   }
 
   count(): MaybePromise<number> {
+    return planned(this.#context.plans, { wanted: 'count', list: 'parent' }, () => this.#count());
+  }
+
+  #count(): MaybePromise<number> {
     const { type, within } = this.#list;
     const where = this.#where;
     if (within?.isIntact === true && where.length === 0)
@@ -255,7 +260,9 @@ class Aggregation implements Summary {
       ...(order && { order: { ...order, sumOf: order.sumOf && this.#keyOf(order.sumOf) } }),
       length,
     } as const;
-    return andThen(this.#ask(query), (result) => (result.kind === 'groups' ? result.groups : []));
+    const read = { wanted: by.length > 0 ? 'groups' : 'totals', list: 'parent' } as const;
+    const found = planned(this.#context.plans, read, () => this.#ask(query));
+    return andThen(found, (result) => (result.kind === 'groups' ? result.groups : []));
   }
 
   #groupedBy(name: string): GroupsQuery['by'][number] {

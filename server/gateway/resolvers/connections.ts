@@ -4,6 +4,7 @@ import type { Entity, ListPosition, Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions, decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
+import { planned, type ListPlans } from '../context/list-plans.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors, type GraphReader } from '../context/reader.ts';
@@ -30,21 +31,38 @@ interface ConnectionOptions<Item> {
   readonly cursor?: ((edge: Item) => string) | undefined;
 }
 
+const reads = {
+  page: { wanted: 'page', list: 'parent' },
+  search: { wanted: 'search', list: 'parent' },
+  count: { wanted: 'count', list: 'parent' },
+} as const;
+
 /** A list, of which one page is requested. The page and the total count are read only if they are selected. */
 export class Connection<Item extends ListPosition = Edge> {
   readonly #options: ConnectionOptions<Item>;
   #page: MaybePromise<Page<Item>> | undefined;
+  #isSearch = false;
 
   constructor(options: ConnectionOptions<Item>) {
     this.#options = options;
   }
 
-  page(): MaybePromise<Page<Item>> {
-    return (this.#page ??= this.#options.page());
+  /** Makes its plan call it a search. */
+  asSearch(): this {
+    this.#isSearch = true;
+    return this;
   }
 
-  count(): MaybePromise<number | null> {
-    return this.#options.count?.() ?? null;
+  page(plans: ListPlans | null = null): MaybePromise<Page<Item>> {
+    const options = this.#options;
+    if (plans === null) return (this.#page ??= options.page());
+    return (this.#page ??= plans.read(this.#isSearch ? reads.search : reads.page, options.page.bind(options)));
+  }
+
+  count(plans: ListPlans | null = null): MaybePromise<number | null> {
+    const options = this.#options;
+    if (options.count === undefined) return null;
+    return plans === null ? options.count() : plans.read(reads.count, options.count.bind(options));
   }
 
   countBefore(cursor: string | null, max: number): MaybePromise<number | null> {
@@ -65,15 +83,15 @@ export function twoWayConnection<Item extends ListPosition, Position>(
 }
 
 export const connectionResolvers: FieldResolvers = {
-  totalCount: (connection: Connection) => connection.count(),
-  countBefore: (connection: Connection, args: { readonly cursor?: string | null; readonly max: number }) =>
-    connection.countBefore(args.cursor ?? null, args.max),
-  isCut: (connection: Connection) => andThen(connection.page(), ({ isCut = false }) => isCut),
-  edges: (connection: Connection) => andThen(connection.page(), ({ edges }) => edges),
-  nodes: (connection: Connection, _args, { reader }) =>
-    andThen(connection.page(), ({ edges }) => mapKeepingErrors(edges, ({ to }) => reader.entity(to))),
-  pageInfo: (connection: Connection) =>
-    andThen(connection.page(), ({ edges, ...page }) => ({
+  totalCount: (connection: Connection, _args, { plans }) => connection.count(plans),
+  countBefore: (connection: Connection, args: { readonly cursor?: string | null; readonly max: number }, { plans }) =>
+    planned(plans, reads.count, () => connection.countBefore(args.cursor ?? null, args.max)),
+  isCut: (connection: Connection, _args, { plans }) => andThen(connection.page(plans), ({ isCut = false }) => isCut),
+  edges: (connection: Connection, _args, { plans }) => andThen(connection.page(plans), ({ edges }) => edges),
+  nodes: (connection: Connection, _args, { plans, reader }) =>
+    andThen(connection.page(plans), ({ edges }) => mapKeepingErrors(edges, ({ to }) => reader.entity(to))),
+  pageInfo: (connection: Connection, _args, { plans }) =>
+    andThen(connection.page(plans), ({ edges, ...page }) => ({
       ...page,
       startCursor: connection.cursor(page.firstChecked ?? edges[0]),
       endCursor: connection.cursor(page.lastChecked ?? edges.at(-1)),

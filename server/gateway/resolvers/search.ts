@@ -63,7 +63,7 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       if (isQueryCut(args.text, words)) context.markPartial(field);
       if (isSorted(args)) {
         const sorted = { ...args, orderBy: args.sortBy ?? null, words: { kind: 'words', ...words, isRanked } } as const;
-        return listOfType(context, name, sorted, info);
+        return listOfType(context, name, sorted, info).asSearch();
       }
       const asked = filterableOf(context, info, { type, association: null });
       const sought = { ...words, where: statedConditions(context, asked, args.where ?? {}), asked };
@@ -78,7 +78,7 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
           }),
         count: () => countOf(context, sought),
         cursor: ({ cursor }) => cursor?.() ?? '',
-      });
+      }).asSearch();
     },
   };
 }

@@ -6,6 +6,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { Place } from '#server/graph/rules/restricted-list.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { ListPlans } from '../context/list-plans.ts';
 import { allOf, andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
@@ -25,6 +26,8 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly declarations: Declarations;
   readonly actor: Actor;
   readonly history: SchemaHistory;
+  /** Undefined: the request does not ask for the plans of its lists. */
+  readonly plans?: ListPlans;
 }
 
 export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;

@@ -355,7 +355,10 @@ export class VisibleLists {
     const firstIds = (length: number) => andThen(this.#reader.query({ ...query, length }), idsIn);
     const { items, isAll } = yield* firstVisible(query.length, {
       read: (length) => andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length })),
-      visible: (ids) => this.#kept(ids, (id) => this.#graph.isVisible(id, type)),
+      visible: (ids) => {
+        if (!this.#rights.isOpen(type)) this.#options.plans?.current?.noteChecked(ids);
+        return this.#kept(ids, (id) => this.#graph.isVisible(id, type));
+      },
       allVisible: () => andThen(perform(this.#allIds(type, null)), (ids) => ids && inOrder(ids)),
       lengthMax: limits.checked,
     });
@@ -384,6 +387,7 @@ export class VisibleLists {
   ): MaybePromise<readonly Item[]> {
     const graph = this.#graph;
     this.#reader.charge(Math.floor(items.length / edgesPerLookup));
+    this.#options.plans?.current?.noteChecked(items.map(idOf));
     const rule = this.ruleOfEntries(list, ofEntries);
     const sees = (id: EntityId) => (rule === null ? graph.isVisible(id, list.type) : graph.allows(rule, id));
     const kept = this.#kept(items, (item) => {

@@ -66,6 +66,7 @@ export class VisibleQueries {
   }
 
   *withRules(query: QueryWithConditions, left: Restriction): Waiting<StoreResult> {
+    this.#options.plans?.current?.ways.add('conditions');
     const forClient = yield* this.#forClient(query, left);
     if (query.kind === 'count-indexed') return yield* this.#count(query, forClient);
     const { conditions, where, rule, others } = forClient;
@@ -83,7 +84,9 @@ export class VisibleQueries {
       namedIds(where) === null
         ? this.#reader.queryIfIndexed({ ...query, where, ruleConditions: where.length }, length)
         : yield* this.#ask(query, [], where);
-    return result?.kind === 'number' ? result.value : undefined;
+    if (result?.kind !== 'number') return undefined;
+    this.#options.plans?.current?.ways.add('conditions');
+    return result.value;
   }
 
   *#forClient({ type }: QueryWithConditions, left: Restriction): Waiting<ForClient> {

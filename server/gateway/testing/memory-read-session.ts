@@ -94,6 +94,10 @@ export class MemoryReadSession implements ReadSession {
     return undefined;
   }
 
+  lastWork(): null {
+    return null;
+  }
+
   reasonFor(): string {
     return 'this node has no indexes';
   }

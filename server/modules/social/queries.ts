@@ -6,6 +6,7 @@ import type {
   SubscriptionStatusPostedArgs,
 } from '#schema/generated/server.ts';
 import { isQueryCut } from '#server/graph/query/search-words.ts';
+import { planned } from '#server/gateway/context/list-plans.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';
@@ -21,7 +22,8 @@ export const socialQueries: ResolverMap = {
   Query: {
     mostConnected: (_, { first }: QueryMostConnectedArgs, context) =>
       found(context, { kind: 'most-connected', type: 'friend', length: pageLength(first) }),
-    search: (_, args: QuerySearchArgs, context) => searchUsers(context, args),
+    search: (_, args: QuerySearchArgs, context) =>
+      planned(context.plans, { wanted: 'search', list: 'field' }, () => searchUsers(context, args)),
     randomUsers: (_, { count }: QueryRandomUsersArgs, context, info) => random(context, info, 'User', count),
     randomStatuses: (_, { count }: QueryRandomStatusesArgs, context, info) => random(context, info, 'Status', count),
   },
@@ -33,7 +35,8 @@ export const socialQueries: ResolverMap = {
 
 /** The entities that the database has found and that still exist. */
 function found(context: OperationContext, query: StoreQuery): MaybePromise<readonly Entity[]> {
-  const entities = andThen(context.reader.query(query), (result) => {
+  const ids = planned(context.plans, { wanted: 'page', list: 'field' }, () => context.reader.query(query));
+  const entities = andThen(ids, (result) => {
     if (isPartial(result)) context.markPartial(query.kind);
     return entitiesOf(context, idsIn(result));
   });

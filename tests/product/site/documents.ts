@@ -18,6 +18,7 @@ import { plural, uncapitalized } from './names.ts';
 export interface Request {
   readonly query: string;
   readonly variables?: Readonly<Record<string, unknown>>;
+  readonly extensions?: { readonly instaface: { readonly plans: boolean } };
 }
 
 /** More than any list has. */

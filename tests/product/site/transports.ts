@@ -25,8 +25,10 @@ export const transports = {
     return transports.POST({ ...sending, url: urls[(urls.indexOf(url) + 1) % urls.length] ?? url });
   },
   GET(sending: Sending) {
-    const { query, variables = {} } = sending.request;
-    return overHttp(sending, `?${new URLSearchParams({ query, variables: JSON.stringify(variables) }).toString()}`, {});
+    const { query, variables = {}, extensions } = sending.request;
+    const search = new URLSearchParams({ query, variables: JSON.stringify(variables) });
+    if (extensions !== undefined) search.set('extensions', JSON.stringify(extensions));
+    return overHttp(sending, `?${search.toString()}`, {});
   },
   async WebSocket({ atLeast, request, token, url }: Sending): Promise<GraphResult> {
     const connectionParams = token === null ? {} : { token };
@@ -37,7 +39,8 @@ export const transports = {
       retryAttempts: 0,
     });
     try {
-      const { value } = await client.iterate({ ...request, extensions: { instaface: { atLeast } } }).next();
+      const instaface = { ...request.extensions?.instaface, atLeast };
+      const { value } = await client.iterate({ ...request, extensions: { instaface } }).next();
       return value;
     } catch (error) {
       if (Array.isArray(error)) return { errors: error };

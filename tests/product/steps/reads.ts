@@ -2,6 +2,7 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import type { GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { checkPlans } from '../checks/plans.ts';
 import type { Wanted } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
@@ -30,6 +31,7 @@ export const readSteps = {
       };
       await run.read(client, query, asking);
       await run.read(client, query, asking);
+      if (asking.way !== 'start()' && draws.aside.chance(0.4)) await checkPlans(run, client(), query, asking);
       run.favourites = [...run.favourites.slice(-5), { client, query }];
       run.noteRead(client(), query);
       run.saw(query.kind);
