@@ -49,9 +49,12 @@ export function entriesSource(
     within?.isIntact === true || isOneOf(holders.type, read.entity(id)?.type ?? '');
   const met = entries.filter(({ id, edge }) => hasType(id) && read.meets(id, where, edge) !== false);
   const ids = met.map(({ id }) => id);
-  const edgeTo = (to: EntityId) => met.find(({ id }) => id === to)?.edge ?? null;
+  const sorted = (): readonly Row[] => {
+    const edges = new Map(met.map(({ id, edge }) => [id, edge]));
+    return context.ranges().sorted(ids, (id) => edges.get(id) ?? null);
+  };
   return {
-    rows: () => (ids.length === 0 ? [] : context.ranges().sorted(ids, edgeTo)).values(),
+    rows: () => (ids.length === 0 ? [] : sorted()).values(),
     ids: () => ids,
     count: () => ids.length,
     cellsOf: cellsOfEntities(context),
