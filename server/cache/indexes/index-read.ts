@@ -143,7 +143,7 @@ export class IndexRead implements ScannedGraph {
     return this.index({ ...definition, shape });
   }
 
-  /** The length of a list, if the cache has it. It is no dependency, so it may only choose the way. */
+  /** The length of a list, if the cache has it. The answer does not depend on it, so it may only choose the way. */
   cachedCount({ from, association }: IndexedList): number | undefined {
     return this.graph.view.count(from, association);
   }

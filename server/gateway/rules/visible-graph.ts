@@ -139,7 +139,7 @@ export class VisibleGraph implements GraphReader {
     if (!this.#rights.isOpen(type)) for (const id of ids) this.#entities.allow(id, type);
   }
 
-  /** The next three depend on who the client is, and not only on the answers of `allows` and `isVisible`. See `VisibleLists`. */
+  /** The results of this and the next two methods depend on who the client is. So a cached part records each as one decision. */
   withRules(query: QueryWithConditions): MaybePromise<StoreResult> {
     return perform(this.#lists.withRules(query));
   }

@@ -1,6 +1,6 @@
 /**
- * Adds the rules to a list. What the owner of the list decides, or an entity that its conditions name, is decided once. Often nothing is left then:
- * the list is _plain_, and has the same answer for everybody who gets that far.
+ * Adds the rules to a list. A part of a rule is decided once if it is about the owner of the list, or about an entity that a condition names. Often no
+ * rule is left then. The list is _plain_, and has the same answer for everybody who gets that far.
  *
  * It reads nothing. It yields its questions about the caller, so queries and functions share it, and differ only in how they wait for an answer.
  */
@@ -96,7 +96,7 @@ export class ListRestrictions {
 
   /** Null: the caller may read no entry. */
   *of({ type, within, where: stated, guards, grouped }: AskedList): Asking<Restriction | null> {
-    // «Liked by me» names nobody for a visitor.
+    // For a visitor, `isMe` becomes an empty list of ids.
     if (stated.some((each) => each.kind === 'ids' && each.ids.length === 0)) return null;
     const ofEdges = within === null ? noRule : yield* this.ofEdgesAt(within);
     if (ofEdges.grants?.length === 0) return null;
