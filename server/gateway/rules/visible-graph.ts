@@ -32,6 +32,7 @@ export class VisibleGraph implements GraphReader {
   /** Many entities of an answer lead to the same list, and many lists to the same owner. */
   readonly #outcomes = new Map<Rule, RunMemo<Place, boolean>>();
   readonly #counts = new Map<AssociationType, RunMemo<EntityId, number>>();
+  readonly #ofLists = new Map<AssociationType, RunMemo<EntityId, Restriction | null>>();
 
   constructor(options: AuthorizerOptions, authorizer: Authorizer = new ReadAuthorizer(options)) {
     const { reader, declarations, history } = options;
@@ -66,7 +67,8 @@ export class VisibleGraph implements GraphReader {
   /** Whether the client may read an association and both of its ends. It must exist. */
   sees({ from, type, to }: EdgeName): MaybePromise<boolean> {
     if (this.#isOpenList(from, type)) return true;
-    return andThen(this.restrictionOfEdges(from, type), (left) => {
+    const ofList = this.#memoIn(this.#ofLists, type).get(from, () => this.restrictionOfEdges(from, type));
+    return andThen(ofList, (left) => {
       if (left === null) return false;
       const { toType } = this.#rights.listOf(type);
       const rule = this.#lists.ruleOfEntries({ type: toType, within: { from, association: type } }, left.ofEntries);
