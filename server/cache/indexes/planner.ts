@@ -168,7 +168,7 @@ class Planner implements SourceContext {
     const compared = hasTable || list.length < Infinity ? undefined : where.filter(isComparison).find(this.#isIndexed);
     this.#list = compared === undefined ? list : { ...list, order: ascending(compared) };
     const [first] = ordersOf(this.#list);
-    // A comparison takes a missing value for the smallest, so it is no range of an order that moves these.
+    // Comparisons treat a missing value as the smallest. If the order treats it as the greatest, their matches are not one range.
     const bounds = where.filter(isComparison).filter((each) => isAbout(each, first) && !first?.isMissingGreatest);
     const others = where.filter((each) => !bounds.some((one) => one === each));
     const keyed = hasTable ? [] : this.#keysAmong(others.filter(isEquality).filter(this.#isIndexed));

@@ -19,7 +19,7 @@ export const thresholds = {
   edges: bound(2_000, { small: 6 }),
   /** Reading and sorting an entity costs as much as passing over so many rows of an index. */
   rowsPerSorted: 20,
-  /** In a type with more entities, an equality that excludes nearly all of them gets an index of its own. */
+  /** An equality gets its own index if its type has more than `largeType` entities, and at most `keyedShare` of them meet it. */
   largeType: bound(1_000, { small: 12 }),
   keyedShare: 1 / 16,
   /** It gets none if the type has so many indexes already. So they do not multiply with the filters. */
