@@ -1,6 +1,6 @@
 import { expect, onTestFinished } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
-import { thresholds } from '#server/cache/indexes/thresholds.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import { LastTouched } from '#server/cache/last-touched.ts';
 import { systemClock, type Clock } from '#server/cluster/clock.ts';
 import { AppliedProgress } from '#server/cluster/read-view/applied-progress.ts';

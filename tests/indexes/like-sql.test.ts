@@ -3,7 +3,7 @@
 import '#tests/product/small-bounds.ts';
 import { expect, test } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
-import { thresholds } from '#server/cache/indexes/thresholds.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import { IndexedNode } from './indexed-node.ts';
 import { RandomTools } from './random-tools.ts';
 

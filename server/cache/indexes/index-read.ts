@@ -7,10 +7,10 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/gr
 import type { Conditions, IndexedList, UniquePair } from '#server/graph/query/indexed-query.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
+import { thresholds, type Thresholds } from '#server/graph/query/thresholds.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { positionOfColumn, tableShape, type ColumnName, type Holders, type IndexShape } from './index-shapes.ts';
 import { defineIndex, stepsFor, type IndexDefinition, type IndexScope, type OrderedIndex } from './ordered-index.ts';
-import { thresholds, type Thresholds } from './thresholds.ts';
 
 /** The most work for one plan of a query. It cannot pause. */
 const stepsMax = bound(4_000, { small: 40 });

@@ -1,6 +1,6 @@
 /**
- * Chooses where the entities of a list come from, by the counts that the cache has. `thresholds.ts` has the sizes. Counts only choose the
- * way, so no answer depends on them.
+ * Chooses where the entities of a list come from, by the counts that the cache has. `server/graph/query/thresholds.ts` has the sizes.
+ * Counts only choose the way, so no answer depends on them.
  */
 import type { EntityId } from '#server/graph/identifiers.ts';
 import {

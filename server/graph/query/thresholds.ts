@@ -1,4 +1,4 @@
-import { bound } from '#server/graph/bound.ts';
+import { bound } from '../bound.ts';
 
 /** The sizes at which the planner chooses another source. Tests replace them, to force each source. */
 export const thresholds = {
