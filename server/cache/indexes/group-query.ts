@@ -5,7 +5,6 @@ import { groupedWhen, largestFirst, type Group, type GroupsQuery } from '#server
 import { compareValues } from '#server/graph/query/operators.ts';
 import { absentValue, endValue, numberOf, numberValue } from '#server/graph/query/property-indexes.ts';
 import { aggregatedKeys } from '#server/graph/query/touched-by.ts';
-import { columnsFor } from './column-read.ts';
 import { noEnd, type Cell } from './column-table.ts';
 import type { IndexRead } from './index-read.ts';
 import type { ColumnName } from './index-shapes.ts';
@@ -57,13 +56,10 @@ function knownNumbers(): (value: string) => number | null {
 }
 
 /** Only a whole cache can keep an association in a table. Without the columns, each entity is read. */
-function columnsOf({ graph }: IndexRead, query: GroupsQuery): Pick<WantedList, 'columns'> {
-  const { type, within, by } = query;
-  const associations = by.filter((key) => typeof key !== 'string');
-  if (associations.length > 0 && !graph.isWhole(type)) return {};
-  const holders = { declarations: graph.declarations, type, association: within?.association ?? '' };
-  const tested = groupedWhen(query).flatMap((condition) => columnsFor(holders, condition) ?? []);
-  return { columns: [...[...aggregatedKeys(query), ...associations].map(columnOfKey), ...tested] };
+function columnsOf({ graph }: IndexRead, query: GroupsQuery): Pick<WantedList, 'columns' | 'asked'> {
+  const associations = query.by.filter((key) => typeof key !== 'string');
+  if (associations.length > 0 && !graph.isWhole(query.type)) return {};
+  return { columns: [...aggregatedKeys(query), ...associations].map(columnOfKey), asked: groupedWhen(query) };
 }
 
 function columnOfKey(key: GroupKey): ColumnName {

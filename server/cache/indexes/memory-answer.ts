@@ -11,12 +11,11 @@ import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
 import { edgesHeldAfterCut, edgesHeldMax } from '../edge-lists.ts';
-import { countOfList } from './count-query.ts';
 import { countUnderRules } from './count-under-rules.ts';
 import { groupsOfList } from './group-query.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
 import { foundInLongTexts } from './long-text-query.ts';
-import { firstMatches } from './matching.ts';
+import { countOfMatches, firstMatches } from './matching.ts';
 import { attemptsAt, planOf, type Attempt } from './planner.ts';
 import { rankedPositions } from './rank-query.ts';
 import { foundPositions } from './word-query.ts';
@@ -105,6 +104,24 @@ function resultOfList(read: IndexRead, query: AnyIndexedQuery, attempt: Attempt)
   if (query.kind === 'groups') return { kind: 'groups', groups: groupsOfList(read, query, attempt) };
   if (query.kind === 'count-indexed') return { kind: 'number', value: countOfList(read, query, attempt) };
   return { kind: 'ids', ids: firstMatches(read, planOf(read, query, attempt), query.length) };
+}
+
+/** It must agree with `countBranch` in `server/store/index-branches.ts`. */
+function countOfList(read: IndexRead, query: IndexedCountQuery, attempt: Attempt): number {
+  const { type, within, where } = query;
+  if (where.length === 0 && within?.isIntact === true) return read.storedCount(within) ?? 0;
+  // The few entities that are left out by their ids are subtracted, so that the others need not be checked.
+  const excluding = where.find((each) => each.kind === 'not' && each.where.some(({ kind }) => kind === 'ids'));
+  if (excluding?.kind === 'not') {
+    const others = where.filter((each) => each !== excluding);
+    const all = countOfList(read, { ...query, where: others }, others.length === 0 ? 'own' : attempt);
+    const { source } = read;
+    const excluded = countOfList(read, { ...query, where: [...others, ...excluding.where] }, 'few');
+    read.source = source;
+    return all - excluded;
+  }
+  const list = { type, within, where, order: null, after: null, length: Infinity };
+  return countOfMatches(read, planOf(read, list, attempt));
 }
 
 /** A page far from the head of its list. So long a prefix is used if it is cached, but it is not loaded. */

@@ -43,6 +43,8 @@ export function attemptsAt({ kind, within, where }: AnyIndexedQuery): readonly A
 export interface WantedList extends Omit<IndexedQuery, 'kind'> {
   /** The columns that are read of each entity. */
   readonly columns?: readonly ColumnName[];
+  /** Conditions that are decided for each entity, and exclude none. */
+  readonly asked?: Conditions;
 }
 
 const noPlan: Plan = { sources: [], mayOverlap: false, where: [], within: null };
@@ -175,7 +177,8 @@ class Planner implements SourceContext {
     const tested = hasTable ? others.filter((each) => this.#isTested(each)) : [];
     const decided: Conditions = [...keyed, ...bounds, ...tested];
     this.#split = { keyed, bounds, tested };
-    this.#columns = [...tested.flatMap((each) => columnsFor(this.holders, each) ?? []), ...(list.columns ?? [])];
+    const ofConditions = [...tested, ...(list.asked ?? [])].flatMap((each) => columnsFor(this.holders, each) ?? []);
+    this.#columns = [...ofConditions, ...(list.columns ?? [])];
     this.rest = decided.length === 0 ? where : where.filter((each) => !decided.includes(each));
   }
 
