@@ -1,6 +1,7 @@
 // Goal: a plan tells what was wanted of a list, how its rules were applied, and where its entries came from. Method: a whole node in this
 // process, asked by an operator who views as a person.
 import { expect, test } from 'vitest';
+import { sources } from '#server/cache/indexes/index-read.ts';
 import type { PlanOfList } from '#server/gateway/context/list-plans.ts';
 import { appWith, change } from './testing/app-with-functions.ts';
 
@@ -24,19 +25,19 @@ const schema = `
     project: Project! @association(type: "in", inverse: "has")
   }
   type Note @entity @access(read: ["author"]) {
-    text: String!
+    text: String! @index
     author: Person! @association(type: "author", inverse: "wrote")
     project: Project! @association(type: "about", inverse: "noted")
   }`;
 
-async function startTracker() {
+async function startTracker(authorsOfNotes = ['#0', '#0', '#1']) {
   const { graph } = await appWith(schema, {}, { memory: true, port: 0 });
   const operations = [
     { createPerson: { login: 'ada' } },
     { createPerson: { login: 'bob' } },
     { createProject: { slug: 'web', members: ['#0', '#1'] } },
     ...Array.from({ length: 100 }, (_, nth) => ({ createIssue: { title: 'a bug', points: nth % 5, project: '#2' } })),
-    ...['#0', '#0', '#1'].map((author) => ({ createNote: { text: 'hi', author, project: '#2' } })),
+    ...authorsOfNotes.map((author) => ({ createNote: { text: 'hi', author, project: '#2' } })),
   ];
   await change(graph, '($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }', {
     operations,
@@ -58,9 +59,9 @@ async function startTracker() {
 }
 
 function linesOf(plans: readonly PlanOfList[]): readonly string[] {
-  return plans.map(({ field, wanted, times, rules, sources }) => {
+  return plans.map(({ field, wanted, times, rules, sources: used }) => {
     const ways = rules.map(({ how, entries }) => (entries === undefined ? how : `${how} (${entries})`));
-    return `${field}, ${wanted} × ${times} | ${ways.join('; ')} | ${sources.map(({ detail }) => detail).join('; ')}`;
+    return `${field}, ${wanted} × ${times} | ${ways.join('; ')} | ${used.map(({ detail }) => detail).join('; ')}`;
   });
 }
 
@@ -124,4 +125,14 @@ test('the plans of an operator name the sources, and those of a person also how 
       "issues, page × 1 | all entries are hidden | ",
     ]
   `);
+});
+
+test('a whole list is counted under rules in one way, also if it is sorted', async () => {
+  const plansOf = await startTracker(Array.from({ length: 70 }, (_, nth) => `#${nth % 2}`));
+  const counts = `{ project(slug: "web") {
+    notes { totalCount }
+    sorted: notes(orderBy: { text: ASC }) { totalCount }
+  } }`;
+  const sourcesOfCounts = async () => (await plansOf('ada', counts)).map((plan) => plan.sources.at(-1)?.detail);
+  await expect.poll(sourcesOfCounts).toEqual([sources.total, sources.total]);
 });

@@ -1,3 +1,5 @@
+import { Ready } from '#server/graph/ready.ts';
+
 /**
  * A value that may not be available yet. A value in memory is returned without a promise. So a run of a query without cache misses ends
  * within one tick of the event loop, unless its answer is long.
@@ -72,24 +74,6 @@ export function waitFor<Value>(value: MaybePromise<Value>): Iterable<Promise<unk
 function* suspended<Value>(promise: Promise<Value>): Waiting<Value> {
   // `perform` sends back the value of the promise that it was given.
   return (yield promise) as Value;
-}
-
-/** An iterator that ends at once with a value. It is its own result, which is several times cheaper than a generator. */
-class Ready<Value> {
-  readonly done = true;
-  readonly value: Value;
-
-  constructor(value: Value) {
-    this.value = value;
-  }
-
-  [Symbol.iterator](): this {
-    return this;
-  }
-
-  next(): this {
-    return this;
-  }
 }
 
 /** The result of such a function. If a promise fails, so does the result: the function cannot catch that. */

@@ -1,19 +1,12 @@
-import { bound } from '#server/graph/bound.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { edgeTime, indexValue, listOrder } from '#server/graph/query/property-indexes.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import { allOf, andThen, waitFor, type Waiting } from '../context/maybe-promise.ts';
 import type { Reader } from '../context/reader.ts';
 import { entryOf, type Entry, type List, type Position, type Sorted } from './entries.ts';
 import type { Walk } from './walk.ts';
-
-/** Each list is asked for a whole page, so with more of them it is cheaper to read the lists themselves. */
-const listsMax = 32;
-/** The same holds for so few entries. */
-const fewEntries = bound(32, { small: 1 });
-/** The most entries that one page reads in this way. Beyond them, most are hidden or fail other conditions. */
-const entriesMax = bound(2_000, { small: 40 });
 
 interface Wanted {
   readonly where: Conditions;
@@ -35,7 +28,7 @@ export class IndexedEntries {
   /** Without an index, so many entries of each list are read to sort them. Null: a page reads only the newest. */
   readonly #sortedCounts: readonly number[] | null;
   readonly #query: Omit<IndexedQuery, 'within' | 'after' | 'length'>;
-  #left = entriesMax;
+  #left = thresholds.pathEntries;
 
   /** Null: indexes would not help, or would find other entries than the walk. */
   static *of(walk: Walk, reader: Reader, wanted: Wanted): Waiting<IndexedEntries | null> {
@@ -45,12 +38,13 @@ export class IndexedEntries {
     if (repeats || (!isSorted && where.length === 0)) return null;
     const ends = yield* waitFor(walk.ends());
     const { lists, entries } = ends;
-    if (entries.length > 0 || lists.length > listsMax || (lists.length > 1 && walk.mayOverlap(ends))) return null;
+    // Each list is asked for a whole page. So it is cheaper to read the lists themselves if they are many, or short.
+    if (entries.length > 0 || lists.length > thresholds.few || (lists.length > 1 && walk.mayOverlap(ends))) return null;
     // Newest first, several lists are merged lazily anyway.
     if (lists.some(({ step }) => step.toType !== itemType) || (!isSorted && lists.length > 1)) return null;
     const counts = yield* waitFor(allOf(lists.map(({ from, step }) => reader.count(from, step.type))));
     const longest = Math.max(0, ...counts);
-    if (longest <= fewEntries || (isSorted && longest > width)) return null;
+    if (longest <= thresholds.shortList || (isSorted && longest > width)) return null;
     return new IndexedEntries(reader, { lists, counts }, itemType, { ...wanted, where });
   }
 

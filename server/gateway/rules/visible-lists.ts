@@ -5,7 +5,6 @@
  * 2. The entries at its head, or all of a short list, are checked one by one. Such an answer depends only on these, so people can share it.
  * 3. The rules become conditions of a query (`visible-queries.ts`).
  */
-import { bound } from '#server/graph/bound.ts';
 import { idsIn, withOnly, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
@@ -16,9 +15,11 @@ import type { IndexedCountQuery, IndexedList, IndexedQuery } from '#server/graph
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { listOrder } from '#server/graph/query/property-indexes.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
+import { ruleThresholds as limits } from '#server/graph/query/thresholds.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { firstVisible, type Head } from '#server/graph/rules/first-visible.ts';
 import { namedIds } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import {
@@ -29,28 +30,11 @@ import {
   type Restriction,
 } from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import { firstVisible, type Head } from './first-visible.ts';
 import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
 import type { UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithConditions } from './visible-queries.ts';
 
-const limits = {
-  /** The most entries of a list that are checked one by one. */
-  checked: bound(10_000, { small: 8 }),
-  /** In shorter lists, no query looks for the visible entries. */
-  longList: bound(1_000, { small: 1 }),
-  /** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
-  namedHead: bound(16, { small: 1 }),
-  /** A list of up to so many entries gets no index for its count. */
-  shortList: bound(64, { small: 1 }),
-  /** The checks for the counts of one operation may take about so many look-ups. Queries count the other lists. */
-  countLookups: 50_000,
-  /** For a page of a query, so many times its length is checked at most. That is enough unless most entities are hidden. */
-  headFactor: 4,
-  /** An index in memory is cheap to ask again, so it is asked for only so many times as much as is needed. */
-  spareFactor: 1.4,
-};
 /** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
 const edgesPerLookup = 16;
 
@@ -58,6 +42,8 @@ const emptyPrefix: ListPrefix = { edges: [], complete: true };
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
 type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
+
+type PartOf = (all: readonly Association[]) => readonly Association[];
 
 interface Listed {
   readonly type: string;
@@ -199,9 +185,9 @@ export class VisibleLists {
         (result) => (head = { result, length: long }),
       );
     };
-    const read = (length: number) => andThen(ask(length), headOf);
-    const visible = (ids: readonly EntityId[]) => this.#visible(query, left, ids, (id) => id);
-    const { items, isAll } = yield* firstVisible(wanted, { read, visible, lengthMax });
+    const read = (length: number) => waitFor(andThen(ask(length), headOf));
+    const visible = (ids: readonly EntityId[]) => waitFor(this.#visible(query, left, ids, (id) => id));
+    const { items, isAll } = yield* firstVisible(wanted, { read, visible, lengthMax, mayGiveUp: true });
     return head && (isAll || items.length >= wanted) ? withOnly(head.result, items.slice(0, wanted)) : null;
   }
 
@@ -211,15 +197,8 @@ export class VisibleLists {
     if (left === null) return nothingFor(query);
     if (isPlain(left)) return yield* this.#queries.plain(query, left);
     if (query.kind !== 'count-indexed' || !isCheckable(left)) return yield* this.#queries.withRules(query, left);
-    const { within, type } = query;
-    const length = namedIds(left.where)?.length ?? (within && (yield* waitFor(this.#lengthOf(within)))) ?? Infinity;
-    if (length > limits.shortList || !this.#affordsChecks(query, left, length))
-      return yield* this.#queries.withRules(query, left);
-    const all = { ...query, kind: 'indexed', order: within && listOrder, after: null, length: length + 1 } as const;
-    const found = yield* this.#queries.plain(all, left);
-    if (found.kind !== 'ids') return found;
-    const ids = yield* waitFor(this.#visible({ type, within }, left, found.ids, (id) => id));
-    return { kind: 'number', value: ids.length };
+    const { within, where } = query;
+    return yield* this.#count(query, left, where.length === 0 && within?.isIntact === true ? within : null);
   }
 
   /** The number of visible edges of a list that is not plain. */
@@ -227,23 +206,33 @@ export class VisibleLists {
     const [within, { toType: type }] = [{ from, association }, this.#rights.listOf(association)];
     const left = yield* this.#leftForClient(this.#graph.restrictionOfEdges(from, association));
     if (left === null) return 0;
-    const named = yield* this.#namedEdges(within, left);
-    if (named !== null) return named.length;
-    const length = yield* waitFor(this.#lengthOf(within));
-    if (length === 0 || (isPlain(left) && this.takesStoredCount(association))) return length;
-    const query = { kind: 'count-indexed', type, within, where: [] } as const;
-    const mayHaveTotal = length > limits.shortList && this.#hasOneType(query);
-    const known = mayHaveTotal ? yield* this.#queries.countIfIndexed(query, left, length) : undefined;
-    if (known !== undefined) return known;
-    const lengthMax = this.#reader.holdsAll(type) ? limits.checked : limits.longList;
-    if (length > lengthMax || !this.#affordsChecks(query, left, length)) {
-      const result = answered(yield* this.#queries.withRules(query, left));
-      return result.kind === 'number' ? result.value : 0;
-    }
-    const { edges } = yield* waitFor(this.#reader.list(from, association, length + 1));
-    // The entries are not shown, so they need not be read.
-    const ofEntries = left.ofEntries ?? this.#rights.ruleOf(type);
-    return (yield* waitFor(this.#visible(query, { ...left, ofEntries }, edges, endOf))).length;
+    if (isPlain(left) && this.takesStoredCount(association)) return yield* waitFor(this.#lengthOf(within));
+    const result = answered(yield* this.#count({ kind: 'count-indexed', type, within, where: [] }, left, within));
+    return result.kind === 'number' ? result.value : 0;
+  }
+
+  /** Chooses how to count under rules. `whole`: the list of the query, if each of its visible edges counts. */
+  *#count(query: IndexedCountQuery, left: Restriction, whole: IndexedList | null): Waiting<StoreResult> {
+    const { type, within } = query;
+    const named = whole && (yield* this.#namedEdges(whole, left));
+    if (named !== null) return { kind: 'number', value: named.length };
+    const length = namedIds(left.where)?.length ?? (within && (yield* waitFor(this.#lengthOf(within)))) ?? Infinity;
+    if (length === 0) return nothingFor(query);
+    const mayHaveTotal = whole !== null && length > limits.unindexedCount && this.#hasOneType(query);
+    const total = mayHaveTotal ? yield* this.#queries.byPublicTotal(query, left, length) : undefined;
+    if (total !== undefined) return total;
+    const edgesMax = this.#reader.holdsAll(type) ? limits.checked : limits.longList;
+    if (length > (whole ? edgesMax : limits.unindexedCount) || !this.#affordsChecks(query, left, length))
+      return yield* this.#queries.withRules(query, left);
+    const all = { ...query, kind: 'indexed', order: within && listOrder, after: null, length: length + 1 } as const;
+    const found = whole
+      ? { kind: 'page' as const, ...(yield* waitFor(this.#reader.list(whole.from, whole.association, length + 1))) }
+      : yield* this.#queries.plain(all, left);
+    if (found.kind !== 'ids' && found.kind !== 'page') return found;
+    // The entries of a list are not shown, so they need not be read.
+    const ofEntries = left.ofEntries ?? (whole && this.#rights.ruleOf(type));
+    const visible = yield* waitFor(this.#visible(query, { ...left, ofEntries }, idsIn(found), (id) => id));
+    return { kind: 'number', value: visible.length };
   }
 
   /** Most people are concerned by no denial, and nothing is then left of it. */
@@ -291,7 +280,7 @@ export class VisibleLists {
     left: Restriction,
     wanted: number,
     read: (length: number) => MaybePromise<ListPrefix>,
-    partOf: (all: readonly Association[]) => readonly Association[],
+    partOf: PartOf,
   ): Waiting<ListPrefix> {
     const { from, association } = within;
     if (left.ofEdges.grants !== null) {
@@ -301,10 +290,10 @@ export class VisibleLists {
       if (named !== null) return { edges: partOf(named), complete: true };
     }
     const { toType: type } = this.#rights.listOf(association);
-    const { items, isAll } = yield* firstVisible<Association>(wanted, {
-      read: (length) => andThen(read(length), ({ edges, complete }) => ({ items: edges, isAll: complete })),
-      visible: (edges) => this.#visible({ type, within }, left, edges, endOf),
-      allVisible: () => andThen(perform(this.#allEdges(within, type)), (all) => all && partOf(all)),
+    const { items, isAll } = yield* firstVisible(wanted, {
+      read: (length) => waitFor(andThen(read(length), ({ edges, complete }) => ({ items: edges, isAll: complete }))),
+      visible: (edges) => waitFor(this.#visible({ type, within }, left, edges, endOf)),
+      allVisible: () => this.#allEdges(within, type, partOf),
       lengthMax: limits.checked,
     });
     return { edges: items, complete: isAll };
@@ -325,11 +314,11 @@ export class VisibleLists {
     return yield* waitFor(this.#visible({ type, within }, left, yield* waitFor(found), endOf));
   }
 
-  /** All visible edges of a list, as a query finds them. Null: they are many, or the list is short. */
-  *#allEdges(within: IndexedList, type: string): Waiting<readonly Association[] | null> {
+  /** The visible edges of a list, as a query finds them. Null: they are many, or the list is short. */
+  *#allEdges(within: IndexedList, type: string, partOf: PartOf): Waiting<readonly Association[] | null> {
     const isLong = (yield* waitFor(this.#lengthOf(within))) > limits.longList;
     const ids = isLong ? yield* this.#allIds(type, within) : null;
-    return ids && (yield* waitFor(this.#lookedUp(within, ids)));
+    return ids && partOf(yield* waitFor(this.#lookedUp(within, ids)));
   }
 
   /** Null if there are too many. */
@@ -354,12 +343,12 @@ export class VisibleLists {
   ): Waiting<StoreResult> {
     const firstIds = (length: number) => andThen(this.#reader.query({ ...query, length }), idsIn);
     const { items, isAll } = yield* firstVisible(query.length, {
-      read: (length) => andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length })),
+      read: (length) => waitFor(andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length }))),
       visible: (ids) => {
         if (!this.#rights.isOpen(type)) this.#options.plans?.current?.noteChecked(ids);
-        return this.#kept(ids, (id) => this.#graph.isVisible(id, type));
+        return waitFor(this.#kept(ids, (id) => this.#graph.isVisible(id, type)));
       },
-      allVisible: () => andThen(perform(this.#allIds(type, null)), (ids) => ids && inOrder(ids)),
+      allVisible: () => waitFor(andThen(perform(this.#allIds(type, null)), (ids) => ids && inOrder(ids))),
       lengthMax: limits.checked,
     });
     return { kind: 'ids', ids: items.slice(0, query.length), isPartial: !isAll && items.length < query.length };

@@ -1,5 +1,4 @@
 /** Asks memory or the database for what a client may read: the rules that are left become further conditions of the query. */
-import { bound } from '#server/graph/bound.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -7,6 +6,7 @@ import { groupsMax, withGroupedWhen } from '#server/graph/query/indexed-query.ts
 import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
+import { ruleThresholds } from '#server/graph/query/thresholds.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
@@ -30,9 +30,6 @@ interface ForClient {
   /** All other rules that concern the query. */
   readonly others: Conditions;
 }
-
-/** A list of up to so many entries is counted by one query, which checks the whole rule for each. */
-const shortList = bound(256, { small: 2 });
 
 export class VisibleQueries {
   readonly #options: AuthorizerOptions;
@@ -76,7 +73,7 @@ export class VisibleQueries {
   }
 
   /** Undefined: no index in memory has the count now. `length`: of the list, with its hidden entries. */
-  *countIfIndexed(query: IndexedCountQuery, left: Restriction, length: number): Waiting<number | undefined> {
+  *byPublicTotal(query: IndexedCountQuery, left: Restriction, length: number): Waiting<StoreResult | undefined> {
     const { conditions, rule, others } = yield* this.#forClient(query, left);
     const where = yield* waitFor(this.#narrowed(query, [...others, ...conditions.ofRule(rule)]));
     // A query starts at the named entries, and needs no index.
@@ -86,7 +83,7 @@ export class VisibleQueries {
         : yield* this.#ask(query, [], where);
     if (result?.kind !== 'number') return undefined;
     this.#options.plans?.current?.ways.add('conditions');
-    return result.value;
+    return result;
   }
 
   *#forClient({ type }: QueryWithConditions, left: Restriction): Waiting<ForClient> {
@@ -108,7 +105,8 @@ export class VisibleQueries {
     const { grants, denials } = rule;
     if (isOpen(rule)) return yield* this.#ask(query, where, others);
     const { within } = query;
-    if (within !== null && (yield* waitFor(this.#reader.count(within.from, within.association))) <= shortList)
+    const length = within === null ? Infinity : yield* waitFor(this.#reader.count(within.from, within.association));
+    if (length <= ruleThresholds.unsplitCount)
       return yield* this.#ask(query, where, [...others, ...conditions.ofRule(rule)]);
     const isException = (clause: Clause): boolean => isNever(withoutIds(clause.where));
     const split = (clauses: readonly Clause[]) => ({

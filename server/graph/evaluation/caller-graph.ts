@@ -10,6 +10,8 @@ import type { Association, Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { comparePositions } from '../opaque-text.ts';
 import type { Conditions } from '../query/indexed-query.ts';
+import { Ready } from '../ready.ts';
+import { firstVisible } from '../rules/first-visible.ts';
 import { isNever, namedIds, never } from '../rules/logic.ts';
 import { rightsOf, type ReadRights } from '../rules/read-rights.ts';
 import { readEach } from './graph-view.ts';
@@ -87,16 +89,17 @@ export class CallerGraph {
       const edges = readEach(named, (to) => this.#whole.association(from, type, to) ?? []).flat();
       return { edges: this.#meeting(edges, where).toSorted(comparePositions), complete: true };
     }
-    const edges: Association[] = [];
-    for (let checked = 0; checked < checkedMax;) {
-      const end = Math.min(checked === 0 ? length : 2 * checked + furtherMin, checkedMax);
-      // One more shows whether the list ends there.
-      const head = this.#whole.list(from, type, end + 1).edges;
-      edges.push(...this.#meeting(head.slice(checked, end), where));
-      const complete = head.length <= end;
-      if (complete || edges.length >= length) return { edges, complete };
-      checked = end;
-    }
+    const { value } = firstVisible<Association, never>(Math.min(length, checkedMax), {
+      read: (wanted) => {
+        // One more shows whether the list ends there.
+        const { edges } = this.#whole.list(from, type, wanted + 1);
+        return new Ready({ items: edges, isAll: edges.length <= wanted });
+      },
+      visible: (edges) => new Ready(this.#meeting(edges, where)),
+      lengthMax: checkedMax,
+      furtherMin,
+    }).next();
+    if (value.isAll || value.items.length >= length) return { edges: value.items, complete: value.isAll };
     throw new Refusal(
       'LIMIT_EXCEEDED',
       `the rules would have to be checked for more than ${checkedMax} entries of a list`,

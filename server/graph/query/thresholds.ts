@@ -31,6 +31,30 @@ export const thresholds = {
   keyedGroups: 128,
   /** Without a whole cache, so many entities are loaded for the head of a type. */
   head: bound(500, { small: 6 }),
+  /** A page along a path takes so many entries from indexes. Beyond them, most are hidden or fail other conditions. */
+  pathEntries: bound(2_000, { small: 40 }),
 };
 
 export type Thresholds = typeof thresholds;
+
+/** The sizes at which the rules that are left of a list become conditions of a query, instead of being checked entry by entry. */
+export const ruleThresholds = {
+  /** The most entries of a list that are checked. */
+  checked: bound(10_000, { small: 8 }),
+  /** In shorter lists, no query looks for the visible entries. */
+  longList: bound(1_000, { small: 1 }),
+  /** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
+  namedHead: bound(16, { small: 1 }),
+  /** A list of up to so many entries gets no index for its count. */
+  unindexedCount: bound(64, { small: 1 }),
+  /** Up to so many, one query counts it. In a longer one, the public entities and the exceptions are counted apart. */
+  unsplitCount: bound(256, { small: 2 }),
+  /** The checks for the counts of one operation may take about so many look-ups. */
+  countLookups: 50_000,
+  /** For a page of a query, so many times its length is checked at most. That is enough unless most entities are hidden. */
+  headFactor: 4,
+  /** An index in memory is cheap to ask again, so it is asked for only so many times as much as is needed. */
+  spareFactor: 1.4,
+  /** If fewer than one in so many entries are visible, reading on is not worth it. */
+  sparseness: 10,
+};

@@ -86,6 +86,7 @@ function selectionsOf({ field, text = '', order, hasAggregate }: List, where: st
     count: `${page}) { row: totalCount }`,
     ...(order !== undefined && { 'sorted page': `${page} orderBy: ${order}) { nodes { row: id topic } }` }),
     ...(hasAggregate && {
+      'sorted count': `${page} orderBy: ${order}) { row: totalCount }`,
       groups: `${field}Aggregate(where: ${where}) { groups(by: [topic]) { keys { topic } row: count } }`,
       sum: `${field}Aggregate(where: ${where}) { row: sum { score } }`,
     }),

@@ -1,0 +1,32 @@
+// Goal: a page is filled with few reads, and no entry is checked twice. Method: lists of numbers, of which some are visible.
+import { expect, test } from 'vitest';
+import { Ready } from '../ready.ts';
+import { firstVisible } from './first-visible.ts';
+
+const upTo = (length: number): number[] => Array.from({ length }, (_, nth) => nth);
+
+function pageOf(length: number, isVisible: (entry: number) => boolean, options: { readonly mayGiveUp?: true } = {}) {
+  const portions: (readonly number[])[] = [];
+  const { value } = firstVisible<number, never>(100, {
+    read: () => new Ready({ items: upTo(length), isAll: true }),
+    visible: (entries) => (portions.push(entries), new Ready(entries.filter(isVisible))),
+    lengthMax: 10_000,
+    ...options,
+  }).next();
+  return { ...value, checked: portions.flat(), reads: portions.length };
+}
+
+test('a page that lacks one entry passes a long run of hidden ones in few reads', () => {
+  const { items, checked, reads } = pageOf(20_000, (entry) => entry < 99 || entry >= 9_000);
+  expect(items.slice(0, 100)).toEqual([...upTo(99), 9_000]);
+  expect(checked).toEqual(upTo(checked.length));
+  expect(reads).toBeLessThan(12);
+});
+
+test.each([
+  { length: 10_000, options: {}, isAll: true, checked: 10_000 },
+  { length: 10_001, options: {}, isAll: false, checked: 10_000 },
+  { length: 10_000, options: { mayGiveUp: true } as const, isAll: false, checked: 100 },
+])('of $length entries, $checked are checked for a single visible one', ({ length, options, isAll, checked }) => {
+  expect(pageOf(length, (entry) => entry === 5, options)).toMatchObject({ items: [5], isAll, checked: upTo(checked) });
+});
