@@ -1,8 +1,8 @@
-import type { ListPrefix, StoreResult } from '#server/graph/cache-key.ts';
+import type { StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { pageInPrefix } from '#server/graph/query/page-of-list.ts';
+import { pageInPrefix, rangeOfPage } from '#server/graph/query/page-of-list.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 
@@ -42,10 +42,9 @@ export interface PageRequest {
  * A cursor holds the time and id of an edge, so it stays valid while the list changes.
  */
 export function readPage(reader: GraphReader, request: PageRequest): MaybePromise<Page<Association>> {
-  const start = startOf(request);
   const needed = request.first + 1;
-  const length = start === null ? needed : Math.min(growth * needed, Math.max(needed, prefixLengthMax));
-  return pageWithin(reader, request, start, length);
+  const length = hasStart(request) ? Math.min(growth * needed, Math.max(needed, prefixLengthMax)) : needed;
+  return pageWithin(reader, request, length);
 }
 
 /** Reads a page of the reversed list: `after` leaves the newer edges. The cached prefix answers if it can reach down to where the page begins. */
@@ -62,73 +61,26 @@ export function readPageBackwards(reader: GraphReader, request: PageRequest): Ma
 }
 
 /** Reads the page from the newest `length` edges, or from more if these do not cover it: the prefix grows while a client pages on. */
-function pageWithin(
-  reader: GraphReader,
-  request: PageRequest,
-  start: ListPosition | null,
-  length: number,
-): MaybePromise<Page<Association>> {
-  const { from, type, first } = request;
-  return andThen(reader.list(from, type, length), (prefix) => {
-    const offset = start === null ? 0 : edgesUpTo(prefix.edges, start);
-    if (isCovered(prefix, offset, request)) return cut(prefix, offset, request);
-    const longer = isReached(prefix, offset, start) ? offset + first + 1 : Math.min(growth * length, prefixLengthMax);
-    if (longer <= length || longer > prefixLengthMax) return pageOfStore(reader, request, start);
-    return pageWithin(reader, request, start, longer);
+function pageWithin(reader: GraphReader, request: PageRequest, length: number): MaybePromise<Page<Association>> {
+  const { from, type, first, after, since = null, until = null } = request;
+  return andThen(reader.list(from, type, length), ({ edges, complete }) => {
+    const { start, end } = rangeOfPage(edges, request);
+    const hasNextPage = start + first < end;
+    if (complete || hasNextPage || end < edges.length)
+      return { edges: edges.slice(start, Math.min(start + first, end)), hasNextPage, hasPreviousPage: start > 0 };
+    // If the page begins within the prefix or right after it, it is known how much longer the prefix must be.
+    const last = edges.at(-1);
+    const isReached =
+      !hasStart(request) || start < edges.length || (last && after && comparePositions(last, after) === 0);
+    const longer = isReached ? start + first + 1 : Math.min(growth * length, prefixLengthMax);
+    if (longer > length && longer <= prefixLengthMax) return pageWithin(reader, request, longer);
+    const found = reader.query({ kind: 'page', from, type, after, since, until, length: first + 1 });
+    return andThen(found, (result) => pageIn(result, first, hasStart(request)));
   });
 }
 
-/**
- * The position after which the page begins: `after` or `until`, whichever comes later in the list. At equal times larger ids come first,
- * and no edge has the id 0. So all edges at the time `until` come before this position and are left out.
- */
-function startOf({ after, until = null }: PageRequest): ListPosition | null {
-  const bound = until === null ? null : { time: until, to: 0 as EntityId };
-  if (after === null || bound === null) return after ?? bound;
-  return comparePositions(after, bound) > 0 ? after : bound;
-}
-
-/** The number of edges before this position or at it, found by bisection. */
-function edgesUpTo(edges: readonly Association[], position: ListPosition): number {
-  let low = 0;
-  let high = edges.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const edge = edges[middle];
-    if (edge !== undefined && comparePositions(edge, position) <= 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** Whether the prefix holds the whole page and shows whether anything follows it. */
-function isCovered(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): boolean {
-  if (prefix.complete || prefix.edges.length > offset + first) return true;
-  const last = prefix.edges.at(-1);
-  return since !== null && last !== undefined && last.time < since;
-}
-
-/** Whether the page begins within the prefix. Then it is known how much longer the prefix must be. */
-function isReached(prefix: ListPrefix, offset: number, start: ListPosition | null): boolean {
-  const last = prefix.edges.at(-1);
-  return start === null || offset < prefix.edges.length || (last !== undefined && comparePositions(last, start) === 0);
-}
-
-function cut(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): Page<Association> {
-  const isInTime = (edge: Association | undefined): boolean => edge !== undefined && edge.time >= (since ?? edge.time);
-  const edges = prefix.edges.slice(offset, offset + first);
-  const hasNextPage = isInTime(prefix.edges[offset + first]);
-  return { edges: since === null ? edges : edges.filter(isInTime), hasNextPage, hasPreviousPage: offset > 0 };
-}
-
-function pageOfStore(
-  reader: GraphReader,
-  request: PageRequest,
-  start: ListPosition | null,
-): MaybePromise<Page<Association>> {
-  const { from, type, first, after, since = null, until = null } = request;
-  const found = reader.query({ kind: 'page', from, type, after, since, until, length: first + 1 });
-  return andThen(found, (result) => pageIn(result, first, start !== null));
+function hasStart({ after, until = null }: PageRequest): boolean {
+  return after !== null || until !== null;
 }
 
 function pageIn(result: StoreResult, first: number, hasPreviousPage: boolean): Page<Association> {

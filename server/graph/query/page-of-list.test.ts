@@ -24,3 +24,14 @@ test.each([false, true])('a prefix gives the page of the whole list, or none (ol
       }
   expect(answered).toBeGreaterThan(20);
 });
+
+test.each([false, true])('a page has the first edges within its bounds (oldest first: %s)', (isOldestFirst) => {
+  const [ordered, times] = [isOldestFirst ? edges.toReversed() : edges, [null, 0, 1, 2, 3, 4]];
+  for (const [nth, after] of [null, ...ordered].entries())
+    for (const since of times)
+      for (const until of times) {
+        const all = ordered.slice(nth).filter(({ time }) => time >= (since ?? 0) && time < (until ?? Infinity));
+        const query: PageQuery = { kind: 'page', ...list, after, since, until, length: 2, isOldestFirst };
+        expect(pageOfList(edges, query)).toEqual({ kind: 'page', edges: all.slice(0, 2), complete: all.length <= 2 });
+      }
+});

@@ -3,6 +3,7 @@ import type { Association, ListPosition } from '../entity.ts';
 import { comparePositions } from '../opaque-text.ts';
 
 export type PageQuery = Extract<StoreQuery, { kind: 'page' }>;
+type PageBounds = Pick<PageQuery, 'after'> & Partial<Pick<PageQuery, 'since' | 'until' | 'isOldestFirst'>>;
 
 /** Compares positions in the direction in which a page is read. */
 export function orderOfPage({
@@ -11,14 +12,26 @@ export function orderOfPage({
   return isOldestFirst === true ? (left, right) => comparePositions(right, left) : comparePositions;
 }
 
+/** The edges within the bounds of a page are `edges.slice(start, end)`. `edges`: newest first. */
+export function rangeOfPage(edges: readonly Association[], bounds: PageBounds) {
+  const { after, since = null, until = null, isOldestFirst = false } = bounds;
+  const isBeforeStart = (edge: Association): boolean =>
+    (until !== null && edge.time >= until) || (after !== null && !isOldestFirst && comparePositions(edge, after) <= 0);
+  const isBeforeEnd = (edge: Association): boolean =>
+    (since === null || edge.time >= since) && (after === null || !isOldestFirst || comparePositions(edge, after) < 0);
+  return {
+    start: after === null && until === null ? 0 : countWhile(edges, isBeforeStart),
+    end: since === null && !isOldestFirst ? edges.length : countWhile(edges, isBeforeEnd),
+  };
+}
+
 /** Answers the query for a page as a database would. `edges`: the whole list, newest first. */
 export function pageOfList(edges: readonly Association[], query: PageQuery): ListPrefix & { readonly kind: 'page' } {
-  const { after, since, until, length, isOldestFirst = false } = query;
-  const compare = orderOfPage(query);
-  const found = (isOldestFirst ? edges.toReversed() : edges)
-    .filter((edge) => after === null || compare(edge, after) > 0)
-    .filter((edge) => (since === null || edge.time >= since) && (until === null || edge.time < until));
-  return { kind: 'page', edges: found.slice(0, length), complete: found.length <= length };
+  const [{ start, end }, { length, isOldestFirst }] = [rangeOfPage(edges, query), query];
+  const found = isOldestFirst
+    ? edges.slice(Math.max(start, end - length), end).reverse()
+    : edges.slice(start, Math.min(start + length, end));
+  return { kind: 'page', edges: found, complete: end - start <= length };
 }
 
 /** The same from the newest edges of a list. Undefined: older edges may belong to the page. */
@@ -26,11 +39,19 @@ export function pageInPrefix(
   { edges, complete }: ListPrefix,
   query: PageQuery,
 ): ReturnType<typeof pageOfList> | undefined {
-  const { after, since, isOldestFirst = false } = query;
-  const oldest = edges.at(-1);
-  if (complete || (oldest !== undefined && since !== null && oldest.time < since)) return pageOfList(edges, query);
-  if (isOldestFirst)
-    return oldest && after && comparePositions(oldest, after) >= 0 ? pageOfList(edges, query) : undefined;
   const page = pageOfList(edges, query);
-  return page.complete ? undefined : page;
+  const isEnough = complete || rangeOfPage(edges, query).end < edges.length;
+  return isEnough || (!page.complete && query.isOldestFirst !== true) ? page : undefined;
+}
+
+/** The number of first edges that pass a test, by bisection. None may pass after one has failed. */
+function countWhile(edges: readonly Association[], passes: (edge: Association) => boolean): number {
+  let [low, high] = [0, edges.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const edge = edges[middle];
+    if (edge !== undefined && passes(edge)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
