@@ -18,6 +18,10 @@ export class PlanGraph extends VisibleGraph {
     this.#rights = rightsOf(options.declarations);
   }
 
+  protected override get isNoting(): boolean {
+    return true;
+  }
+
   override restrictionOf(list: AskedList): MaybePromise<Restriction | null> {
     const read = this.#plans.current;
     return andThen(super.restrictionOf(list), (left) => {

@@ -67,8 +67,7 @@ export class VisibleGraph implements GraphReader {
   /** Whether the client may read an association and both of its ends. It must exist. */
   sees({ from, type, to }: EdgeName): MaybePromise<boolean> {
     if (this.#isOpenList(from, type)) return true;
-    const ofList = this.#memoIn(this.#ofLists, type).get(from, () => this.restrictionOfEdges(from, type));
-    return andThen(ofList, (left) => {
+    return andThen(this.restrictionOfEdges(from, type), (left) => {
       if (left === null) return false;
       const { toType } = this.#rights.listOf(type);
       const rule = this.#lists.ruleOfEntries({ type: toType, within: { from, association: type } }, left.ofEntries);
@@ -125,8 +124,15 @@ export class VisibleGraph implements GraphReader {
     return andThen(seesOwner, (yes) => (yes ? this.#decided(this.#restrictions.of(list)) : null));
   }
 
-  restrictionOfEdges(from: EntityId, association: AssociationType): MaybePromise<Restriction | null> {
-    return this.restrictionOf(wholeList(this.#rights, from, association));
+  /** The same for a whole list. Its count, its page and its single edges share one decision in a run. */
+  restrictionOfEdges(from: EntityId, type: AssociationType): MaybePromise<Restriction | null> {
+    const decide = () => this.restrictionOf(wholeList(this.#rights, from, type));
+    return this.isNoting ? decide() : this.#memoIn(this.#ofLists, type).get(from, decide);
+  }
+
+  /** Whether a subclass notes the questions that are asked now, so that none may be skipped. */
+  protected get isNoting(): boolean {
+    return false;
   }
 
   #decided<Result>(asking: Asking<Result>, answers: readonly boolean[] = []): MaybePromise<Result> {
