@@ -69,6 +69,16 @@ test('a comparison beside the order reads no entities', async () => {
   expect([page.reason, idsIn(page.result), page.isTouched()]).toEqual([null, [0, 1, 2].map(idOf), false]);
 });
 
+test('queries of one operation that need different columns of a table all wait for it', async () => {
+  const { node } = toolsIn({ isWhole: true });
+  const queries = ['state', 'name'].map((property): IndexedQuery => {
+    return { ...cheapest, where: [{ kind: 'value', property, operator: '>', values: ['1A'] }] };
+  });
+  const session = node.session();
+  await session.fetch([], queries);
+  expect(queries.map((query) => session.reasonFor(query))).toEqual([null, null]);
+});
+
 test('a result of the database depends only on the properties that it reads, and waits for no other change', async () => {
   const { node, set } = toolsIn({ isWhole: true, isOff: true });
   const saws = { kind: 'find', type: 'Tool', text: 'saw', isNear: false, after: null, length: 3 } as const;

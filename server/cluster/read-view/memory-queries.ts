@@ -111,7 +111,10 @@ export class MemoryQueries {
         if (round > roundsMax || this.#loadedKeys + read.missingKeys.length > loadedKeysMax)
           return this.#leave(query, reasons.notWhole);
         const own = read.missingIndexes.map((definition) => {
-          if ((requested.get(definition.name) ?? round) < round) return null;
+          // A build that has failed or takes long is not waited for again. A table that was built for another query may still lack a column.
+          const isBuilt = typeof this.#graph.indexes.named(definition)?.trueSince === 'number';
+          const isWidened = isBuilt && definition.shape.table !== undefined;
+          if (!isWidened && (requested.get(definition.name) ?? round) < round) return null;
           requested.set(definition.name, round);
           return this.#builds.request(definition);
         });
