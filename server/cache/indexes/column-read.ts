@@ -28,6 +28,12 @@ function columnFor(holders: Holders, leaf: Condition): ColumnName | null {
   return { property: leaf.property, isOfAssociation: leaf.isOfAssociation === true };
 }
 
+export function testOfAll([first = () => true, ...others]: readonly SlotTest[]): SlotTest {
+  if (others.length === 0) return first;
+  const rest = testOfAll(others);
+  return (slot) => first(slot) && rest(slot);
+}
+
 /** The only cells that meet a condition. Null: it does not name them. */
 function namedCells(condition: Condition): readonly Cell[] | null {
   if (condition.kind === 'value')
@@ -126,8 +132,7 @@ export class ColumnRead {
   }
 
   #testOfAll(where: Conditions): SlotTest {
-    const tests = where.map((each) => this.testOf(each));
-    return (tests.length === 1 ? tests[0] : undefined) ?? ((slot) => tests.every((test) => test(slot)));
+    return testOfAll(where.map((each) => this.testOf(each)));
   }
 
   /** By code. All cells fail that the condition does not name. */

@@ -8,7 +8,7 @@ import type { IndexShape } from './index-shapes.ts';
 import { InvertedIndex } from './inverted-index.ts';
 import { PublicTotal } from './public-total.ts';
 import { firstValues, rangeOfPrefix } from './sort-keys.ts';
-import { compareRows, isWithin, SortedRows, type OnChange, type Range, type Row } from './sorted-rows.ts';
+import { compareRows, isWithin, SortedRows, type OnChange, type Range, type Row, type Walk } from './sorted-rows.ts';
 
 /** Which entities an index holds. */
 export type IndexScope =
@@ -170,13 +170,13 @@ export class OrderedIndex {
   }
 
   /** The range must lie within one group. */
-  within(range: Range, note: OnDependency, step: 1 | -1 = 1): Generator<Row, void> {
+  within(range: Range, note: OnDependency, walk?: Walk): Generator<Row, void> {
     const group = this.#groupOf(range.from.key);
     const onChunk = (chunk: number): void => {
       note(dependencyOnRows(this.serial, chunk, group));
       if (group !== null) note(dependencyOnRows(this.serial, chunk, null));
     };
-    return this.#rows.within(range, onChunk, step);
+    return this.#rows.within(range, onChunk, walk);
   }
 
   /** The range must lie within one group. The count depends on all of that. */
@@ -199,6 +199,6 @@ export class OrderedIndex {
   }
 }
 
-export function idOf({ id }: Row): EntityId {
+export function idOf({ id }: Pick<Row, 'id'>): EntityId {
   return Math.abs(id) as EntityId;
 }

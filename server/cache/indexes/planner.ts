@@ -2,6 +2,7 @@
  * Chooses where the entities of a list come from, by the counts that the cache has. `server/graph/query/thresholds.ts` has the sizes.
  * Counts only choose the way, so no answer depends on them.
  */
+import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import {
   isAboutEdge,
@@ -19,7 +20,7 @@ import { reasons, type IndexRead, type SourceName } from './index-read.ts';
 import { columnOf, sortedShape, type ColumnName, type Holders } from './index-shapes.ts';
 import { firstMatches, type Plan } from './matching.ts';
 import { defineIndex, type IndexScope } from './ordered-index.ts';
-import { ascending, isAbout, isComparison, isEquality, SortedRanges } from './sorted-ranges.ts';
+import { ascending, isAbout, isComparison, isEquality, SortedRanges, type Listed } from './sorted-ranges.ts';
 import { columnsSource, edgesIn, edgesSource, entriesSource, rangeSource } from './sources.ts';
 import type { Source, SourceContext } from './sources.ts';
 import { restOf, Starts, type Start } from './starts.ts';
@@ -82,7 +83,22 @@ function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): St
   if (words !== undefined && within === null && attempt === 'few') return startOfSearch(read, list, words);
   // The type's own index finds values as well, unless the matches are rare in its order.
   const [order] = ordersOf(list);
-  return starts.of(type, where, (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)));
+  const start = starts.of(
+    type,
+    where,
+    (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)),
+  );
+  return start ?? (attempt === 'few' && within === null ? startOfRare(read, list) : null);
+}
+
+/** A page passes over `length * count / matches` entities of its type. So it starts from its matches if they are fewer, in however many lists they are. */
+function startOfRare(read: IndexRead, { type, where, length }: WantedList): Start | null {
+  const { graph, limits } = read;
+  if (length === Infinity || !graph.isWhole(type)) return null;
+  const sizeMax = Math.min(limits.many, Math.floor(Math.sqrt(length * graph.countOfType(type))));
+  const starts = startsOf(read, sizeMax);
+  const start = sizeMax > limits.few ? starts.of(type, where, hasWayBack) : null;
+  return start !== null && starts.sizeOf(start) <= sizeMax ? start : null;
 }
 
 /** The entities that have the words, unless another condition leads back to so few that splitting their texts is less work. */
@@ -124,14 +140,11 @@ function startWithin(read: IndexRead, list: WantedList, within: IndexedList, att
 function planFrom(read: IndexRead, wanted: WantedList, start: Start | null): Plan {
   if (!read.isAnswered) return noPlan;
   const planner = new Planner(read, { ...wanted, where: restOf(wanted.where, start) }, start);
+  const sources = planner.sources();
   const { lists = [], ids = [], met } = start ?? {};
   const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
-  return {
-    sources: planner.sources(),
-    mayOverlap: !hasOneOwner && lists.length + Math.sign(ids.length) > 1,
-    where: planner.rest,
-    within: wanted.within,
-  };
+  const mayOverlap = !hasOneOwner && sources.length > 1 && lists.length + Math.sign(ids.length) > 1;
+  return { sources, mayOverlap, where: planner.rest, within: wanted.within };
 }
 
 function sourceOfStart({ met }: Start): SourceName {
@@ -189,9 +202,15 @@ class Planner implements SourceContext {
   sources(): readonly Source[] {
     const [start, within] = [this.#start, this.within];
     if (start === null || start.isMarked === true) return within === null ? this.#ofType() : this.#ofList(within);
-    const named = start.ids.length === 0 ? [] : [this.#ofIds(start.ids)];
-    const sources = [...named, ...start.lists.flatMap((list) => this.#ofList(list))];
-    return this.#from(sourceOfStart(start), sources);
+    // The entities of all short lists are sorted together.
+    const ids = [...start.ids];
+    const sources: Source[] = [];
+    for (const list of start.lists) {
+      const edges = this.#edgesIfShort(list);
+      if (edges === null) sources.push(...this.#ofLongList(list));
+      else for (const { to } of edges) ids.push(to);
+    }
+    return this.#from(sourceOfStart(start), ids.length === 0 ? sources : [this.#ofIds(ids), ...sources]);
   }
 
   /** Without a whole cache, a page would have to load all entities of its list twice: for its index and for the table. */
@@ -243,22 +262,31 @@ class Planner implements SourceContext {
   }
 
   /** A page gets its bounds from the ranges, which also know the time of an edge. */
-  #ofEntries(entries: Parameters<typeof entriesSource>[1]): Source {
+  #ofEntries(entries: readonly Listed[]): Source {
     const { keyed, bounds, tested } = this.#split;
     const decided = this.#list.length === Infinity ? [...keyed, ...bounds, ...tested] : tested;
     return entriesSource(this, entries, decided);
   }
 
   #ofList(list: IndexedList): readonly Source[] {
+    if (this.#isInOwnOrder(list)) return this.#from('edges', [edgesSource(this, list, this.#list.length)]);
+    const edges = this.#start?.isMarked === true ? null : this.#edgesIfShort(list);
+    if (edges === null) return this.#ofLongList(list);
+    return this.#from('edges', [this.#ofEntries(edges.map((edge) => ({ id: edge.to, edge })))]);
+  }
+
+  /** Null: the list is long, or its count is not cached. */
+  #edgesIfShort(list: IndexedList): readonly Association[] | null {
+    const { read } = this;
+    if ((read.cachedCount(list) ?? Infinity) > read.limits.shortList) return null;
+    return read.list(list.from, list.association, read.limits.shortList + 1)?.edges ?? [];
+  }
+
+  #ofLongList(list: IndexedList): readonly Source[] {
     const { read } = this;
     const { from, association: type } = list;
     const { shortList } = read.limits;
     const count = read.cachedCount(list);
-    if (count !== undefined && count <= shortList && this.#start?.isMarked !== true) {
-      const entries = read.list(from, type, shortList + 1)?.edges.map((edge) => ({ id: edge.to, edge })) ?? [];
-      return this.#from('edges', [this.#ofEntries(entries)]);
-    }
-    if (this.#isInOwnOrder(list)) return this.#from('edges', [edgesSource(this, list, this.#list.length)]);
     const scope = { kind: 'list', list, count: count ?? 0 } as const;
     if (count !== undefined || read.graph.indexes.ofList(list).length > 0) {
       const missing = read.missingIndexes.length;

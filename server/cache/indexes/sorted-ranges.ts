@@ -8,12 +8,18 @@ import { reasons, type IndexRead } from './index-read.ts';
 import { keysIn, sortedShape, type Holders, type IndexShape } from './index-shapes.ts';
 import type { OrderedIndex } from './ordered-index.ts';
 import { rangeOfPrefix, sortKey } from './sort-keys.ts';
-import { compareRows, isWithin, narrowed, type Range, type Row } from './sorted-rows.ts';
+import { compareRows, isWithin, narrowed, type Range, type Row, type Walk } from './sorted-rows.ts';
 
 /** The rows of one range. Their keys can be compared with those of all other ranges of the query. */
 export interface RowsOfRange {
-  rows(): IteratorObject<Row>;
+  rows(keeps?: Walk['keeps']): IteratorObject<Row>;
   count(): number;
+}
+
+/** An entity, and the edge by which it is in the list of the query. */
+export interface Listed {
+  readonly id: EntityId;
+  readonly edge: Association | null;
 }
 
 /** The rows that have the same values of the keyed conditions. */
@@ -53,17 +59,17 @@ export class SortedRanges {
   }
 
   /** Sorts a few entities. It leaves out those that are gone, of another type, or outside of the ranges. */
-  sorted(ids: readonly EntityId[], edgeTo: (id: EntityId) => Association | null): readonly Row[] {
+  sorted(entries: readonly Listed[]): readonly Row[] {
     const { shape, groups } = this;
     const rows: Row[] = [];
-    for (const id of ids) {
-      const [key] = keysIn(shape, this.#read.entity(id) ?? null, shape.needsEdge ? edgeTo(id) : null);
+    for (const { id, edge } of entries) {
+      const [key] = keysIn(shape, this.#read.entity(id) ?? null, edge);
       if (key === undefined) continue;
       const row = { key, id: shape.sign * id };
       const group = groups.find(({ range }) => isWithin(range, row));
       if (group !== undefined) rows.push(this.#comparable(row, group));
     }
-    this.#read.charge((groups.length * ids.length) / 16);
+    this.#read.charge((groups.length * entries.length) / 16);
     return rows.sort(compareRows);
   }
 
@@ -74,8 +80,8 @@ export class SortedRanges {
     return groups.map((group) => {
       const { range } = group;
       const giveUp = (): number => read.giveUp(reasons.beyondHead) ?? 0;
-      const rows = (): IteratorObject<Row> => {
-        const held = index.within(range, read.note);
+      const rows: RowsOfRange['rows'] = (keeps) => {
+        const held = index.within(range, read.note, { keeps });
         const all = index.covers(range) ? held : followedBy(held, giveUp);
         return this.groups.length === 1 ? all : all.map((row) => this.#comparable(row, group));
       };

@@ -15,7 +15,7 @@ function expectSame(rows: SortedRows, wanted: readonly Row[]): void {
     const inRange = wanted.filter((row) => isWithin(range, row)).sort(compareRows);
     expect(rows.count(range)).toBe(inRange.length);
     expect(idsOf(rows.within(range))).toBe(idsOf(inRange));
-    expect(idsOf(rows.within(range, undefined, -1))).toBe(idsOf(inRange.toReversed()));
+    expect(idsOf(rows.within(range, undefined, { step: -1 }))).toBe(idsOf(inRange.toReversed()));
   }
 }
 

@@ -13,6 +13,14 @@ export interface Range {
   readonly to: Row;
 }
 
+/** How the rows of a range are read. */
+export interface Walk {
+  /** -1: backwards. */
+  readonly step?: 1 | -1;
+  /** Whether the row with this id is yielded, which takes several times longer than passing over it. Undefined ends the walk. */
+  readonly keeps?: ((id: number) => boolean | undefined) | undefined;
+}
+
 /** A chunk has the rows from its own position up to that of the next chunk. The first one also has all rows before. */
 interface Chunk extends Row {
   readonly serial: number;
@@ -128,7 +136,7 @@ export class SortedRows {
   }
 
   /** The rows must not change meanwhile. `onChunk` gets each chunk in which a change could alter what was yielded so far. */
-  *within(range: Range, onChunk?: (chunk: number) => void, step: 1 | -1 = 1): Generator<Row, void> {
+  *within(range: Range, onChunk?: (chunk: number) => void, { step = 1, keeps }: Walk = {}): Generator<Row, void> {
     const [start, end] = step > 0 ? [range.from, range.to] : [range.to, range.from];
     let { chunk, offset } = this.#seek(start);
     if (step < 0 || isAt(chunk, offset, start)) offset += step;
@@ -136,9 +144,10 @@ export class SortedRows {
       onChunk?.(chunk.serial);
       const mayEndHere = step < 0 || chunk.next === null || compareRows(chunk.next, end) > 0;
       for (; offset >= 0 && offset < chunk.ids.length; offset += step) {
-        const row = rowAt(chunk, offset);
-        if (mayEndHere && step * compareRows(row, end) >= 0) return;
-        yield row;
+        if (mayEndHere && step * compareRows(rowAt(chunk, offset), end) >= 0) return;
+        const isKept = keeps === undefined || keeps(chunk.ids[offset] ?? 0);
+        if (isKept === undefined) return;
+        if (isKept) yield rowAt(chunk, offset);
       }
       const next = step > 0 ? chunk.next : chunk.previous;
       if (next === null) return;

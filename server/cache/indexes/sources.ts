@@ -3,12 +3,12 @@ import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
-import { columnsFor, type ColumnRead, type SlotTest } from './column-read.ts';
+import { columnsFor, testOfAll, type ColumnRead, type SlotTest } from './column-read.ts';
 import type { Cell } from './column-table.ts';
 import { reasons, type IndexRead } from './index-read.ts';
 import { cellReader, type ColumnName, type Holders } from './index-shapes.ts';
 import { idOf } from './ordered-index.ts';
-import type { RowsOfRange, SortedRanges } from './sorted-ranges.ts';
+import type { Listed, RowsOfRange, SortedRanges } from './sorted-ranges.ts';
 import type { Row } from './sorted-rows.ts';
 
 /** Some candidates of a list. */
@@ -39,24 +39,17 @@ const skippedPerStep = 12;
 const growth = 4;
 
 /** A few entities, each of which is read. `edge`: by which it is in the list of the query. It yields those that meet `where`. */
-export function entriesSource(
-  context: SourceContext,
-  entries: readonly { readonly id: EntityId; readonly edge: Association | null }[],
-  where: Conditions,
-): Source {
+export function entriesSource(context: SourceContext, entries: readonly Listed[], where: Conditions): Source {
   const { read, holders, within } = context;
   const hasType = (id: EntityId): boolean =>
     within?.isIntact === true || isOneOf(holders.type, read.entity(id)?.type ?? '');
-  const met = entries.filter(({ id, edge }) => hasType(id) && read.meets(id, where, edge) !== false);
-  const ids = met.map(({ id }) => id);
-  const sorted = (): readonly Row[] => {
-    const edges = new Map(met.map(({ id, edge }) => [id, edge]));
-    return context.ranges().sorted(ids, (id) => edges.get(id) ?? null);
-  };
+  const met = where.length === 0 ? entries : entries.filter(({ id, edge }) => read.meets(id, where, edge) !== false);
+  let typed: readonly EntityId[] | undefined;
+  const ids = () => (typed ??= met.map(({ id }) => id).filter(hasType));
   return {
-    rows: () => (ids.length === 0 ? [] : sorted()).values(),
-    ids: () => ids,
-    count: () => ids.length,
+    rows: () => (met.length === 0 ? [] : context.ranges().sorted(met)).values(),
+    ids,
+    count: () => ids().length,
     cellsOf: cellsOfEntities(context),
     testOf: testOfEntities(context),
   };
@@ -87,21 +80,14 @@ export function rangeSource(
   filter?: { readonly columns: ColumnRead; readonly tests: readonly SlotTest[] },
 ): Source {
   if (filter === undefined) return sourceOfRows(context, range);
-  const rows = () => passing(context.read, range.rows(), filter.columns, filter.tests);
+  const [{ read }, { table }, passes] = [context, filter.columns, testOfAll(filter.tests)];
+  const keeps = (id: number): boolean | undefined => {
+    if (!read.charge(1 / skippedPerStep)) return undefined;
+    const slot = table.slotOf(idOf({ id }));
+    return slot !== undefined && passes(slot);
+  };
+  const rows = () => range.rows(keeps);
   return sourceOfRows(context, { rows, count: () => rows().toArray().length });
-}
-
-function* passing(
-  read: IndexRead,
-  rows: Iterable<Row>,
-  { table }: ColumnRead,
-  tests: readonly SlotTest[],
-): Generator<Row, void> {
-  for (const row of rows) {
-    if (!read.charge(1 / skippedPerStep)) return;
-    const slot = table.slotOf(idOf(row));
-    if (slot !== undefined && tests.every((test) => test(slot))) yield row;
-  }
 }
 
 /** The entities of a table that pass its tests. Only for `rows` are they read, so these should be few. */
@@ -110,7 +96,11 @@ export function columnsSource(context: SourceContext, columns: ColumnRead, tests
   const slots = columns.slotsPassing(tests);
   const ids = () => columns.idsAt(slots);
   return {
-    rows: () => context.ranges().sorted(ids(), edgesIn(context)).values(),
+    rows: () => {
+      const ranges = context.ranges();
+      const edgeTo = ranges.shape.needsEdge ? edgesIn(context) : () => null;
+      return ranges.sorted(ids().map((id) => ({ id, edge: edgeTo(id) }))).values();
+    },
     ids,
     count: () => slots.length,
     cellsOf: (name) => {

@@ -5,6 +5,7 @@ import type { Condition, Conditions, IndexCondition } from '#server/graph/query/
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import type { IndexRead } from './index-read.ts';
+import { listName } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality } from './sorted-ranges.ts';
 
 /** All entities that meet some conditions are in these lists, or have one of these ids. */
@@ -63,8 +64,10 @@ export class Starts {
       starts.push(start);
     }
     const isMet = starts.every(({ met }, nth) => met !== undefined && condition.of[nth]?.length === 1);
-    const [lists, ids] = [starts.flatMap((each) => each.lists), starts.flatMap((each) => each.ids)];
-    return { lists, ids, ...(isMet && { met: condition }) };
+    // Several grants of a rule often lead to the same lists.
+    const lists = new Map(starts.flatMap((each) => each.lists).map((list) => [listName(list), list]));
+    const ids = starts.flatMap((each) => each.ids);
+    return { lists: [...lists.values()], ids, ...(isMet && { met: condition }) };
   }
 
   /** How many entities it has at most. */

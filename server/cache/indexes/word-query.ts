@@ -63,7 +63,7 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
     const start = nth === 0 && after !== null ? { key: wordKey(after.word), id: after.id } : null;
     for (const range of source.ranges) {
       const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
-      for (const row of index.within(rest, read.note, step)) {
+      for (const row of index.within(rest, read.note, { step })) {
         if (!read.charge(1 / rowsPerStep)) return found;
         const id = idOf(row);
         if (candidates?.has(id) === false || read.meets(id, where) === false) continue;
