@@ -152,6 +152,7 @@ export class IndexedNode {
       result,
       reason: session.reasonFor(query),
       source: session.lastSource(),
+      steps: session.lastWork()?.steps ?? 0,
       isTouched: () => this.touched.isTouched(dependencies, index),
     };
   }

@@ -27,6 +27,8 @@ const forced = [
   { source: 'index', limits: { shortList: 0, tableRows: 0, edges: 100 } },
   { source: 'backwards', limits: { few: 100, many: 100, listedPerLookup: 0.01, searchedShare: 9, rowsPerSplit: 0 } },
   { source: 'columns', limits: { shortList: 0, few: 100, listedPerLookup: 100, marked: 100, rowsPerSplit: 100 } },
+  { source: 'words', limits: { shortList: 0, few: 100, searchedShare: 9, rowsPerSplit: 100 } },
+  { source: 'words', limits: { marked: 0, many: 100, searchedShare: 9, failedChecks: 1 } },
 ] as const;
 
 const cases = [

@@ -8,8 +8,9 @@ import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { namesIds } from '#server/graph/rules/logic.ts';
+import type { Document } from './document-set.ts';
 import type { IndexRead } from './index-read.ts';
-import type { Document, InvertedIndex } from './inverted-index.ts';
+import type { InvertedIndex } from './inverted-index.ts';
 import { outcomes } from './known-outcomes.ts';
 import { startsOf } from './planner.ts';
 import { restOf } from './starts.ts';
@@ -23,6 +24,8 @@ type Path = (where: Conditions) => Conditions;
 /** The edges that one search follows backwards. Beyond them, documents are checked one by one. */
 const edgesMax = bound(4_000, { small: 12 });
 const edgesPerDocumentMax = 4;
+/** For the arrays of outcomes. */
+const slotsPerStep = 256;
 
 export class DocumentFilter {
   readonly #read: IndexRead;
@@ -35,6 +38,7 @@ export class DocumentFilter {
     this.#words = words;
     this.#type = type;
     this.#edgesLeft = Math.min(edgesMax, edgesPerDocumentMax * words.slots);
+    read.charge(words.slots / slotsPerStep);
   }
 
   testOf(where: Conditions, path: Path = (same) => same): DocumentTest {
@@ -67,9 +71,9 @@ export class DocumentFilter {
     const query = { kind: 'count-indexed', type: this.#type, within: null, where } as const;
     const dependencies = dependenciesOfQuery(query, graph.declarations) ?? [];
     ofValues.push(...dependencies);
-    const [version, { slots }] = [graph.versionOf(dependencies), this.#words];
-    const bySlot =
-      version === null ? new Uint8Array(slots) : this.#words.outcomes.of(JSON.stringify(where), version, slots);
+    const [key, version, kept] = [JSON.stringify(where), graph.versionOf(dependencies), this.#words.outcomes];
+    const bySlot = kept.get(key, version) ?? new Uint8Array(this.#words.slots);
+    kept.set(key, version, bySlot);
     return (document) => this.#decide(document, where, bySlot);
   }
 

@@ -4,17 +4,12 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { longTextsOf, wordsInEntity, type WeightedText } from '#server/graph/query/counted-texts.ts';
 import { sectionsOf, WordCounts } from '#server/graph/query/word-counts.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
-import { KnownOutcomes } from './known-outcomes.ts';
+import { byNewest, type Document, type DocumentSet } from './document-set.ts';
+import { keptLists, KeptValues } from './kept-values.ts';
 import { PostingLists } from './posting-lists.ts';
 import { SortedRows } from './sorted-rows.ts';
 
-/** An entity in the index. */
-export interface Document {
-  readonly id: EntityId;
-  /** A small number that no other document has. */
-  readonly slot: number;
-  /** The number of words in all of its texts. */
-  length: number;
+interface DocumentWithTexts extends Document {
   texts: readonly Text[];
 }
 
@@ -30,12 +25,15 @@ export interface LongText extends Text {
   readonly reference: WeightedText;
 }
 
+const gone = -1;
+
 /** Splitting so many characters into words is one step. */
 export const charactersPerStep = 20;
 /** Beside the rows and the postings. */
-const bytesOf = { word: 48, document: 260, number: 10, longText: 220 };
+const bytesOf = { word: 48, document: 278, number: 10, longText: 220 };
 /** Fewer postings of former texts are not worth a new build. */
 const deadPostingsMin = bound(100_000, { small: 100 });
+const keptMax = { conditions: 16, nearWords: 4_096 };
 
 /**
  * The counted words of all entities of a type, without their texts. The postings of a former text stay in their lists and are skipped, since its
@@ -44,18 +42,26 @@ const deadPostingsMin = bound(100_000, { small: 100 });
 export class InvertedIndex {
   /** The long texts whose words are still to be added with `read`. */
   readonly unread = new Set<LongText>();
-  readonly outcomes = new KnownOutcomes();
+  /** By slot, which documents meet the conditions that are the same for all clients: see `document-filter.ts`. */
+  readonly outcomes = new KeptValues<Uint8Array>(keptMax.conditions);
+  /** See `Members`. */
+  readonly ofLists = keptLists<DocumentSet>(({ bytes }) => bytes);
+  /** By a word of a query, those here that differ from it by a typing error. Their version is `wordCount`. */
+  readonly nearWords = new KeptValues<readonly string[]>(keptMax.nearWords, ({ length }) => 1 + length / 16);
+  /** How many documents were removed so far. */
+  removals = 0;
   readonly #searched: SearchedType;
   readonly #postings = new PostingLists();
   /** By word. */
   readonly #lists = new Map<string, number>();
   readonly #sortedWords = new SortedRows();
-  readonly #documents = new Map<EntityId, Document>();
-  /** By the numbers of their texts. Null: the text is gone. */
-  readonly #owners: (Document | null)[] = [];
+  readonly #documents = new Map<EntityId, DocumentWithTexts>();
+  /** Null: the document is gone. */
+  readonly #bySlot: (Document | null)[] = [];
+  /** By the number of a text, the slot of its document, or `gone`. */
+  readonly #owners: number[] = [];
   /** Null: documents have come or gone since they were sorted. */
   #newestFirst: readonly Document[] | null = null;
-  #slots = 0;
   #longTexts = 0;
   #allPostings = 0;
   #deadPostings = 0;
@@ -70,7 +76,12 @@ export class InvertedIndex {
 
   /** Greater than the slot of any document. */
   get slots(): number {
-    return this.#slots;
+    return this.#bySlot.length;
+  }
+
+  /** Words are only added. */
+  get wordCount(): number {
+    return this.#lists.size;
   }
 
   /** An estimate. */
@@ -91,7 +102,7 @@ export class InvertedIndex {
 
   /** They were added nearly in order, so sorting them takes linear time. */
   newestFirst(): readonly Document[] {
-    return (this.#newestFirst ??= [...this.#documents.values()].sort((one, other) => other.id - one.id));
+    return (this.#newestFirst ??= [...this.#documents.values()].sort(byNewest));
   }
 
   has(word: string): boolean {
@@ -103,12 +114,22 @@ export class InvertedIndex {
     return this.#sortedWords.within(range).map(({ key }) => key);
   }
 
-  /** Visits a document once for each of its texts that has the word. See `PostingLists.read`. */
-  visit(word: string, max: number, visit: (document: Document, count: number) => void): number {
+  firstFrom(text: string): string | undefined {
+    return this.#sortedWords.firstKeyFrom(text);
+  }
+
+  /** Visits a document once for each of its texts that has the word, if `isWanted` says so of its slot. See `PostingLists.read`. */
+  visit(
+    word: string,
+    max: number,
+    isWanted: (slot: number) => boolean,
+    visit: (document: Document, count: number) => void,
+  ): number {
     const list = this.#lists.get(word);
     if (list === undefined) return 0;
     return this.#postings.read(list, max, (text, count) => {
-      const document = this.#owners[text];
+      const slot = this.#owners[text] ?? gone;
+      const document = slot !== gone && isWanted(slot) && this.#bySlot[slot];
       if (document) visit(document, count);
     });
   }
@@ -116,7 +137,8 @@ export class InvertedIndex {
   /** Adds or replaces an entity. `added`: its new long texts, which are now `unread`. */
   put(entity: Entity): { readonly steps: number; readonly added: readonly LongText[] } {
     const { id } = entity;
-    const document = this.#documents.get(id) ?? { id, slot: this.#slots++, length: 0, texts: [] };
+    const document = this.#documents.get(id) ?? { id, slot: this.slots, length: 0, texts: [], position: 0 };
+    this.#bySlot[document.slot] = document;
     const references = longTextsOf(this.#searched, entity);
     const kept = document.texts.filter((text) => references.some((reference) => isText(text, reference)));
     for (const text of document.texts) if (!kept.includes(text)) this.#retire(document, text);
@@ -138,6 +160,8 @@ export class InvertedIndex {
     if (document === undefined) return;
     for (const text of document.texts) this.#retire(document, text);
     this.#documents.delete(id);
+    this.#bySlot[document.slot] = null;
+    this.removals += 1;
     this.#newestFirst = null;
   }
 
@@ -153,12 +177,13 @@ export class InvertedIndex {
   }
 
   *#add(text: Text, { counts, length }: WordCounts): Generator<number, void> {
-    const document = this.#owners[text.number];
+    const slot = this.#owners[text.number] ?? gone;
+    const document = slot !== gone && this.#bySlot[slot];
     if (!document) return;
     text.length = length;
     document.length += length;
     for (const [word, count] of counts) {
-      if (this.#owners[text.number] === null) return;
+      if (this.#owners[text.number] === gone) return;
       const list = this.#lists.get(word);
       this.#postings.add(list ?? this.#newList(word), text.number, count);
       text.postings += 1;
@@ -176,11 +201,11 @@ export class InvertedIndex {
   }
 
   #newText<Reference>(document: Document, reference: Reference) {
-    return { number: this.#owners.push(document) - 1, reference, length: 0, postings: 0 };
+    return { number: this.#owners.push(document.slot) - 1, reference, length: 0, postings: 0 };
   }
 
   #retire(document: Document, text: Text): void {
-    this.#owners[text.number] = null;
+    this.#owners[text.number] = gone;
     this.#deadPostings += text.postings;
     document.length -= text.length;
     if (!isLong(text)) return;

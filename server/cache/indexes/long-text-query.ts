@@ -4,10 +4,10 @@ import { compareValues } from '#server/graph/query/operators.ts';
 import { partBeginning, partSign } from '#server/graph/query/search-words.ts';
 import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
+import type { Document } from './document-set.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
-import type { Document } from './inverted-index.ts';
-import { WordRead, type Narrowed } from './word-read.ts';
+import { WordRead } from './word-read.ts';
 
 /** The first of a document's words that match in one way, such as by a beginning. Its position depends on no later ones. */
 interface Matches {
@@ -20,21 +20,21 @@ const stepsPerMatch = 1;
 
 export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: SearchedType): readonly FindPosition[] {
   const { after, isNear, length } = query;
-  const index = WordRead.of(read, searched);
+  const index = WordRead.of(read, searched, query.where);
   if (index === undefined) return [];
-  const asked = askedWords(query);
-  const ways = asked.map((word) => waysToMatch(read, index, query, word));
+  const asked = askedWords(query, (word) => index.nearWords(word));
+  const ways = asked.map((word) => waysToMatch(index, query, word));
   // The later stages often have no words at all.
   const needed = isNear ? 'near' : after?.stage === 'parts' ? 'parts' : null;
   if (needed !== null && ways.every((each) => each[needed].length === 0)) return [];
-  const narrowed = index.narrowedBy(query.where);
-  const matches = ways.map((each) => Object.values(each).map((words) => matchesOf(index, words, narrowed)));
+  const matches = ways.map((each) => Object.values(each).map((words) => matchesOf(index, words)));
   const counts = matches.map((all) => all.reduce((sum, { rows }) => sum + Math.min(rows, wordCandidatesMax + 1), 0));
   const rarest = counts.indexOf(Math.min(...counts));
   const by = after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : (query.by ?? rarest);
-  const candidates = [...new Set(matches[rarest]?.flatMap(({ firstWords }) => [...firstWords.keys()]))].filter(
-    (document) => matches.every((all) => all.some(({ firstWords }) => firstWords.has(document))),
+  const inAll = [...new Set(matches[rarest]?.flatMap(({ firstWords }) => [...firstWords.keys()]))].filter((document) =>
+    matches.every((all) => all.some(({ firstWords }) => firstWords.has(document))),
   );
+  const candidates = index.candidatesAmong(inAll);
   if (by >= asked.length || !read.charge(candidates.length * stepsPerMatch)) return [];
   const [search, all, compare] = [{ ...query, asked, by }, matches.flat(), comparingPositions(query)];
   const found = candidates.flatMap((document) => {
@@ -46,36 +46,27 @@ export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: Se
     found,
     length,
     (one, other) => compare(one.position, other.position),
-    ({ document }) => narrowed.meets(document),
+    ({ document }) => index.scope.meets(document),
   );
   return first.map(({ position }) => position);
 }
 
 /** The words of the index that may stand for one word of the query. */
-function waysToMatch(read: IndexRead, { words }: WordRead, { hasParts, isNear }: FindQuery, asked: AskedWord) {
-  const beginning = (prefix: string | null): readonly string[] => {
-    const all: string[] = [];
-    if (prefix !== null) words.wordsBeginning(prefix).every((word) => all.push(word) > 0 && read.charge(1 / 4));
-    return all;
-  };
-  read.charge(asked.near.size / 8);
+function waysToMatch(index: WordRead, { hasParts, isNear }: FindQuery, asked: AskedWord) {
+  const beginning = (prefix: string | null) => (prefix === null ? [] : index.wordsBeginning(prefix));
   return {
     beginnings: beginning(asked.text),
     parts: beginning(hasParts === true ? partBeginning(asked) : null),
     otherSpellings: beginning(isNear ? asked.otherSpelling : null),
-    near: [...asked.near].filter((word) => words.has(word)),
+    near: [...asked.near],
   };
 }
 
-function matchesOf(index: WordRead, words: readonly string[], { isCandidate }: Narrowed): Matches {
+function matchesOf(index: WordRead, words: readonly string[]): Matches {
   const firstWords = new Map<Document, string>();
   let rows = 0;
-  words.toSorted(compareValues).every((word) =>
-    index.visit(word, (document) => {
-      rows += 1;
-      if (isCandidate(document) && !firstWords.has(document)) firstWords.set(document, word);
-    }),
-  );
+  for (const word of words.toSorted(compareValues))
+    rows += index.visit(word, (document) => void (firstWords.has(document) || firstWords.set(document, word)));
   return { firstWords, rows };
 }
 

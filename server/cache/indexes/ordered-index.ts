@@ -179,6 +179,11 @@ export class OrderedIndex {
     return this.#rows.within(range, onChunk, walk);
   }
 
+  /** See `SortedRows`. The index must have no groups. */
+  firstKeyFrom(key: string, note: OnDependency): string | undefined {
+    return this.#rows.firstKeyFrom(key, (chunk) => note(dependencyOnRows(this.serial, chunk, null)));
+  }
+
   /** The range must lie within one group. The count depends on all of that. */
   count(range: Range, note: OnDependency): number {
     note(dependencyOnRows(this.serial, anyChunk, this.#groupOf(range.from.key) ?? ''));

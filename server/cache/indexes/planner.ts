@@ -58,18 +58,6 @@ export function planOf(read: IndexRead, list: WantedList, attempt: Attempt): Pla
   return noPlan;
 }
 
-/**
- * The entities among which a search looks, such as the issues of the project that it names, and the conditions that they may still fail. Null: they
- * are not few enough, so the search checks each entity that has its words.
- */
-export function searchedAmong(read: IndexRead, type: string, where: Conditions) {
-  const starts = startsOf(read, read.limits.few);
-  const start = starts.of(type, where, namesIds);
-  const sizeMax = Math.min(read.limits.marked, read.graph.countOfType(type) * read.limits.searchedShare);
-  if (start === null || starts.sizeOf(start) > sizeMax) return null;
-  return { ids: starts.meeting(start, []), where: restOf(where, start) };
-}
-
 /** Follows conditions backwards, through at most so many entities at each step. */
 export function startsOf(read: IndexRead, lengthMax: number): Starts {
   return new Starts(read, lengthMax, (list, start) => firstMatches(read, planFrom(read, list, start), list.length));

@@ -3,72 +3,92 @@ import { compareRanks, sampleSize, scorerOf, shareOfLonger } from '#server/graph
 import type { RankPosition, RankQuery, Sample } from '#server/graph/query/relevance.ts';
 import { queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
+import type { Document } from './document-set.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
-import type { Document } from './inverted-index.ts';
-import { WordRead, type Narrowed } from './word-read.ts';
-
-/** The documents that have one word of the query, and how often. */
-interface Matches {
-  readonly documents: readonly Document[];
-  /** By slot. -1: the document does not have the word. */
-  readonly frequencies: Float64Array;
-}
+import { WordRead } from './word-read.ts';
 
 const stepsPerMatch = 1 / 8;
 const stepsPerSampled = 1 / 32;
 
+/**
+ * The documents that have one word of the query, and how often. It is a sparse set: a document's `position` says where it is, so nothing has the
+ * size of the whole index. All sets share that field, so each is filled before the next one, and writes it again before it reads it.
+ */
+class Matches {
+  readonly documents: Document[] = [];
+  readonly #frequencies: number[] = [];
+
+  add(document: Document, frequency: number): void {
+    if (!this.#has(document)) document.position = this.documents.push(document) - 1;
+    this.#frequencies[document.position] = (this.#frequencies[document.position] ?? 0) + frequency;
+  }
+
+  /** -1 for a document that does not have the word. */
+  frequenciesIn(documents: readonly Document[]): readonly number[] {
+    this.documents.forEach((document, position) => void (document.position = position));
+    return documents.map((each) => (this.#has(each) ? (this.#frequencies[each.position] ?? 0) : -1));
+  }
+
+  #has(document: Document): boolean {
+    return document.position < this.documents.length && this.documents[document.position] === document;
+  }
+}
+
 export function rankedPositions(read: IndexRead, query: RankQuery, searched: SearchedType): readonly RankPosition[] {
   const { after, length } = query;
-  const index = WordRead.of(read, searched);
+  const index = WordRead.of(read, searched, query.where);
   if (index === undefined) return [];
-  const narrowed = index.narrowedBy(query.where);
-  const all = queryWords(query.text, query).map((word) => matchesOf(index, word, narrowed));
+  const all = queryWords(query.text, query).map((word) => matchesOf(index, word));
   const [rarest, ...others] = all.toSorted((one, other) => one.documents.length - other.documents.length);
-  const found = others.reduce(having, rarest?.documents ?? []);
-  if (found.length === 0 || !read.charge(found.length * stepsPerMatch)) return [];
-  const sample = after?.sample ?? sampleOf(read, narrowed, all);
-  const scoreOf = scorerOf(sample);
+  const inAll = others.reduce(having, rarest?.documents ?? []);
+  if (inAll.length === 0) return [];
+  const sample = after?.sample ?? sampleOf(read, index, all);
+  const found = index.candidatesAmong(inAll);
+  if (!read.charge(found.length * stepsPerMatch)) return [];
+  const [scoreOf, byWord] = [scorerOf(sample), all.map((each) => each.frequenciesIn(found))];
   const frequencies = all.map(() => 0);
-  const ranked = found.map((document) => {
-    for (let nth = 0; nth < all.length; nth++) frequencies[nth] = all[nth]?.frequencies[document.slot] ?? 0;
+  const ranked = found.map((document, position) => {
+    for (let nth = 0; nth < all.length; nth++) frequencies[nth] = byWord[nth]?.[position] ?? 0;
     return { score: scoreOf(frequencies, document.length), id: document.id, sample, document };
   });
   const first = firstSorted(
     ranked,
     length,
     compareRanks,
-    (each) => (after === null || compareRanks(each, after) > 0) && narrowed.meets(each.document),
+    (each) => (after === null || compareRanks(each, after) > 0) && index.scope.meets(each.document),
   );
   return first.map(({ score, id }) => ({ score, id, sample }));
 }
 
-function matchesOf(index: WordRead, asked: QueryWord, { isCandidate }: Narrowed): Matches {
-  const documents: Document[] = [];
-  const frequencies = new Float64Array(index.words.slots).fill(-1);
-  index.words.wordsBeginning(asked.text).every((word) => {
+function matchesOf(index: WordRead, asked: QueryWord): Matches {
+  const matches = new Matches();
+  for (const word of index.wordsBeginning(asked.text)) {
     const share = word === asked.text ? 1 : shareOfLonger(asked);
-    return index.visit(word, (document, count) => {
-      if (!isCandidate(document)) return;
-      const before = frequencies[document.slot] ?? -1;
-      if (before < 0) documents.push(document);
-      frequencies[document.slot] = Math.max(0, before) + count * share;
-    });
-  });
-  return { documents, frequencies };
+    index.visit(word, (document, count) => matches.add(document, count * share));
+  }
+  return matches;
 }
 
-function having(documents: readonly Document[], { frequencies }: Matches): readonly Document[] {
-  return documents.filter(({ slot }) => frequencies[slot] !== -1);
+function having(documents: readonly Document[], matches: Matches): readonly Document[] {
+  const frequencies = matches.frequenciesIn(documents);
+  return documents.filter((_, position) => frequencies[position] !== -1);
 }
 
-function sampleOf(read: IndexRead, { newestFirst, meets }: Narrowed, all: readonly Matches[]): Sample {
-  const documents: Document[] = [];
-  for (const document of newestFirst())
-    if (!read.charge(stepsPerSampled) || (meets(document) && documents.push(document) === sampleSize)) break;
-  return {
-    entities: documents.length,
-    words: documents.reduce((sum, { length }) => sum + length, 0),
-    having: all.map((each) => having(documents, each).length),
-  };
+/** It starts again if the scope finds its candidates meanwhile. */
+function sampleOf(read: IndexRead, index: WordRead, all: readonly Matches[]): Sample {
+  const { scope } = index;
+  scope.narrow();
+  const { candidates } = scope;
+  let [entities, words, oldest] = [0, 0, Infinity];
+  for (const document of candidates?.newestFirst ?? index.words.newestFirst()) {
+    if (entities === sampleSize || !read.charge(stepsPerSampled)) break;
+    if (scope.passes(document)) {
+      entities += 1;
+      words += document.length;
+      oldest = document.id;
+    } else if (scope.candidates !== candidates) return sampleOf(read, index, all);
+  }
+  const isSampled = (document: Document): boolean => document.id >= oldest && scope.meets(document);
+  return { entities, words, having: all.map(({ documents }) => documents.filter(isSampled).length) };
 }

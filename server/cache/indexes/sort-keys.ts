@@ -43,3 +43,7 @@ export function rangeOfPrefix(prefix: string): Range {
 export function wordKey(word: string): string {
   return /^[ -~]{0,12}$/.test(word) ? word : Buffer.from(word).toString('latin1');
 }
+
+export function wordOfKey(key: string): string {
+  return /^[ -~]*$/.test(key) ? key : Buffer.from(key, 'latin1').toString();
+}

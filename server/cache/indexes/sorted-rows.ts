@@ -156,6 +156,15 @@ export class SortedRows {
     }
   }
 
+  /** The first key that is not before this one. `onChunk`: as for `within`. */
+  firstKeyFrom(key: string, onChunk?: (chunk: number) => void): string | undefined {
+    const { chunk, offset } = this.#seek({ key, id: -Infinity });
+    onChunk?.(chunk.serial);
+    if (offset < chunk.keys.length || chunk.next === null) return chunk.keys[offset];
+    onChunk?.(chunk.next.serial);
+    return chunk.next.keys[0];
+  }
+
   count({ from, to }: Range): number {
     if (compareRows(from, to) >= 0) return 0;
     const [start, end] = [this.#seek(from), this.#seek(to)];

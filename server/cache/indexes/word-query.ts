@@ -1,17 +1,18 @@
 /** Answers a search from the index of words. It must agree with `server/store/find-branches.ts`. */
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { askedWords, comparingPositions, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
+import { nearWords } from '#server/graph/query/near-words.ts';
 import { compareValues } from '#server/graph/query/operators.ts';
 import { indexParts, partBeginning } from '#server/graph/query/search-words.ts';
 import { searchedTexts, searchedWords, wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, FindStage, SearchedType } from '#server/graph/query/word-search.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
-import { wordsShape } from './index-shapes.ts';
-import { idOf, type OrderedIndex } from './ordered-index.ts';
-import { searchedAmong } from './planner.ts';
-import { rangeOfPrefix, wordKey } from './sort-keys.ts';
-import { narrowed, rangeOfKey, type Range } from './sorted-rows.ts';
+import { idOf } from './ordered-index.ts';
+import { SearchScope } from './search-scope.ts';
+import { wordKey } from './sort-keys.ts';
+import { narrowed, rangeOfKey, type Range, type Row } from './sorted-rows.ts';
+import { rangeOfBeginning, WordRows } from './word-rows.ts';
 
 /** The ranges of the index that have all entities of one stage, by one word of the query. */
 interface Source {
@@ -20,33 +21,28 @@ interface Source {
   readonly ranges: readonly Range[];
 }
 
-/** Reading so many rows is one step. */
-const rowsPerStep = 8;
-
 export function foundPositions(read: IndexRead, query: FindQuery, searched: SearchedType): readonly FindPosition[] {
   const { after, length, ofPosts = false } = query;
-  const index = read.indexOfType(wordsShape(searched));
+  const index = WordRows.of(read, searched);
   if (index === undefined || length === 0) return [];
-  const asked = askedWords(query);
+  const asked = askedWords(query, (word) => nearWords(word, index));
   const by =
-    after?.stage === 'words' || after?.stage === 'beginnings'
-      ? after.by
-      : (query.by ?? rarest(read, index, query, asked));
+    after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : (query.by ?? rarest(index, query, asked));
   const sources = sourcesOf(query, asked, by);
-  const among = searchedAmong(read, query.type, query.where ?? []);
-  const where = among?.where ?? query.where ?? [];
+  const ranges = sources.flatMap((source) => source.ranges);
+  if (ranges.length === 0) return [];
+  const scope = new SearchScope<EntityId, ReadonlySet<EntityId>>(read, index, query.where);
+  scope.narrow();
   const positionOf = (id: EntityId): FindPosition | null => {
     const position = positionOfWords(wordsOf(read, query, searched, id), { ...query, asked, by });
     return position && { ...position, id };
   };
-  const ranges = sources.flatMap((source) => source.ranges);
-  const rowCount = (): number => ranges.reduce((sum, range) => sum + index.count(range, () => undefined), 0);
-  if (among !== null && by < asked.length && among.ids.length * read.limits.rowsPerSplit <= rowCount()) {
+  const rowCount = (): number => ranges.reduce((sum, range) => sum + index.estimate(range), 0);
+  if (scope.candidates !== null && scope.candidates.size * read.limits.rowsPerSplit <= rowCount()) {
     const compare = comparingPositions(query);
-    const all = among.ids.flatMap((id) => positionOf(id) ?? []).filter((each) => !after || compare(each, after) > 0);
-    return firstSorted(all, length, compare, ({ id }) => read.meets(id, where) !== false);
+    const all = [...scope.candidates].flatMap((id) => positionOf(id) ?? []);
+    return firstSorted(all, length, compare, (each) => (!after || compare(each, after) > 0) && scope.meets(each.id));
   }
-  const candidates = among && new Set(among.ids);
   const first = after === null ? 0 : sources.findIndex((each) => each.stage === after.stage && each.by === after.by);
   const [only] = asked.length === 1 && !query.isNear ? asked : [];
   const onlyKey = only && wordKey(only.text);
@@ -61,25 +57,24 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
   for (const [nth, source] of sources.slice(first < 0 ? sources.length : first).entries()) {
     const step = ofPosts && source.stage === 'words' ? -1 : 1;
     const start = nth === 0 && after !== null ? { key: wordKey(after.word), id: after.id } : null;
+    const add = (row: Row): boolean => {
+      const id = idOf(row);
+      const position = scope.meets(id) && positionAt(source, row.key, id);
+      return !position || found.push(position) < length;
+    };
     for (const range of source.ranges) {
       const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
-      for (const row of index.within(rest, read.note, { step })) {
-        if (!read.charge(1 / rowsPerStep)) return found;
-        const id = idOf(row);
-        if (candidates?.has(id) === false || read.meets(id, where) === false) continue;
-        const position = positionAt(source, row.key, id);
-        if (position && found.push(position) === length) return found;
-      }
+      if (!index.every(rest, step, add)) return found;
     }
   }
   return found;
 }
 
 /** The position of the word with the fewest rows. */
-function rarest(read: IndexRead, index: OrderedIndex, query: FindQuery, asked: readonly AskedWord[]): number {
+function rarest(index: WordRows, query: FindQuery, asked: readonly AskedWord[]): number {
   if (asked.length < 2 || query.isNear) return 0;
   const count = (text: string | null): number =>
-    text === null ? 0 : Math.min(index.count(rangeOfPrefix(wordKey(text)), read.note), wordCandidatesMax + 1);
+    text === null ? 0 : Math.min(index.count(text), wordCandidatesMax + 1);
   const counts = asked.map((word) => count(word.text) + (query.hasParts === true ? count(partBeginning(word)) : 0));
   return counts.indexOf(Math.min(...counts));
 }
@@ -97,13 +92,13 @@ function sourcesOf(
       by: nth,
       ranges: [...near].map(wordKey).sort().map(rangeOfKey),
     }));
-  const [exact, beginning] = [rangeOfKey(wordKey(word.text)), rangeOfPrefix(wordKey(word.text))];
+  const [exact, beginning] = [rangeOfKey(wordKey(word.text)), rangeOfBeginning(word.text)];
   const hasWords = asked.length > 1 || ofPosts === true;
   // With one word, its own rows are all in the first stage.
   const longer = hasWords && asked.length === 1 ? narrowed(beginning, { from: exact.to }) : beginning;
   const parts = asked.flatMap((each, nth): readonly Source[] => {
     const part = hasParts === true ? partBeginning(each) : null;
-    return part === null ? [] : [{ stage: 'parts', by: nth, ranges: [rangeOfPrefix(wordKey(part))] }];
+    return part === null ? [] : [{ stage: 'parts', by: nth, ranges: [rangeOfBeginning(part)] }];
   });
   return [
     { stage: 'words', by, ranges: hasWords ? [exact] : [] },

@@ -49,7 +49,7 @@ export function searchFieldText(
       "Only entities that meet all of these conditions."
       where: ${inputs.filter}
       ${order === null ? '' : `"Another order of the results." orderBy: ${order}`}
-      "Sorts the results by a property. They then lack the entities with a typing error, and \`totalCount\` has no limit."
+      "Sorts the results by a property. A sorted search does not forgive typing errors, and its \`totalCount\` has no limit."
       sortBy: ${inputs.order}
       "How entities are sorted that have the same value by \`sortBy\`: by the first of these properties, then by the next one. At most 3."
       thenBy: [${inputs.order}!]

@@ -13,10 +13,14 @@ type Position = Omit<FindPosition, 'id'>;
 
 type Search = Pick<FindQuery, 'text' | 'isNear' | 'ofPosts' | 'isFormer'>;
 
-export function askedWords(search: Search): readonly AskedWord[] {
+/** `near` may leave out the words that no entity has. */
+export function askedWords(
+  search: Search,
+  near: (word: QueryWord) => readonly string[] = nearWords,
+): readonly AskedWord[] {
   return queryWords(search.text, search).map((word) => ({
     ...word,
-    near: new Set(search.isNear ? nearWords(word) : []),
+    near: new Set(search.isNear ? near(word) : []),
   }));
 }
 

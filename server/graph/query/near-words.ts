@@ -10,35 +10,60 @@ const lettersMin = 4;
 const blockSize = 128;
 const alphabets = new Map<number, readonly string[]>();
 
-/** In a script without spaces there are none, since a single letter often is a whole word. Numbers must be right, too. */
-export function nearWords({ text, otherSpelling, isUnspaced, isExact }: QueryWord): readonly string[] {
-  const letters = Array.from(text);
-  const near = new Set(otherSpelling === null ? [] : [otherSpelling]);
-  if (
-    isExact ||
-    isUnspaced ||
-    letters.length < lettersMin ||
-    letters.length > mistypedLettersMax.ofWord ||
-    /^\p{N}+$/u.test(text)
-  )
-    return [...near];
-  const alphabet = new Set(letters.flatMap(alphabetOf));
-  for (let position = 0; position <= letters.length; position += 1) {
-    const before = letters.slice(0, position).join('');
-    const [letter = '', next = ''] = letters.slice(position, position + 2);
-    const after = letters.slice(position + 1).join('');
-    near.add(before + after);
-    near.add(before + next + letter + letters.slice(position + 2).join(''));
-    for (const other of alphabet) {
-      near.add(before + other + after);
-      near.add(before + other + letter + after);
-    }
-  }
-  // The search for beginnings has found those that begin with the word.
-  return [...near].filter((word) => !word.startsWith(text));
+/** The words of an index. */
+export interface Vocabulary {
+  has(word: string): boolean;
+  /** The first word that does not sort before the text. */
+  firstFrom(text: string): string | undefined;
 }
 
-/** The small letters of the block that holds the letter. */
+/** With a `vocabulary`, only those that it has. That takes fewer look-ups, since only the letters are tried with which its words go on. */
+export function nearWords(word: QueryWord, vocabulary?: Vocabulary): readonly string[] {
+  const { text, otherSpelling } = word;
+  const near = new Set<string>();
+  const add = (each: string): void => {
+    if (vocabulary?.has(each) !== false) near.add(each);
+  };
+  if (otherSpelling !== null) add(otherSpelling);
+  const letters = Array.from(text);
+  if (!mayBeMistyped(word, letters.length)) return [...near];
+  const ownAlphabets = new Set(letters.map(alphabetOf));
+  let before = '';
+  for (const [position, letter] of letters.entries()) {
+    const [next = '', after] = [letters[position + 1], text.slice(before.length + letter.length)];
+    add(before + after);
+    add(before + next + letter + after.slice(next.length));
+    for (const alphabet of ownAlphabets)
+      for (const other of vocabulary === undefined ? alphabet : lettersAfter(before, alphabet, vocabulary)) {
+        add(before + other + after);
+        add(before + other + letter + after);
+      }
+    before += letter;
+  }
+  // The search for beginnings has found those that begin with the word.
+  return [...near].filter((each) => !each.startsWith(text));
+}
+
+/** In a script without spaces no word is, since a single letter often is a whole word. Numbers must be right, too. */
+function mayBeMistyped({ text, isUnspaced, isExact }: QueryWord, letters: number): boolean {
+  const isLongEnough = letters >= lettersMin && letters <= mistypedLettersMax.ofWord;
+  return isLongEnough && !isExact && !isUnspaced && !/^\p{N}+$/u.test(text);
+}
+
+/** The letters that follow a beginning in some word. One look-up passes over all letters before the next such one. */
+function lettersAfter(beginning: string, alphabet: readonly string[], vocabulary: Vocabulary): readonly string[] {
+  let next = -1;
+  return alphabet.filter((letter) => {
+    const code = letter.codePointAt(0) ?? 0;
+    if (next < code) {
+      const word = vocabulary.firstFrom(beginning + letter);
+      next = word?.startsWith(beginning) === true ? (word.codePointAt(beginning.length) ?? -1) : Infinity;
+    }
+    return next === code;
+  });
+}
+
+/** The small letters of the block that holds the letter, in their order. */
 function alphabetOf(letter: string): readonly string[] {
   const code = letter.codePointAt(0) ?? 0;
   const start = code - (code % blockSize);

@@ -156,7 +156,7 @@ describe('one typing error', () => {
         };
         const wrong = `${before}${changed[kind]}${after}`;
         if (wrong.length > 24) return;
-        const near = queryWords(wrong).flatMap(nearWords);
+        const near = queryWords(wrong).flatMap((each) => nearWords(each));
         expect(right.startsWith(wrong) || near.includes(right), `${wrong} for ${right}`).toBe(true);
       }),
     );

@@ -13,7 +13,9 @@ export const thresholds = {
   marked: bound(16_000, { small: 12 }),
   /** A search looks only among that many, too, if they are at most this share of its type. */
   searchedShare: 3 / 4,
-  /** It splits their texts into words, if that is less work than passing over so many rows of the index for each. */
+  /** It starts from `few` lists at once, and from `many` when so many more entities have failed its conditions than have met them. */
+  failedChecks: bound(32, { small: 2 }),
+  /** It splits the texts of its candidates into words, if that is less work than passing over so many rows of the index for each. */
   rowsPerSplit: bound(32, { small: 1 }),
   /** So many edges are read of a list in its own order, before an index is. */
   edges: bound(2_000, { small: 6 }),

@@ -1,0 +1,48 @@
+import { bound } from '#server/graph/bound.ts';
+
+/** Of the lists that one index keeps. `perList`: beside its entities. */
+const listBytes = { max: bound(4_000_000, { small: 2_000 }), perList: 400 };
+
+/**
+ * What searches have worked out, for later ones. It keeps the last used values. The _version_ of a value grows whenever it may have
+ * changed, like the last entry that touched its dependencies. It is null for a run at an earlier log index, which gets and keeps nothing.
+ */
+export class KeptValues<Value> {
+  readonly #byKey = new Map<string, { readonly version: number; readonly value: Value }>();
+  readonly #sizeOf: (value: Value) => number;
+  #sizeLeft: number;
+
+  constructor(sizeMax: number, sizeOf: (value: Value) => number = () => 1) {
+    this.#sizeLeft = sizeMax;
+    this.#sizeOf = sizeOf;
+  }
+
+  get(key: string, version: number | null): Value | undefined {
+    const kept = this.#byKey.get(key);
+    if (kept?.version !== version) return undefined;
+    this.#byKey.delete(key);
+    this.#byKey.set(key, kept);
+    return kept.value;
+  }
+
+  set(key: string, version: number | null, value: Value): void {
+    if (version === null) return;
+    this.#delete(key);
+    this.#byKey.set(key, { version, value });
+    this.#sizeLeft -= this.#sizeOf(value);
+    for (const oldest of this.#byKey.keys()) {
+      if (this.#sizeLeft >= 0) return;
+      this.#delete(oldest);
+    }
+  }
+
+  #delete(key: string): void {
+    const kept = this.#byKey.get(key);
+    if (kept !== undefined) this.#sizeLeft += this.#sizeOf(kept.value);
+    this.#byKey.delete(key);
+  }
+}
+
+export function keptLists<Members>(bytesOf: (members: Members) => number): KeptValues<Members> {
+  return new KeptValues(listBytes.max, (members) => listBytes.perList + bytesOf(members));
+}
