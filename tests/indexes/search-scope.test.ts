@@ -66,6 +66,17 @@ describe.each([
     expect(new Set((await search([isMine])).ids)).toEqual(new Set([...warm.ids, idOf(0)]));
   });
 
+  test('a new word is found with a typing error that found nothing before', async () => {
+    const { node } = start();
+    const query = { kind: 'find', type, text: 'hamer', isNear: true, after: null, length: 9 } as const;
+    await node.ask(query);
+    const before = await node.ask(query);
+    node.commit((index) => [put(idOf(sizes.all), type, { [searched]: 'hammer' }, index)]);
+    const after = await node.ask(query);
+    expect([idsIn(before.result), before.isTouched()]).toEqual([[], true]);
+    expect([idsIn(after.result), after.reason]).toEqual([[idOf(sizes.all)], null]);
+  });
+
   test('a rule with a value that many have does not lead to a check of all matches', async () => {
     const { search } = start();
     const isNew: Condition = { kind: 'value', property: 'state', operator: '=', values: ['1NEW'] };

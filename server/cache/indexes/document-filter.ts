@@ -72,7 +72,7 @@ export class DocumentFilter {
     const dependencies = dependenciesOfQuery(query, graph.declarations) ?? [];
     ofValues.push(...dependencies);
     const [key, version, kept] = [JSON.stringify(where), graph.versionOf(dependencies), this.#words.outcomes];
-    const bySlot = kept.get(key, version) ?? new Uint8Array(this.#words.slots);
+    const bySlot = kept.get(key, () => version) ?? new Uint8Array(this.#words.slots);
     kept.set(key, version, bySlot);
     return (document) => this.#decide(document, where, bySlot);
   }

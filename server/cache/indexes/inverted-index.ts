@@ -5,7 +5,7 @@ import { longTextsOf, wordsInEntity, type WeightedText } from '#server/graph/que
 import { sectionsOf, WordCounts } from '#server/graph/query/word-counts.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
 import { byNewest, type Document, type DocumentSet } from './document-set.ts';
-import { keptLists, KeptValues } from './kept-values.ts';
+import { keptLists, keptNearWords, KeptValues } from './kept-values.ts';
 import { PostingLists } from './posting-lists.ts';
 import { SortedRows } from './sorted-rows.ts';
 
@@ -33,7 +33,7 @@ export const charactersPerStep = 20;
 const bytesOf = { word: 48, document: 278, number: 10, longText: 220 };
 /** Fewer postings of former texts are not worth a new build. */
 const deadPostingsMin = bound(100_000, { small: 100 });
-const keptMax = { conditions: 16, nearWords: 4_096 };
+const keptConditionsMax = 16;
 
 /**
  * The counted words of all entities of a type, without their texts. The postings of a former text stay in their lists and are skipped, since its
@@ -43,11 +43,11 @@ export class InvertedIndex {
   /** The long texts whose words are still to be added with `read`. */
   readonly unread = new Set<LongText>();
   /** By slot, which documents meet the conditions that are the same for all clients: see `document-filter.ts`. */
-  readonly outcomes = new KeptValues<Uint8Array>(keptMax.conditions);
+  readonly outcomes = new KeptValues<Uint8Array>(keptConditionsMax);
   /** See `Members`. */
   readonly ofLists = keptLists<DocumentSet>(({ bytes }) => bytes);
   /** By a word of a query, those here that differ from it by a typing error. Their version is `wordCount`. */
-  readonly nearWords = new KeptValues<readonly string[]>(keptMax.nearWords, ({ length }) => 1 + length / 16);
+  readonly nearWords = keptNearWords<readonly string[]>(({ length }) => length);
   /** How many documents were removed so far. */
   removals = 0;
   readonly #searched: SearchedType;

@@ -2,6 +2,8 @@ import { bound } from '#server/graph/bound.ts';
 
 /** Of the lists that one index keeps. `perList`: beside its entities. */
 const listBytes = { max: bound(4_000_000, { small: 2_000 }), perList: 400 };
+/** Of the words of queries whose near words one index keeps. */
+const nearBytes = { max: bound(2_000_000, { small: 2_000 }), perWord: 400, perItem: 16 };
 
 /**
  * What searches have worked out, for later ones. It keeps the last used values. The _version_ of a value grows whenever it may have
@@ -17,9 +19,10 @@ export class KeptValues<Value> {
     this.#sizeOf = sizeOf;
   }
 
-  get(key: string, version: number | null): Value | undefined {
+  /** `versionOf`: the version that the kept value would have now. */
+  get(key: string, versionOf: (value: Value) => number | null): Value | undefined {
     const kept = this.#byKey.get(key);
-    if (kept?.version !== version) return undefined;
+    if (kept === undefined || kept.version !== versionOf(kept.value)) return undefined;
     this.#byKey.delete(key);
     this.#byKey.set(key, kept);
     return kept.value;
@@ -45,4 +48,9 @@ export class KeptValues<Value> {
 
 export function keptLists<Members>(bytesOf: (members: Members) => number): KeptValues<Members> {
   return new KeptValues(listBytes.max, (members) => listBytes.perList + bytesOf(members));
+}
+
+/** `itemsOf`: how many words and dependencies a value has. */
+export function keptNearWords<Near>(itemsOf: (near: Near) => number): KeptValues<Near> {
+  return new KeptValues(nearBytes.max, (near) => nearBytes.perWord + nearBytes.perItem * itemsOf(near));
 }

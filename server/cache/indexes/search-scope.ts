@@ -94,7 +94,7 @@ export class SearchScope<Member, Some extends SetOf<Member>> {
     const version = read.graph.versionOf([dependency, dependencyOfAll]);
     const key = `${list.from} ${list.association} ${members.generation}`;
     read.ofValues.push(dependency);
-    const kept = members.ofLists.get(key, version);
+    const kept = members.ofLists.get(key, () => version);
     if (kept !== undefined) return kept;
     const ids = starts.idsOf({ lists: [list], ids: [] });
     const all = members.setOf(this.#membersOf(ids));

@@ -1,7 +1,6 @@
 /** Answers a search from the index of words. It must agree with `server/store/find-branches.ts`. */
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { askedWords, comparingPositions, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
-import { nearWords } from '#server/graph/query/near-words.ts';
 import { compareValues } from '#server/graph/query/operators.ts';
 import { indexParts, partBeginning } from '#server/graph/query/search-words.ts';
 import { searchedTexts, searchedWords, wordCandidatesMax } from '#server/graph/query/word-search.ts';
@@ -25,7 +24,7 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
   const { after, length, ofPosts = false } = query;
   const index = WordRows.of(read, searched);
   if (index === undefined || length === 0) return [];
-  const asked = askedWords(query, (word) => nearWords(word, index));
+  const asked = askedWords(query, (word) => index.nearWords(word));
   const by =
     after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : (query.by ?? rarest(index, query, asked));
   const sources = sourcesOf(query, asked, by);

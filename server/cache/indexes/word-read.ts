@@ -82,7 +82,7 @@ export class WordRead implements Members<Document, DocumentSet> {
   /** Those that the index has. */
   nearWords(word: QueryWord): readonly string[] {
     const [{ words }, key] = [this, JSON.stringify(word)];
-    const kept = words.nearWords.get(key, words.wordCount);
+    const kept = words.nearWords.get(key, () => words.wordCount);
     if (kept !== undefined) return kept;
     const near = nearWords(word, words);
     words.nearWords.set(key, words.wordCount, near);

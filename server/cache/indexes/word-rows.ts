@@ -1,11 +1,13 @@
+import type { Dependency } from '#server/graph/dependencies.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import type { Vocabulary } from '#server/graph/query/near-words.ts';
+import { nearWords } from '#server/graph/query/near-words.ts';
+import type { QueryWord } from '#server/graph/query/search-words.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
 import type { IndexRead } from './index-read.ts';
 import { wordsShape } from './index-shapes.ts';
-import { keptLists, type KeptValues } from './kept-values.ts';
+import { keptLists, keptNearWords, type KeptValues } from './kept-values.ts';
 import { idOf, type OrderedIndex } from './ordered-index.ts';
 import type { Members } from './search-scope.ts';
 import { rangeOfPrefix, wordKey, wordOfKey } from './sort-keys.ts';
@@ -16,11 +18,19 @@ const rowsPerStep = 8;
 
 type Ids = ReadonlySet<EntityId>;
 
+interface Near {
+  readonly words: readonly string[];
+  readonly dependencies: readonly Dependency[];
+}
+
 const bytesPerId = 40;
-const listsOf = oncePer((_: OrderedIndex) => keptLists<Ids>(({ size }) => size * bytesPerId));
+const keptFor = oncePer((_: OrderedIndex) => ({
+  ofLists: keptLists<Ids>(({ size }) => size * bytesPerId),
+  near: keptNearWords<Near>(({ words, dependencies }) => words.length + dependencies.length),
+}));
 
 /** What one search reads of an index that has a row for each word of each entity. It charges the steps. */
-export class WordRows implements Vocabulary, Members<EntityId, Ids> {
+export class WordRows implements Members<EntityId, Ids> {
   readonly type: string;
   readonly ofLists: KeptValues<Ids>;
   readonly generation = 0;
@@ -35,7 +45,7 @@ export class WordRows implements Vocabulary, Members<EntityId, Ids> {
 
   private constructor(read: IndexRead, index: OrderedIndex) {
     this.type = index.definition.shape.type;
-    this.ofLists = listsOf(index);
+    this.ofLists = keptFor(index).ofLists;
     this.#read = read;
     this.#index = index;
   }
@@ -62,14 +72,16 @@ export class WordRows implements Vocabulary, Members<EntityId, Ids> {
     if (this.#read.affords(this.estimate(range) / rowsPerStep)) this.every(range, 1, (row) => (visit(idOf(row)), true));
   }
 
-  has(word: string): boolean {
-    return this.firstFrom(word) === word;
-  }
-
-  firstFrom(text: string): string | undefined {
-    this.#read.charge(1 / rowsPerStep);
-    const key = this.#index.firstKeyFrom(wordKey(text), this.#read.note);
-    return key && wordOfKey(key);
+  /** Those that the index has. */
+  nearWords(word: QueryWord): readonly string[] {
+    const [{ graph, ofRanges }, kept, key] = [this.#read, keptFor(this.#index).near, JSON.stringify(word)];
+    let near = kept.get(key, ({ dependencies }) => graph.versionOf(dependencies));
+    if (near === undefined) {
+      near = this.#findNear(word);
+      kept.set(key, graph.versionOf(near.dependencies), near);
+    }
+    ofRanges.push(...near.dependencies);
+    return near.words;
   }
 
   memberOf(id: EntityId): EntityId {
@@ -82,6 +94,17 @@ export class WordRows implements Vocabulary, Members<EntityId, Ids> {
 
   testOf(where: Conditions): (id: EntityId) => boolean {
     return (id) => this.#read.meets(id, where) !== false;
+  }
+
+  #findNear(word: QueryWord): Near {
+    const dependencies = new Set<Dependency>();
+    const firstFrom = (text: string): string | undefined => {
+      this.#read.charge(1 / rowsPerStep);
+      const key = this.#index.firstKeyFrom(wordKey(text), (each) => dependencies.add(each));
+      return key && wordOfKey(key);
+    };
+    const words = nearWords(word, { firstFrom, has: (each) => firstFrom(each) === each });
+    return { words, dependencies: [...dependencies] };
   }
 }
 
