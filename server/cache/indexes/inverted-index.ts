@@ -25,6 +25,12 @@ export interface LongText extends Text {
   readonly reference: WeightedText;
 }
 
+/** It gets a document once for each of its texts that has a word, if it wants its slot. */
+export interface Visitor {
+  readonly isWanted: (slot: number) => boolean;
+  readonly visit: (document: Document, count: number) => void;
+}
+
 const gone = -1;
 
 /** Splitting so many characters into words is one step. */
@@ -44,7 +50,7 @@ export class InvertedIndex {
   readonly unread = new Set<LongText>();
   /** By slot, which documents meet the conditions that are the same for all clients: see `document-filter.ts`. */
   readonly outcomes = new KeptValues<Uint8Array>(keptConditionsMax);
-  /** See `Members`. */
+  /** The documents of the lists that were searched last. */
   readonly ofLists = keptLists<DocumentSet>(({ bytes }) => bytes);
   /** By a word of a query, those here that differ from it by a typing error. Their version is `wordCount`. */
   readonly nearWords = keptNearWords<readonly string[]>(({ length }) => length);
@@ -118,13 +124,8 @@ export class InvertedIndex {
     return this.#sortedWords.firstKeyFrom(text);
   }
 
-  /** Visits a document once for each of its texts that has the word, if `isWanted` says so of its slot. See `PostingLists.read`. */
-  visit(
-    word: string,
-    max: number,
-    isWanted: (slot: number) => boolean,
-    visit: (document: Document, count: number) => void,
-  ): number {
+  /** See `PostingLists.read`. */
+  visit(word: string, max: number, { isWanted, visit }: Visitor): number {
     const list = this.#lists.get(word);
     if (list === undefined) return 0;
     return this.#postings.read(list, max, (text, count) => {

@@ -4,6 +4,7 @@ import { compareValues } from '#server/graph/query/operators.ts';
 import { partBeginning, partSign } from '#server/graph/query/search-words.ts';
 import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
+import { DocumentScope } from './document-scope.ts';
 import type { Document } from './document-set.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
@@ -20,21 +21,22 @@ const stepsPerMatch = 1;
 
 export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: SearchedType): readonly FindPosition[] {
   const { after, isNear, length } = query;
-  const index = WordRead.of(read, searched, query.where);
+  const index = WordRead.of(read, searched);
   if (index === undefined) return [];
   const asked = askedWords(query, (word) => index.nearWords(word));
   const ways = asked.map((word) => waysToMatch(index, query, word));
   // The later stages often have no words at all.
   const needed = isNear ? 'near' : after?.stage === 'parts' ? 'parts' : null;
   if (needed !== null && ways.every((each) => each[needed].length === 0)) return [];
-  const matches = ways.map((each) => Object.values(each).map((words) => matchesOf(index, words)));
+  const scope = new DocumentScope(read, index, query);
+  const matches = ways.map((each) => Object.values(each).map((words) => matchesOf(scope, words)));
   const counts = matches.map((all) => all.reduce((sum, { rows }) => sum + Math.min(rows, wordCandidatesMax + 1), 0));
   const rarest = counts.indexOf(Math.min(...counts));
   const by = after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : (query.by ?? rarest);
   const inAll = [...new Set(matches[rarest]?.flatMap(({ firstWords }) => [...firstWords.keys()]))].filter((document) =>
     matches.every((all) => all.some(({ firstWords }) => firstWords.has(document))),
   );
-  const candidates = index.candidatesAmong(inAll);
+  const candidates = scope.candidatesAmong(inAll);
   if (by >= asked.length || !read.charge(candidates.length * stepsPerMatch)) return [];
   const [search, all, compare] = [{ ...query, asked, by }, matches.flat(), comparingPositions(query)];
   const found = candidates.flatMap((document) => {
@@ -46,7 +48,7 @@ export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: Se
     found,
     length,
     (one, other) => compare(one.position, other.position),
-    ({ document }) => index.scope.meets(document),
+    ({ document }) => scope.meets(document),
   );
   return first.map(({ position }) => position);
 }
@@ -62,11 +64,11 @@ function waysToMatch(index: WordRead, { hasParts, isNear }: FindQuery, asked: As
   };
 }
 
-function matchesOf(index: WordRead, words: readonly string[]): Matches {
+function matchesOf(scope: DocumentScope, words: readonly string[]): Matches {
   const firstWords = new Map<Document, string>();
   let rows = 0;
   for (const word of words.toSorted(compareValues))
-    rows += index.visit(word, (document) => void (firstWords.has(document) || firstWords.set(document, word)));
+    rows += scope.visit(word, (document) => void (firstWords.has(document) || firstWords.set(document, word)));
   return { firstWords, rows };
 }
 

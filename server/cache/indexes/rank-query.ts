@@ -3,6 +3,7 @@ import { compareRanks, sampleSize, scorerOf, shareOfLonger } from '#server/graph
 import type { RankPosition, RankQuery, Sample } from '#server/graph/query/relevance.ts';
 import { queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
+import { DocumentScope } from './document-scope.ts';
 import type { Document } from './document-set.ts';
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
@@ -37,14 +38,15 @@ class Matches {
 
 export function rankedPositions(read: IndexRead, query: RankQuery, searched: SearchedType): readonly RankPosition[] {
   const { after, length } = query;
-  const index = WordRead.of(read, searched, query.where);
+  const index = WordRead.of(read, searched);
   if (index === undefined) return [];
-  const all = queryWords(query.text, query).map((word) => matchesOf(index, word));
+  const scope = new DocumentScope(read, index, query);
+  const all = queryWords(query.text, query).map((word) => matchesOf(scope, word));
   const [rarest, ...others] = all.toSorted((one, other) => one.documents.length - other.documents.length);
   const inAll = others.reduce(having, rarest?.documents ?? []);
   if (inAll.length === 0) return [];
-  const sample = after?.sample ?? sampleOf(read, index, all);
-  const found = index.candidatesAmong(inAll);
+  const sample = after?.sample ?? sampleOf(read, scope, all);
+  const found = scope.candidatesAmong(inAll);
   if (!read.charge(found.length * stepsPerMatch)) return [];
   const [scoreOf, byWord] = [scorerOf(sample), all.map((each) => each.frequenciesIn(found))];
   const frequencies = all.map(() => 0);
@@ -56,16 +58,16 @@ export function rankedPositions(read: IndexRead, query: RankQuery, searched: Sea
     ranked,
     length,
     compareRanks,
-    (each) => (after === null || compareRanks(each, after) > 0) && index.scope.meets(each.document),
+    (each) => (after === null || compareRanks(each, after) > 0) && scope.meets(each.document),
   );
   return first.map(({ score, id }) => ({ score, id, sample }));
 }
 
-function matchesOf(index: WordRead, asked: QueryWord): Matches {
+function matchesOf(scope: DocumentScope, asked: QueryWord): Matches {
   const matches = new Matches();
-  for (const word of index.wordsBeginning(asked.text)) {
+  for (const word of scope.index.wordsBeginning(asked.text)) {
     const share = word === asked.text ? 1 : shareOfLonger(asked);
-    index.visit(word, (document, count) => matches.add(document, count * share));
+    scope.visit(word, (document, count) => matches.add(document, count * share));
   }
   return matches;
 }
@@ -76,18 +78,17 @@ function having(documents: readonly Document[], matches: Matches): readonly Docu
 }
 
 /** It starts again if the scope finds its candidates meanwhile. */
-function sampleOf(read: IndexRead, index: WordRead, all: readonly Matches[]): Sample {
-  const { scope } = index;
+function sampleOf(read: IndexRead, scope: DocumentScope, all: readonly Matches[]): Sample {
   scope.narrow();
   const { candidates } = scope;
   let [entities, words, oldest] = [0, 0, Infinity];
-  for (const document of candidates?.newestFirst ?? index.words.newestFirst()) {
+  for (const document of candidates?.newestFirst ?? scope.index.words.newestFirst()) {
     if (entities === sampleSize || !read.charge(stepsPerSampled)) break;
-    if (scope.passes(document)) {
+    if (scope.meets(document)) {
       entities += 1;
       words += document.length;
       oldest = document.id;
-    } else if (scope.candidates !== candidates) return sampleOf(read, index, all);
+    } else if (scope.candidates !== candidates) return sampleOf(read, scope, all);
   }
   const isSampled = (document: Document): boolean => document.id >= oldest && scope.meets(document);
   return { entities, words, having: all.map(({ documents }) => documents.filter(isSampled).length) };

@@ -8,9 +8,9 @@ import type { FindPosition, FindQuery, FindStage, SearchedType } from '#server/g
 import { firstSorted } from './first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
 import { idOf } from './ordered-index.ts';
-import { SearchScope } from './search-scope.ts';
+import { IdScope } from './search-scope.ts';
 import { wordKey } from './sort-keys.ts';
-import { narrowed, rangeOfKey, type Range, type Row } from './sorted-rows.ts';
+import { narrowed, rangeOfKey, type Range } from './sorted-rows.ts';
 import { rangeOfBeginning, WordRows } from './word-rows.ts';
 
 /** The ranges of the index that have all entities of one stage, by one word of the query. */
@@ -30,7 +30,7 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
   const sources = sourcesOf(query, asked, by);
   const ranges = sources.flatMap((source) => source.ranges);
   if (ranges.length === 0) return [];
-  const scope = new SearchScope<EntityId, ReadonlySet<EntityId>>(read, index, query.where);
+  const scope = new IdScope(read, query, { ofLists: index.ofLists, generation: 0 });
   scope.narrow();
   const positionOf = (id: EntityId): FindPosition | null => {
     const position = positionOfWords(wordsOf(read, query, searched, id), { ...query, asked, by });
@@ -56,14 +56,12 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
   for (const [nth, source] of sources.slice(first < 0 ? sources.length : first).entries()) {
     const step = ofPosts && source.stage === 'words' ? -1 : 1;
     const start = nth === 0 && after !== null ? { key: wordKey(after.word), id: after.id } : null;
-    const add = (row: Row): boolean => {
-      const id = idOf(row);
-      const position = scope.meets(id) && positionAt(source, row.key, id);
-      return !position || found.push(position) < length;
-    };
     for (const range of source.ranges) {
       const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
-      if (!index.every(rest, step, add)) return found;
+      for (const row of index.within(rest, step, (id) => scope.meets(id))) {
+        const position = positionAt(source, row.key, idOf(row));
+        if (position && found.push(position) === length) return found;
+      }
     }
   }
   return found;

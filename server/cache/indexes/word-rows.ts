@@ -1,7 +1,6 @@
 import type { Dependency } from '#server/graph/dependencies.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
 import type { QueryWord } from '#server/graph/query/search-words.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
@@ -9,7 +8,6 @@ import type { IndexRead } from './index-read.ts';
 import { wordsShape } from './index-shapes.ts';
 import { keptLists, keptNearWords, type KeptValues } from './kept-values.ts';
 import { idOf, type OrderedIndex } from './ordered-index.ts';
-import type { Members } from './search-scope.ts';
 import { rangeOfPrefix, wordKey, wordOfKey } from './sort-keys.ts';
 import type { Range, Row } from './sorted-rows.ts';
 
@@ -24,16 +22,15 @@ interface Near {
 }
 
 const bytesPerId = 40;
-const keptFor = oncePer((_: OrderedIndex) => ({
+const keptFor = oncePer<OrderedIndex, { ofLists: KeptValues<Ids>; near: KeptValues<Near> }>(() => ({
   ofLists: keptLists<Ids>(({ size }) => size * bytesPerId),
   near: keptNearWords<Near>(({ words, dependencies }) => words.length + dependencies.length),
 }));
 
 /** What one search reads of an index that has a row for each word of each entity. It charges the steps. */
-export class WordRows implements Members<EntityId, Ids> {
-  readonly type: string;
+export class WordRows {
+  /** The entities of the lists that were searched last. */
   readonly ofLists: KeptValues<Ids>;
-  readonly generation = 0;
   readonly #read: IndexRead;
   readonly #index: OrderedIndex;
 
@@ -44,7 +41,6 @@ export class WordRows implements Members<EntityId, Ids> {
   }
 
   private constructor(read: IndexRead, index: OrderedIndex) {
-    this.type = index.definition.shape.type;
     this.ofLists = keptFor(index).ofLists;
     this.#read = read;
     this.#index = index;
@@ -59,17 +55,17 @@ export class WordRows implements Members<EntityId, Ids> {
     return this.#index.count(rangeOfBeginning(beginning), this.#read.note);
   }
 
-  /** Goes on while `visit` returns true. Returns whether it has reached the end. */
-  every(range: Range, step: 1 | -1, visit: (row: Row) => boolean): boolean {
-    for (const row of this.#index.within(range, this.#read.note, step))
-      if (!this.#read.charge(1 / rowsPerStep) || !visit(row)) return false;
-    return true;
+  /** The rows of the entities that `isWanted`. They end early if the search may not go on. */
+  within(range: Range, step: 1 | -1, isWanted: (id: EntityId) => boolean): Iterable<Row> {
+    const keeps = (id: number) => (this.#read.charge(1 / rowsPerStep) ? isWanted(id as EntityId) : undefined);
+    return this.#index.within(range, this.#read.note, { step, keeps });
   }
 
   /** Visits the entities that have a word with this beginning, some of them several times. */
   visitIds(beginning: string, visit: (id: EntityId) => void): void {
     const range = rangeOfBeginning(beginning);
-    if (this.#read.affords(this.estimate(range) / rowsPerStep)) this.every(range, 1, (row) => (visit(idOf(row)), true));
+    if (!this.#read.charge(this.estimate(range) / rowsPerStep)) return;
+    for (const row of this.#index.within(range, this.#read.note)) visit(idOf(row));
   }
 
   /** Those that the index has. */
@@ -82,18 +78,6 @@ export class WordRows implements Members<EntityId, Ids> {
     }
     ofRanges.push(...near.dependencies);
     return near.words;
-  }
-
-  memberOf(id: EntityId): EntityId {
-    return id;
-  }
-
-  setOf(ids: readonly EntityId[]): Ids {
-    return new Set(ids);
-  }
-
-  testOf(where: Conditions): (id: EntityId) => boolean {
-    return (id) => this.#read.meets(id, where) !== false;
   }
 
   #findNear(word: QueryWord): Near {
