@@ -97,7 +97,8 @@ test.each([tool, user])('the schema takes every condition and order that is offe
       const where = whereOf(type, [[name, operator, value]]);
       expect([name, operator, where, problems({ where })]).toEqual([name, operator, expect.any(Object), []]);
     }
-  for (const { name } of indexedOf(type)) expect(problems({ orderBy: orderOf(type, `-${name}`) })).toEqual([]);
+  for (const { name } of indexedOf(type))
+    for (const sort of [name, `-${name}`]) expect(problems({ orderBy: orderOf(type, sort) })).toEqual([]);
 });
 
 test('only the page of one entity asks for a long text', () => {

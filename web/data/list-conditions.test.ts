@@ -40,6 +40,12 @@ test('what has an index can be filtered and sorted by, and so can the times', ()
   expect(orderOf(tool, 'not')).toBeUndefined();
 });
 
+test('entities without a value come last in both directions', () => {
+  expect(orderOf(tool, 'stars')).toEqual({ stars: 'ASC_NULLS_LAST' });
+  expect(orderOf(tool, '-stars')).toEqual({ stars: 'DESC' });
+  expect(orderOf(tool, 'code')).toEqual({ code: 'ASC' });
+});
+
 test('a column is sorted in both directions, and then no more', () => {
   expect(nextSort('code', undefined)).toBe('code');
   expect(nextSort('code', 'code')).toBe('-code');

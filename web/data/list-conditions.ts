@@ -149,11 +149,13 @@ export function comparedBy(property: Property, operator: Operator): Property {
   return { ...property, ...none, isRequired: true, isList: operator === 'in' };
 }
 
-/** The argument `orderBy`; undefined: the latest first. */
+/** The argument `orderBy`; undefined: the latest first. Entities without a value come last in both directions. */
 export function orderOf(type: EntityType, sort: string | undefined): object | undefined {
   const name = sort?.replace(/^-/, '');
-  const isKnown = indexedOf(type).some((property) => property.name === name);
-  return name === undefined || !isKnown ? undefined : { [name]: sort?.startsWith('-') === true ? 'DESC' : 'ASC' };
+  const property = indexedOf(type).find((each) => each.name === name);
+  if (property === undefined) return undefined;
+  const ascending = property.isRequired ? 'ASC' : 'ASC_NULLS_LAST';
+  return { [property.name]: sort === name ? ascending : 'DESC' };
 }
 
 /** The next state of a column that is clicked: ascending, descending, and then the latest first again. */
