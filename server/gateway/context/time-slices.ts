@@ -2,6 +2,9 @@
  * Keeps the work for clients from holding the thread, which also sends the leader's heartbeats. All operations of a thread share one slice of
  * time. When it is over, they wait in one queue, and the event loop goes round before the next slice. So a hundred live queries that one commit
  * has changed delay a heartbeat no longer than one of them does.
+ *
+ * Live queries that must run again have a second queue, and the two queues take turns. One commit may wake thousands. In the first queue, they would
+ * delay every step of a request, and an interrupted run would wait behind them until its log index is outdated.
  */
 import type { MaybePromise } from './maybe-promise.ts';
 
@@ -12,7 +15,10 @@ export const shortWorkMs = 5;
 /** Monotonic milliseconds. Null: no work has been done since the event loop last went round. */
 let endsAtMs: number | null = null;
 /** Bounded by the operations and connections that a node admits. */
-let waiting: (() => void)[] = [];
+const waiting: (() => void)[] = [];
+/** Bounded by the live queries that a node admits. */
+const background: (() => void)[] = [];
+let isBackgroundFirst = false;
 /** How many of the waiting tasks came through `inSlice`. */
 let waitingStarts = 0;
 /** A waiting task is being done. What it begins has waited already. */
@@ -42,9 +48,18 @@ export function inSlice<Value>(work: () => MaybePromise<Value>): MaybePromise<Va
 
 /** Goes on with long work after the event loop has gone round, and after the work that waits already. */
 export function inLaterSlice<Value>(work: () => MaybePromise<Value>): Promise<Value> {
+  return queued(waiting, work);
+}
+
+/** As `inSlice`, for work that no request waits for. Requests do not queue behind it, and it goes first in every second slice. */
+export function inBackground<Value>(work: () => MaybePromise<Value>): MaybePromise<Value> {
+  return background.length === 0 && waiting.length === 0 && !isSliceOver() ? work() : queued(background, work);
+}
+
+function queued<Value>(queue: (() => void)[], work: () => MaybePromise<Value>): Promise<Value> {
   planNextSlice();
   return new Promise((resolve, reject) => {
-    waiting.push(() => {
+    queue.push(() => {
       try {
         resolve(work());
       } catch (error) {
@@ -64,18 +79,26 @@ function planNextSlice(): void {
 
 function resume(): void {
   isPlanned = false;
-  if (waiting.length === 0) return;
+  if (waiting.length + background.length === 0) return;
   // No timer runs between the requests that have just been read and this call. If they took long, heartbeats come first.
   hasGivenWay = !hasGivenWay && endsAtMs !== null && performance.now() > endsAtMs + sliceMs;
   if (hasGivenWay) return planNextSlice();
   endsAtMs = performance.now() + sliceMs;
-  const tasks = waiting;
-  waiting = [];
-  let done = 0;
+  isBackgroundFirst = background.length > 0 && (waiting.length === 0 || !isBackgroundFirst);
+  const [first, second] = isBackgroundFirst ? [background, waiting] : [waiting, background];
+  // Work that is interrupted in this slice goes on in a later one.
+  const countOfSecond = second.length;
   isResuming = true;
-  do tasks[done++]?.();
-  while (done < tasks.length && !isSliceOver());
+  doTasks(first, first.length);
+  if (countOfSecond > 0 && !isSliceOver()) doTasks(second, countOfSecond);
   isResuming = false;
-  waiting = [...tasks.slice(done), ...waiting];
-  if (waiting.length > 0) planNextSlice();
+  if (waiting.length + background.length > 0) planNextSlice();
+}
+
+/** Does the first task, and more until the slice is over. */
+function doTasks(queue: (() => void)[], countMax: number): void {
+  let done = 0;
+  do queue[done++]?.();
+  while (done < countMax && !isSliceOver());
+  queue.splice(0, done);
 }

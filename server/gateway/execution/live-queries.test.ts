@@ -5,6 +5,8 @@ import { createClient, type Client } from 'graphql-ws';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { GraphError } from '#server/graph/errors.ts';
+import type { MaybePromise } from '../context/maybe-promise.ts';
+import { inLaterSlice } from '../context/time-slices.ts';
 import { JsonText } from './answer-parts.ts';
 import { gatewayConfig, serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 
@@ -133,6 +135,33 @@ test('those who hold the same query share its run, and get its text without anyb
   expect(answers.map(({ data }) => data)).toEqual(holders.map(() => ({ user: { name: 'Ädä 🌊' } })));
   expect(answers.filter(({ extensions }) => extensions.instaface.runs > 0)).toHaveLength(1);
   expect(parse).not.toHaveBeenCalled();
+});
+
+test('a request does not wait until all live queries that a commit has woken have run', async () => {
+  const ada = await create('ada');
+  const holders = ['a', 'b', 'c'].map((alias) =>
+    follow(`query @live(throttle: 10) { ${alias}: user(handle: "ada") { name } }`),
+  );
+  const counts = () => holders.map(({ answers }) => answers.length);
+  await expect.poll(counts).toEqual([1, 1, 1]);
+  const { service } = gateway;
+  const openRead = service.openRead.bind(service);
+  const realNow = performance.now.bind(performance);
+  // The throttle is over, and from now on each run takes a whole time slice.
+  let skippedMs = 10;
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + skippedMs);
+  onTestFinished(() => now.mockRestore());
+  let runs = 0;
+  let runsBeforeRequest: MaybePromise<number> = Infinity;
+  vi.spyOn(service, 'openRead').mockImplementation((options) => {
+    skippedMs += 10;
+    // The first session is that of the mutation.
+    if (++runs === 2) runsBeforeRequest = inLaterSlice(() => runs);
+    return openRead(options);
+  });
+  await rename(ada, 'Ada');
+  await expect.poll(counts).toEqual([2, 2, 2]);
+  expect(await runsBeforeRequest).toBeLessThan(runs);
 });
 
 test('a failure that passes is not reported, and the query goes on after it', async () => {

@@ -6,7 +6,7 @@ import type { ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
-import { inSlice } from '../context/time-slices.ts';
+import { inBackground, inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { JsonText, dataJson } from './answer-parts.ts';
 import { badRequest } from './client-errors.ts';
@@ -81,9 +81,11 @@ class LiveQuery implements LiveProgress {
   async next(): Promise<ExecutionResult | null> {
     const { signal } = this.#ended;
     while (!signal.aborted) {
-      if (this.#read !== null) await this.#untilChanged(this.#read, this.#signalUntil(this.#read.outdatedAtMs));
-      if (signal.aborted) break;
-      const result = await this.#answer();
+      const read = this.#read;
+      if (read !== null) await this.#untilChanged(read, this.#signalUntil(read.outdatedAtMs));
+      const answer = () => (signal.aborted ? null : this.#answer());
+      // The client waits for the first answer as for that of any request.
+      const result = await (read === null ? answer() : inBackground(answer));
       if (result === null || signal.aborted) continue;
       // The request was rejected before its execution, and would be rejected again.
       if (result.data === undefined) this.#ended.abort();

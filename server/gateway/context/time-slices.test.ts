@@ -1,0 +1,54 @@
+// Goal: requests and background work do not starve each other. Method: a clock that only the tasks move.
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { inBackground, inLaterSlice, inSlice } from './time-slices.ts';
+
+let nowMs = 0;
+beforeEach(async () => {
+  await nextTurn();
+  const now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => now.mockRestore());
+});
+
+/** Begins 100 tasks of 4 ms each. `done` gets their numbers. */
+function flood(schedule: typeof inSlice): { readonly done: readonly number[]; readonly all: Promise<unknown> } {
+  const done: number[] = [];
+  const tasks = Array.from({ length: 100 }, async (_, nth) =>
+    schedule(() => {
+      nowMs += 4;
+      done.push(nth);
+    }),
+  );
+  return { done, all: Promise.all(tasks) };
+}
+
+test('background work is done at once on an idle thread, and otherwise in the order of the calls', async () => {
+  const { done, all } = flood(inBackground);
+  expect(done).toEqual([0, 1, 2]);
+  await all;
+  expect(done).toEqual([...Array(100).keys()]);
+});
+
+test.each([
+  { what: 'a request waits for background work', others: inBackground, own: inSlice },
+  { what: 'interrupted work waits for background work', others: inBackground, own: inLaterSlice },
+  { what: 'background work waits for requests', others: inSlice, own: inBackground },
+])('$what for at most one more slice', async ({ others, own }) => {
+  const { all } = flood(others);
+  for (let step = 0; step < 5; step++) {
+    const sinceMs = nowMs;
+    expect(await own(() => (nowMs += 10) - 10 - sinceMs)).toBeLessThanOrEqual(12);
+  }
+  await all;
+});
+
+test('a task that throws rejects only its own promise', async () => {
+  const { done, all } = flood(inBackground);
+  const failure = new Error('failed');
+  const failing = inBackground(() => {
+    throw failure;
+  });
+  await expect(failing).rejects.toBe(failure);
+  await all;
+  expect(done).toHaveLength(100);
+});
