@@ -388,7 +388,7 @@ const sqlOfOperators: Readonly<Record<IndexOperator, (value: Expression, given: 
   '<=': comparing(sql`<=`),
   '>': comparing(sql`>`),
   '>=': comparing(sql`>=`),
-  // Its first character only says that there is a value. What follows its letters is encoded otherwise.
+  // Only the letters of a stored value are searched. Its first character marks it as present, and the rest after `lettersEnd` has another encoding.
   contains: (value, [part = '']) =>
     sql`instr(substr(${value}, 2), ${part}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`,
 };

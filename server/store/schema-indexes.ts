@@ -27,7 +27,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 /** An index in the database. `isPieces`: it has a row for each piece of a long text, and none for other values. */
 type StoredIndex = IndexedProperty & { readonly isPieces?: true };
 
-/** The rows that replace those of an entity in the index with this key. A text has no pieces if it is short. */
+/** The new rows of an entity in the index with this key. There may be none: a short text has no rows in an index of pieces. */
 export interface ChangedValues {
   readonly id: EntityId;
   readonly key: string;

@@ -18,7 +18,7 @@ import { TenantGraph } from './tenants/tenant-graph.ts';
 
 const defaults = { apps: 5, pages: 40, tenants: 4, rounds: 5 };
 const factor = 10;
-/** `requestsOfSingle`: a case that runs alone lacks the cases before it. Its cold code would cost as much in both graphs, and hide the growth. */
+/** `requestsOfSingle` warms up a case that runs without the others. Cold code costs the same in both graphs, which would hide the growth. */
 const warmUps = { cases: 60, requestsOfSingle: 1_000 };
 
 interface Plan {
@@ -72,7 +72,7 @@ function planOf(): Plan {
   };
 }
 
-/** Gets the product's code compiled. It uses a graph of its own, so that it leaves no index and no result behind. */
+/** Lets V8 compile the product's code. It uses a separate graph, so that it leaves no index and no result behind. */
 async function warmUp({ seeds: [seed = 0], numbers }: Plan): Promise<void> {
   const app = drawApp(seed);
   const tenants = drawTenants(app, 0);

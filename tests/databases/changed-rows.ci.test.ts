@@ -1,5 +1,5 @@
 // Goal: writing only what an update changes leaves the same tables as writing all rows of its entity again. Method: two
-// databases get the same random log, under a schema that changes between claims. Only one is told the former entities.
+// databases get the same random log, under a schema that changes between claims. Only one also gets each entity as it was before.
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';

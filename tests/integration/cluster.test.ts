@@ -404,7 +404,7 @@ describe('a leader', () => {
     const id = idOf(await createUntilAnswered(leader, 'with-a-majority'));
     // The first read of a node after its start needs a majority.
     await handleOf(leader, id, { deadlineMs: inTimeMs });
-    // A leader appends nothing behind an uncommitted entry of its own, so it would refuse the mutation for certain.
+    // While its last entry is uncommitted, a leader appends no other. It would then refuse the mutation for certain.
     await waitFor('the last entry that the leader makes by itself', () => hasCheckedKeys(leader));
     await Promise.all(others.map((node) => node.setPlugged(node.nodeId, false)));
     const key = v7();

@@ -152,7 +152,7 @@ export class ListPlans {
     }
   }
 
-  /** Reads something that is no source of the list, such as the memberships by which a rule decides. */
+  /** Reads without noting it in the list's plan. This is for other data, such as the memberships that a rule checks. */
   outside<Value>(look: () => Value): Value {
     return within(undefined, look);
   }

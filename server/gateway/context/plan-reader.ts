@@ -17,7 +17,7 @@ const sourcesOfKeys = {
   },
 } as const satisfies Record<string, Record<string, ListSource>>;
 
-/** The reader of a request that asks for plans. It notes the source of each list. It is a class of its own, so that other requests pay nothing. */
+/** The reader of a request that asks for plans. It notes the source of each list. It is a separate class, so that other requests pay nothing. */
 export class PlanReader extends Reader {
   readonly #session: ReadSession | null;
   readonly #plans: ListPlans;

@@ -273,7 +273,7 @@ export class OperationEngine {
   }
 }
 
-/** A plan tells of hidden data, so it is only for the operator who has really sent the request. */
+/** A plan reveals hidden data, so it is only for the operator who has really sent the request. */
 function maySeePlans({ role, isOfOperator }: Pick<RequestOrigin, 'role' | 'isOfOperator'>): boolean {
   return role === 'operate' || isOfOperator === true;
 }

@@ -150,7 +150,7 @@ export interface GroupedAssociation {
 }
 
 export interface GroupOrder extends Direction {
-  /** The key of the index by whose sum the groups are sorted. A group without any value has no sum. Null: they are sorted by their counts. */
+  /** The groups are sorted by the sum of the index with this key, or by their counts if it is null. A group without values has no sum. */
   readonly sumOf: string | null;
 }
 

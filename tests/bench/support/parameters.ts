@@ -13,7 +13,7 @@ export function secondsOf(seconds: number): number {
   return positive('BENCH_SECONDS', seconds);
 }
 
-/** A whole number that one benchmark takes from a variable of its own. */
+/** A whole number from an environment variable that only one benchmark reads. */
 export function countOf(variable: string, standard: number): number {
   const value = positive(variable, standard);
   if (!Number.isInteger(value)) throw new Error(`${variable} must be a whole number, got '${value}'`);

@@ -54,7 +54,7 @@ export class TenantGraph implements AsyncDisposable {
     this.#graph = graph;
   }
 
-  /** Returns a function that sends the request. So putting in the ids is no part of its cost. */
+  /** Fills in the ids, and returns a function that sends the request. So only the sending is measured. */
   prepare({ person, document, variables }: Request): () => Promise<GraphResult> {
     const withIds = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, this.#withIds(value)]));
     return () => this.#graph.execute(document, withIds, { subject: person.ref });
