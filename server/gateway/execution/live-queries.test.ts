@@ -5,7 +5,6 @@ import { createClient, type Client } from 'graphql-ws';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { GraphError } from '#server/graph/errors.ts';
-import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inLaterSlice } from '../context/time-slices.ts';
 import { JsonText } from './answer-parts.ts';
 import { gatewayConfig, serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
@@ -152,7 +151,7 @@ test('a request does not wait until all live queries that a commit has woken hav
   const now = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + skippedMs);
   onTestFinished(() => now.mockRestore());
   let runs = 0;
-  let runsBeforeRequest: MaybePromise<number> = Infinity;
+  let runsBeforeRequest = Promise.resolve(Infinity);
   vi.spyOn(service, 'openRead').mockImplementation((options) => {
     skippedMs += 10;
     // The first session is that of the mutation.
