@@ -18,6 +18,7 @@ const types = [
   'Me',
   'New',
   'Later',
+  'May',
   'Operator',
   'Name',
 ];
@@ -41,6 +42,7 @@ const functions = `
     const names = [graph.meEntity(graph.createMe({})).type, graph.new(graph.createNew({})).type, graph.later(graph.createLater({})).type,
       graph.operator(graph.operator.createOperator({})).type, graph.operator.name(graph.createName({})).type];
     graph.later(tidy, undefined);
+    if (!graph.may('read', graph.may(graph.createMay({}))) || !graph.may('createList', {})) throw new Error('no right');
     const { id, createdAt, updatedAt, ...values } = graph.updateList({ ...list, title: [list.__typename, ...names].join() });
     // @ts-expect-error A spread has no associations.
     if (values.records !== undefined) throw new Error('a list was copied');
@@ -63,7 +65,7 @@ test('an app keeps its names, its entities can be spread, and the constraints of
     },
   });
   expect(lines.filter((line) => line.includes('SCHEMA_WARNING'))).toEqual([
-    expect.stringMatching(/graphql:15: .* has constructor/),
+    expect.stringMatching(/graphql:16: .* has constructor/),
   ]);
   for (const type of types) await change(graph, `{ create${type}(input: { name: "a" }) { commit { index } } }`);
   const { declared } = (await graph.query('{ declared { entityTypes { type plural } } }')) as {

@@ -1,5 +1,5 @@
 /** Reads the input of a call such as `graph.createTool(…)`. It does for functions what GraphQL does for clients. */
-import { GraphQLError, Kind, type InputValueDefinitionNode, type TypeNode } from 'graphql';
+import { GraphQLError, Kind, specifiedScalarTypes, type InputValueDefinitionNode, type TypeNode } from 'graphql';
 import { entityTypes } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { scalars } from '#server/gateway/execution/scalars.ts';
@@ -21,12 +21,12 @@ const typesByName = oncePer(
  * Whether the values fit their properties is checked later, as for every command.
  */
 export class FunctionInputs {
-  readonly #known: KnownDefinitions;
+  readonly known: KnownDefinitions;
   /** By the names of the mutations. */
   readonly #inputTypes: ReadonlyMap<string, TypeNode | undefined>;
 
   constructor(known: KnownDefinitions) {
-    this.#known = known;
+    this.known = known;
     this.#inputTypes = new Map(
       known
         .object('Mutation')
@@ -49,7 +49,7 @@ export class FunctionInputs {
       const items: readonly unknown[] = Array.isArray(value) ? value : [value];
       return items.map((item, index) => this.#value(item, type.type, `${path}[${index}]`));
     }
-    const fields = this.#known.input(type.name.value)?.fields;
+    const fields = this.known.input(type.name.value)?.fields;
     return fields === undefined ? scalarOf(value, type.name.value, path) : this.#object(value, fields, path);
   }
 
@@ -74,9 +74,9 @@ export class FunctionInputs {
 
   /** A copy of an entity may stand where only its id is needed, as in `{ ...user, role }` for a membership. */
   #isCopiedProperty(value: Values, name: string): boolean {
-    const declaring = entityTypes(this.#known).filter(({ fields }) => fields?.some((each) => each.name.value === name));
+    const declaring = entityTypes(this.known).filter(({ fields }) => fields?.some((each) => each.name.value === name));
     // The copy names its type, unless that has a field `type`.
-    const isOfCopy = (type: string): boolean => value['type'] === type || this.#known.field(type, 'type') !== undefined;
+    const isOfCopy = (type: string): boolean => value['type'] === type || this.known.field(type, 'type') !== undefined;
     return 'createdAt' in value && declaring.some((type) => isOfCopy(type.name.value));
   }
 }
@@ -95,6 +95,20 @@ function scalarOf(value: unknown, type: string, path: string): unknown {
   }
 }
 
-function isObject(value: unknown): value is Values {
+/** The same where no later check finds a value of another kind, as in a condition. Throws GraphError BAD_INPUT. */
+export function checkedLeaf(value: unknown, type: string, path: string, known: KnownDefinitions): unknown {
+  const scalar = specifiedScalarTypes.find(({ name }) => name === type && name !== 'ID');
+  const names = known.valuesOf(type);
+  if (names !== undefined && !names.some((name) => name === value))
+    throw new GraphError('BAD_INPUT', `${path} must be one of ${names.join(', ')}`);
+  try {
+    return scalar === undefined ? scalarOf(value, type, path) : scalar.parseValue(value);
+  } catch (error) {
+    if (!(error instanceof GraphQLError)) throw error;
+    throw new GraphError('BAD_INPUT', `${path} must have the type ${type}, and is ${describe(value)}`);
+  }
+}
+
+export function isObject(value: unknown): value is Values {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

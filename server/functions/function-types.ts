@@ -14,7 +14,7 @@ import { allOperations, isAbsentOr, nameFor, personOperations } from '#server/de
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
-import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
+import { directiveOf, namedType } from '#server/declarations/type-nodes.ts';
 import type { GatewayModule } from '#server/gateway/gateway-module.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { isAsync, resultOf } from '#server/gateway/resolvers/function-calls.ts';
@@ -22,7 +22,7 @@ import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { propertyName, typeNamed } from '#server/graph/schema-names.ts';
-import { isCopied, readName } from './outline.ts';
+import { isCopied, lookupsOf, readName } from './outline.ts';
 
 const scalars: Readonly<Record<string, string>> = {
   ID: 'string',
@@ -101,6 +101,8 @@ class FunctionTypes {
   readonly operator: ${type}${namesake ? ` & {\n${this.#reads(namesake)}  }` : ''};\n`;
     const rights = this.#declarations.rules?.isStrict ? 'the rights of their caller' : 'all rights';
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
+    const person = '{ readonly person: Reference | null }';
+    const trials = this.#operations.map((each) => this.#trials(each, person)).join('');
     const calls = this.#calls.map((field) => this.#call(field)).join('');
     const triggers = this.#operations
       .map(
@@ -119,7 +121,9 @@ export interface Look {
   readonly me: ${this.#subject()};
   /** Calls an async function of the file after the commit, or at a later time. */
   later<Input>(job: (input: Input, client: ${this.#typedClient}) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
-${operator('Look')}${reads}}
+  /** Whether the rules give the caller this right, with the changes so far. Asking about a \`person\` takes all rights; \`null\` is a visitor. */
+  may(right: 'read' | 'update' | 'delete', entity: Reference, of?: ${person}): boolean;
+${trials}${operator('Look')}${reads}}
 
 /** The graph for functions of mutations, with ${rights}. All changes are made in one commit, or none. */
 export interface Graph extends Look {
@@ -212,12 +216,16 @@ ${own.join('')}}
   }
 
   #reads({ one, type }: EntityOperations): string {
-    const entity = this.#known.object(type);
-    const key = directiveText(entity && directiveOf(entity, 'entity'), 'key');
-    const isUnique = (field: FieldDefinitionNode): boolean =>
-      field.name.value === key || directiveOf(field, 'unique') !== undefined;
-    const unique = (entity?.fields ?? []).filter(isUnique);
-    const keys = unique.map(({ name }) => `{ readonly ${name.value}: string }`).join(' | ');
+    const lookups = lookupsOf(this.#known.object(type));
+    const part = (name: string): string => {
+      const of = this.#known.field(type, name)?.type;
+      const isProperty = of !== undefined && this.#known.isLeaf(namedType(of).name.value);
+      return `readonly ${name}: ${isProperty ? this.#value(of, true) : 'Reference'} | null`;
+    };
+    const keys = [
+      ...lookups.keys.map((name) => `{ readonly ${name}: string }`),
+      ...lookups.combinations.map((parts) => `{ ${parts.map(part).join('; ')} }`),
+    ].join(' | ');
     // Without quotes, `new` would declare a constructor. `graph.operator` is declared as a value that can be called.
     const read = one === 'new' ? "'new'" : one === 'operator' ? '' : readName(one);
     return `  /** Refuses the mutation with NOT_FOUND if there is none. */
@@ -229,6 +237,14 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
     return `  ${create}(input: ${this.#input(createInput)}): ${this.#name(type)};
   ${update}(input: ${this.#input(updateInput)}): ${this.#name(type)};
   ${remove}(input: { readonly id: Reference }): null;
+`;
+  }
+
+  /** The file may have a type Partial. */
+  #trials({ create, update, createInput, updateInput }: EntityOperations, person: string): string {
+    const whole = this.#input(createInput);
+    return `  may(change: '${create}', input: { [Field in keyof ${whole}]?: ${whole}[Field] }, of?: ${person}): boolean;
+  may(change: '${update}', input: ${this.#input(updateInput)}, of?: ${person}): boolean;
 `;
   }
 

@@ -184,6 +184,7 @@ export class FunctionsOfApp implements AppFunctions {
     const voided = new VoidedRun();
     const accessOf = (isOperator: boolean) => ({
       context,
+      schema: this.#options.writes,
       writes,
       caller: call.kind === 'trigger' || isOperator ? null : context.caller,
     });

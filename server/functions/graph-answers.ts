@@ -8,6 +8,8 @@ import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { CallerRights, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
+import type { CallerGraph } from '#server/graph/evaluation/caller-graph.ts';
+import { holdersOf } from '#server/graph/evaluation/combination-holders.ts';
 import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -23,9 +25,11 @@ import {
 } from '#server/graph/schema-names.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
+import { askedCombination } from './asked-combination.ts';
 import type { FunctionInputs } from './function-inputs.ts';
 import { rightsHint } from './given-values.ts';
-import type { Answers, AnswerValue, ListName, GraphRequest, SentEntity } from './messages.ts';
+import type { Answers, AnswerValue, Asked, ListName, GraphRequest, SentEntity } from './messages.ts';
+import { rightToChange, rightToEntity } from './right-answers.ts';
 
 /** How many entities one message holds. The leader checks the time between messages, and an entity may have 16 kB. */
 export const entitiesPerMessageMax = 100;
@@ -43,11 +47,11 @@ export interface Writes {
   readonly readers: ReadonlyMap<string, ReadInput>;
 }
 
-type Asked<Kind extends GraphRequest['kind']> = Extract<GraphRequest, { readonly kind: Kind }>;
-
 /** What a request may see and do. */
-interface Access {
+export interface Access {
   readonly context: FunctionContext;
+  /** Reads its inputs. */
+  readonly schema: Writes;
   /** Null: it may only read. */
   readonly writes: Writes | null;
   /** Null: no rules apply. */
@@ -87,6 +91,12 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
       return entityById(request, access);
     case 'unique':
       return entityByKey(request, access);
+    case 'combination':
+      return entityByCombination(request, access);
+    case 'right':
+      return rightToEntity(request, access);
+    case 'trial':
+      return rightToChange(request, access);
     case 'ends':
       return endsOf(request, access);
     case 'count': {
@@ -167,6 +177,23 @@ function entityByKey({ type: name, property, value }: Asked<'unique'>, access: A
   const id = spellings.map((key) => draft.unique(found.space, key)).find((each) => each !== null) ?? null;
   const sent = id === null ? null : sentIfVisible(now.entity(id), access);
   return sent?.hidden?.includes(property) ? null : sent;
+}
+
+/** The caller must be able to read the entity, and each part of the combination. */
+function entityByCombination({ type: name, values }: Asked<'combination'>, access: Access): SentEntity | null {
+  const { caller, context, schema } = access;
+  const asked = askedCombination(name, values, {
+    known: schema.inputs.known,
+    declarations: context.draft.declarations,
+  });
+  if (asked === null) return null;
+  const { combination, parts } = asked;
+  const isShown = (entity: Entity, graph: CallerGraph): boolean =>
+    graph.sees(entity) &&
+    !graph.hiddenOf(entity).some((hidden) => combination.properties.some((part) => part.name === hidden.name)) &&
+    readEach(combination.associations, (type) => graph.list(entity.id, type, 1).edges.length > 0).every(Boolean);
+  const found = holdersOf(context.now, combination, parts).find((each) => !caller || isShown(each, caller.graph()));
+  return sentIfVisible(found ?? null, access);
 }
 
 function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {

@@ -1,8 +1,9 @@
 /** The `graph` that functions get, in their thread. There is one set of objects for the caller, and one for `graph.operator`. */
+import type { RightToEntity } from '#server/graph/evaluation/person-rights.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import { EntityObjects, type Ask } from './entity-objects.ts';
 import { describe, GraphRefusal, idIn, jsonOf } from './given-values.ts';
-import type { SentEntity } from './messages.ts';
+import type { OfPerson, SentEntity } from './messages.ts';
 import type { Outline } from './outline.ts';
 
 type Members = Record<string, unknown>;
@@ -14,6 +15,7 @@ export class GraphObjects {
   readonly look: Members;
   /** What the functions of mutations may do. */
   readonly graph: Members = {};
+  readonly #outline: Outline;
   readonly #ask: Ask;
   /** The object is made when it is first read. Most triggers never do that. */
   #me: { readonly sent: SentEntity | null; shown?: unknown } = { sent: null };
@@ -21,7 +23,8 @@ export class GraphObjects {
   constructor(outline: Outline, ask: Ask, later: Later) {
     this.#ask = ask;
     this.entities = new EntityObjects(outline, ask);
-    this.look = { later };
+    this.#outline = outline;
+    this.look = { later, may: (...given: readonly unknown[]) => this.#may(given) };
     Object.defineProperty(this.look, 'me', {
       enumerable: true,
       get: () => (this.#me.shown ??= this.entities.shownOrNull(this.#me.sent)),
@@ -30,9 +33,11 @@ export class GraphObjects {
       },
     });
     for (const [name, type] of Object.entries(outline.reads))
-      // The function that reads a type Later also queues jobs.
-      this.look[name] = (...given: Parameters<Later>) =>
-        name === 'later' && typeof given[0] === 'function' ? later(...given) : this.#entityBy(name, type, given[0]);
+      this.look[name] = (...given: Parameters<Later>) => {
+        // The functions that read the types Later and May also queue jobs, and tell rights.
+        if (name === 'later' && typeof given[0] === 'function') return later(...given);
+        return name === 'may' && this.#isRight(given[0]) ? this.#may(given) : this.#entityBy(name, type, given[0]);
+      };
     Reflect.setPrototypeOf(this.graph, this.look);
     for (const name of outline.writes)
       this.graph[name] = (input: unknown) =>
@@ -56,12 +61,36 @@ export class GraphObjects {
     this.#me = { sent: me };
   }
 
-  /** `by`: an entity, an id, or an object with a unique value. */
+  #isRight(right: unknown): right is string {
+    return isRightToEntity(right) || (typeof right === 'string' && this.#outline.trials.includes(right));
+  }
+
+  #may([right, what, ...options]: readonly unknown[]): boolean {
+    if (!this.#isRight(right))
+      throw new GraphRefusal(
+        'BAD_INPUT',
+        'may: the right must be read, update, delete, or the name of a function of graph that creates or updates',
+      );
+    const person = personIn(options);
+    return isRightToEntity(right)
+      ? this.#ask({ kind: 'right', right, id: idIn(what), ...person })
+      : this.#ask({ kind: 'trial', name: right, input: jsonOf(right, what), ...person });
+  }
+
+  /** `by`: an entity, an id, or an object with a unique value or with the parts of a unique combination. */
   #entityBy(call: string, type: string, by: unknown): unknown {
     const isKey = typeof by === 'object' && by !== null && !('id' in by);
-    const [key] = isKey ? Object.entries(by as Readonly<Record<string, unknown>>) : [];
+    const entries = isKey ? Object.entries(by as Readonly<Record<string, unknown>>) : [];
+    const [key] = entries;
     if (key === undefined) return this.entities.shown(this.#ask({ kind: 'entity', type, id: idIn(by) }));
     const [property, given = null] = key;
+    const { keys = [], combinations = [] } = this.#outline.lookups.get(type) ?? {};
+    const isGiven = (parts: readonly string[]): boolean =>
+      parts.length === entries.length && entries.every(([name]) => parts.includes(name));
+    if (combinations.some(isGiven) || (combinations.length > 0 && !keys.includes(property))) {
+      const values = jsonOf(call, Object.fromEntries(entries.map(([name, value = null]) => [name, value])));
+      return this.entities.shownOrNull(this.#ask({ kind: 'combination', type, values }));
+    }
     if (given !== null && typeof given !== 'string' && typeof given !== 'number')
       throw new GraphRefusal('BAD_INPUT', `${call}: ${property} must be a string, not ${describe(given)}`);
     const text = String(given ?? '');
@@ -69,4 +98,17 @@ export class GraphObjects {
     const value = text.length > keyBytesMax || !text.isWellFormed() ? '' : text;
     return this.entities.shownOrNull(this.#ask({ kind: 'unique', type, property: property.slice(0, 200), value }));
   }
+}
+
+function isRightToEntity(right: unknown): right is RightToEntity {
+  return right === 'read' || right === 'update' || right === 'delete';
+}
+
+/** `options`: the last arguments of `may`. A person that is missing by mistake must not stand for the caller. */
+function personIn(options: readonly unknown[]): OfPerson {
+  if (options.length === 0) return {};
+  const [given] = options;
+  const isOptions = typeof given === 'object' && given !== null && !('id' in given) && 'person' in given;
+  if (isOptions && given.person !== undefined) return { person: given.person === null ? null : idIn(given.person) };
+  throw new GraphRefusal('BAD_INPUT', 'may: the third argument must be { person }, with an entity, an id or null');
 }

@@ -5,6 +5,7 @@
 import type { FunctionRoute } from '#server/gateway/context/async-functions.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { ErrorCode, RefusalDetails } from '#server/graph/errors.ts';
+import type { RightToEntity } from '#server/graph/evaluation/person-rights.ts';
 import type { TextReference } from '#server/graph/long-texts.ts';
 
 /** An entity with the names of the schema. */
@@ -63,10 +64,20 @@ export interface ListName {
   readonly isBefore: boolean;
 }
 
+/** Whose right is asked for. Absent: the caller's. Null: a visitor's. */
+export interface OfPerson {
+  readonly person?: string | null;
+}
+
 /** What a function asks for, until it ends. */
 export type GraphRequest =
   | { readonly kind: 'entity'; readonly type: string; readonly id: string }
   | { readonly kind: 'unique'; readonly type: string; readonly property: string; readonly value: string }
+  /** `values`: the parts of a unique combination, as JSON. */
+  | { readonly kind: 'combination'; readonly type: string; readonly values: string }
+  | (OfPerson & { readonly kind: 'right'; readonly right: RightToEntity; readonly id: string })
+  /** Whether the rules would allow a `mutate`. */
+  | (OfPerson & { readonly kind: 'trial'; readonly name: string; readonly input: string })
   /** One page of the next `length` ends, after `offset` entries of the list. */
   | (ListName & { readonly kind: 'ends'; readonly length: number; readonly offset: number })
   | (ListName & { readonly kind: 'count' })
@@ -75,6 +86,8 @@ export type GraphRequest =
   | { readonly kind: 'text'; readonly reference: TextReference }
   /** `input`: as JSON. */
   | { readonly kind: 'mutate'; readonly name: string; readonly input: string };
+
+export type Asked<Kind extends GraphRequest['kind']> = Extract<GraphRequest, { readonly kind: Kind }>;
 
 export interface RequestWithRights {
   readonly request: GraphRequest;
@@ -93,6 +106,9 @@ export type AnswerValue = Answers[GraphRequest['kind']];
 export interface Answers {
   readonly entity: SentEntity;
   readonly unique: SentEntity | null;
+  readonly combination: SentEntity | null;
+  readonly right: boolean;
+  readonly trial: boolean;
   /** `next`: the offset of the next page; null: this is the last one. */
   readonly ends: { readonly entities: readonly SentEntity[]; readonly next: number | null };
   readonly count: number;

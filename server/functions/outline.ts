@@ -1,7 +1,7 @@
 /** What the thread of the functions must know of the schema, to show the graph as objects. */
 import { Kind, valueFromASTUntyped } from 'graphql';
-import type { DocumentNode, FieldDefinitionNode, InputValueDefinitionNode } from 'graphql';
-import { allOperations } from '#server/declarations/typed/entity-operations.ts';
+import type { DocumentNode, FieldDefinitionNode, InputValueDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { allOperations, uniqueProperties } from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType, directiveValue } from '#server/declarations/type-nodes.ts';
@@ -25,6 +25,12 @@ export interface FieldOutline {
   readonly fallback: JsonValue;
 }
 
+/** The fields by which an entity of a type is found. */
+export interface Lookups {
+  readonly keys: readonly string[];
+  readonly combinations: readonly (readonly string[])[];
+}
+
 export interface Outline {
   /** The fields of each entity type. */
   readonly types: Readonly<Record<string, readonly FieldOutline[]>>;
@@ -34,6 +40,9 @@ export interface Outline {
   readonly lists: ReadonlyMap<string, string>;
   /** The functions that change the graph, such as `createPhoto`. */
   readonly writes: readonly string[];
+  /** Those of them that `may` can try. */
+  readonly trials: readonly string[];
+  readonly lookups: ReadonlyMap<string, Lookups>;
   /** Where times are: the fields of each type that hold a time, or an object with times, with their types. `Mutation.NAME` has arguments. */
   readonly times: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** What each mutation of the app returns. */
@@ -71,6 +80,8 @@ export function outlineOf(
     reads: Object.fromEntries(operations.map(({ one, type }) => [readName(one), type])),
     lists: new Map(operations.map(({ all, type }) => [type, all])),
     writes: operations.flatMap((each) => [each.create, each.update, each.delete]),
+    trials: operations.flatMap((each) => [each.create, each.update]),
+    lookups: new Map(operations.map(({ type }) => [type, lookupsOf(known.object(type))])),
     times: timesOf(typeDefs),
     results: new Map(mutations.map((field) => [field.name.value, resultOf(field, known, resolvers)])),
   };
@@ -84,6 +95,17 @@ export function isCopied({ kind, name, node }: InputField): boolean {
 /** The name of the function of `graph` that reads an entity. It is that of the query, unless `graph` has such a value. */
 export function readName(query: string): string {
   return query === 'now' || query === 'me' ? `${query}Entity` : query;
+}
+
+export function lookupsOf(entity: ObjectTypeDefinitionNode | undefined): Lookups {
+  const stated = (entity?.directives ?? []).filter(({ name }) => name.value === 'unique');
+  return {
+    keys: entity === undefined ? [] : uniqueProperties(entity),
+    combinations: stated.flatMap((each) => {
+      const fields = directiveValue(each, 'fields');
+      return fields === undefined ? [] : [[valueFromASTUntyped(fields)].flat().map(String)];
+    }),
+  };
 }
 
 function edgeOf(type: string, known: KnownDefinitions): FieldOutline['edge'] {

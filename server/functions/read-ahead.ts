@@ -99,7 +99,7 @@ export class ReadAhead {
   }
 }
 
-/** The ids and keys in a request. Null: its answer changes the draft, counts towards a limit, or is a later page of a list. */
+/** The ids and keys in a request. Null: its answer changes the draft, counts towards a limit or is a later page of a list, or its ids are inside of JSON. */
 function argumentsOf(request: GraphRequest): readonly string[] | null {
   switch (request.kind) {
     case 'entity':
@@ -111,6 +111,10 @@ function argumentsOf(request: GraphRequest): readonly string[] | null {
       return [request.id, request.to];
     case 'unique':
       return [request.value];
+    case 'right':
+      return typeof request.person === 'string' ? [request.id, request.person] : [request.id];
+    case 'combination':
+    case 'trial':
     case 'computed':
     case 'text':
     case 'mutate':
@@ -121,6 +125,7 @@ function argumentsOf(request: GraphRequest): readonly string[] | null {
 function withArguments(request: GraphRequest, [first = '', to = '']: readonly string[]): GraphRequest {
   if (request.kind === 'unique') return { ...request, value: first };
   if (request.kind === 'edge') return { ...request, id: first, to };
+  if (request.kind === 'right' && typeof request.person === 'string') return { ...request, id: first, person: to };
   return 'id' in request ? { ...request, id: first } : request;
 }
 

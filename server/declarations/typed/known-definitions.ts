@@ -57,6 +57,13 @@ export class KnownDefinitions {
     return this.#find(name)?.kind === Kind.ENUM_TYPE_DEFINITION;
   }
 
+  /** Undefined: it is no enum. */
+  valuesOf(name: string): readonly string[] | undefined {
+    const definition = this.#find(name);
+    if (definition?.kind !== Kind.ENUM_TYPE_DEFINITION) return undefined;
+    return (definition.values ?? []).map((value) => value.name.value);
+  }
+
   field(type: string, name: string): FieldDefinitionNode | undefined {
     return this.object(type)?.fields?.find((field) => field.name.value === name);
   }

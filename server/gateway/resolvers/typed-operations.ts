@@ -207,7 +207,7 @@ function givenProperties(
 
 type Values = Readonly<Record<string, unknown>>;
 
-function storedValues(values: Values, declared: ReadonlyMap<string, PropertyDeclaration>): Values {
+export function storedValues(values: Values, declared: ReadonlyMap<string, PropertyDeclaration>): Values {
   const byName = shownProperties(declared);
   const isTime = (name: string): boolean => byName.get(name)?.kind === 'DateTime';
   if (!Object.keys(values).some(isTime)) return values;

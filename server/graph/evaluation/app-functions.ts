@@ -51,6 +51,8 @@ export interface FunctionContext {
   readonly now: RemainingGraph;
   readonly before: RemainingGraph;
   readonly actor: Command['actor'];
+  /** The caller as the rules know it after the changes so far, also where they do not bind functions. */
+  readonly sender: () => Pick<Command, 'actor' | 'isOfReader'>;
   /** The idempotency key of the command, which is the same each time it is evaluated. */
   readonly key: string;
   /** Evaluates further operations as a part of the command: all of them, or none. No rules apply. */
@@ -116,6 +118,10 @@ export class CalledFunctions {
       now: new RemainingGraph(context),
       before: new RemainingGraph({ draft: new GraphDraft({ view, declarations, index, isDeleting, now }), progress }),
       actor: command.actor,
+      sender: () => ({
+        ...(command.actor !== undefined && { actor: this.#presentActor() }),
+        isOfReader: command.isOfReader === true,
+      }),
       key: context.key,
       carryOut: (operations) => this.#carryOut({ operations }),
       followComputed: () => {

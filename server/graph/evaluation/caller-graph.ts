@@ -11,6 +11,8 @@ import type { AssociationType, EntityId } from '../identifiers.ts';
 import { comparePositions } from '../opaque-text.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { Ready } from '../ready.ts';
+import { noRule } from '../rules/access-rules.ts';
+import { anyChange, ruleOfAction } from '../rules/actions.ts';
 import { firstVisible } from '../rules/first-visible.ts';
 import { isNever, namedIds, never } from '../rules/logic.ts';
 import { rightsOf, type ReadRights } from '../rules/read-rights.ts';
@@ -46,6 +48,18 @@ export class CallerGraph {
     const guarded = this.#rights.guardedOf(type);
     if (guarded === undefined) return [];
     return this.#decide((check) => guarded.flatMap(({ property, rule }) => (check.allows(rule, id) ? [] : property)));
+  }
+
+  /** Whether the caller may update a visible entity. Whether it may give it certain values is a question for `CommandAuthorization`. */
+  mayUpdate({ id, type }: Pick<Entity, 'id' | 'type'>): boolean {
+    const { rules } = this.#whole.draft.declarations;
+    if (rules === undefined) return true;
+    return this.#decide(
+      (check) =>
+        (check.subject !== null || rules.subject === null) &&
+        check.allowsAction(ruleOfAction(rules, anyChange)) &&
+        check.allows(rules.types.get(type)?.update ?? noRule, id) === true,
+    );
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null {

@@ -1,4 +1,5 @@
 import { CheckProgress } from '../deletion/check-progress.ts';
+import type { DeletionScope } from '../deletion/doomed.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { CommandAuthorization } from './authorization.ts';
@@ -16,7 +17,7 @@ export interface DryRun {
   /** With the changes, as far as they could be made. */
   readonly draft: GraphDraft;
   readonly results: readonly OperationResult[];
-  /** Null: the schema has no rules. */
+  /** Null: no rules bind the command. */
   readonly authorization: CommandAuthorization | null;
   readonly decisions: Decisions;
   /** What the client would get. Null: the rules allow the command. */
@@ -28,14 +29,19 @@ export interface DryRun {
  * rights are decided too. Throws KeysMissing.
  */
 export function dryRun(command: Command, options: Omit<DraftOptions, 'index'>): DryRun {
-  const { declarations, view } = options;
-  const scope = { draft: new GraphDraft({ ...options, index }), progress: new CheckProgress() };
+  return dryRunOn({ draft: new GraphDraft({ ...options, index }), progress: new CheckProgress() }, command);
+}
+
+/** The same on a draft without effects, which must be dropped afterwards. */
+export function dryRunOn(scope: DeletionScope, command: Command): DryRun {
+  const { declarations, view } = scope.draft;
   scope.draft.need(keysOfCommand(command, declarations, view));
   const decisions: Decisions = new Map();
-  const { rules } = declarations;
+  const rules = command.actor === undefined ? undefined : declarations.rules;
   const authorization = rules ? new CommandAuthorization({ ...scope, decisions }, rules, command) : null;
   const results: OperationResult[] = [];
-  const nextId = (): EntityId => (index * idsPerEntryMax + results.length) as EntityId;
+  let ids = 0;
+  const nextId = (): EntityId => (index * idsPerEntryMax + ids++) as EntityId;
   const context = { ...scope, results, key: '', nextId, alone: false, isDryRun: true } as const;
   const before = refusalOf(() => authorization?.authorizeBefore());
   const after = refusalOf(() => {
@@ -48,7 +54,7 @@ export function dryRun(command: Command, options: Omit<DraftOptions, 'index'>): 
   return { draft: scope.draft, results, authorization, decisions, refusal: before ?? after };
 }
 
-function refusalOf(step: () => void): Refusal | null {
+export function refusalOf(step: () => void): Refusal | null {
   try {
     step();
     return null;

@@ -148,6 +148,16 @@ export class GraphDraft {
 
   /** Lets `change` work on a draft on top of this one, and then takes over its effects. If it throws, this draft is as before. */
   allOrNothing<Result>(change: (step: GraphDraft) => Result): Result {
+    return this.tentatively((step) => {
+      const result = change(step);
+      for (const effect of step.takeEffects()) this.#put(effect);
+      this.#deletions = step.#deletions;
+      return result;
+    });
+  }
+
+  /** Lets `change` work on a draft on top of this one, which is then dropped. */
+  tentatively<Result>(change: (step: GraphDraft) => Result): Result {
     const { declarations, index, isDeleting, now, view } = this;
     const step = new GraphDraft({ view, declarations, index, isDeleting, now });
     step.#below = this;
@@ -155,10 +165,7 @@ export class GraphDraft {
     step.#deletions = this.#deletions;
     step.#effectsBelow = this.#effectsBelow + this.effectsCount;
     try {
-      const result = change(step);
-      for (const effect of step.takeEffects()) this.#put(effect);
-      this.#deletions = step.#deletions;
-      return result;
+      return change(step);
     } catch (error) {
       throw error instanceof KeysMissing ? this.#missing(error.keys) : error;
     }
