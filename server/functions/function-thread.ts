@@ -52,6 +52,7 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
   // The request may change the graph.
   ahead = { early: [], used: 0 };
   const number = ++requests;
+  if (request.kind === 'mutate') run.writes += 1;
   leader.send({ kind: 'request', request, isOperator, number, used });
   for (;;) {
     const message = leader.receive(Infinity);
@@ -59,6 +60,7 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
     if (message === null || !('to' in message) || message.to !== number) continue;
     const { answer, early } = message;
     ahead = { early, used: 0 };
+    run.isVoid ||= answer.kind === 'unknown';
     if (answer.kind === 'unknown') throw new ValueUnknown();
     if (answer.kind === 'refused') throw Object.assign(new GraphRefusal(answer.code, answer.message), answer.details);
     return answer.value;
@@ -68,7 +70,7 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
 const { app, loaded } = await loadFile(appFile);
 
 /** The state of the present run. */
-let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0 };
+let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0, writes: 0, isVoid: false };
 
 const [caller, operator] = [
   new GraphObjects(outline, askAs(false), later),
@@ -90,12 +92,9 @@ function later(job: unknown, input: unknown, options?: { readonly at?: unknown }
 }
 
 function answerTo(call: FunctionCall): FromFunction {
-  run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0 };
+  run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0, writes: 0, isVoid: false };
   try {
-    if (call.kind === 'trigger') {
-      forAll(call.changes, (change) => runTrigger(change, call));
-      return { kind: 'done', result: [], jobs: run.jobs };
-    }
+    if (call.kind === 'trigger') return runTriggers(call.changes, call);
     const input = caller.entities.withTimes(call.input, `Mutation.${call.name}`);
     const result = callFunction(call.name, [input, caller.graph], call);
     return { kind: 'done', result: sentResult(call.name, result), jobs: run.jobs };
@@ -104,13 +103,26 @@ function answerTo(call: FunctionCall): FromFunction {
   }
 }
 
+/** A write may outdate the entities of the later changes. Their triggers then run only to find what else must be loaded. */
+function runTriggers(changes: readonly SentChange[], moment: Moment): FromFunction {
+  let writer: number | undefined;
+  forAll(changes, (change, position) => {
+    if (writer !== undefined) return;
+    runTrigger(change, moment);
+    if (run.writes > 0 && !run.isVoid) writer = position;
+  });
+  return { kind: 'done', result: [], jobs: run.jobs, ...(writer !== undefined && { writer }) };
+}
+
 function runTrigger({ type, now, before, isIncomplete }: SentChange, moment: Moment): void {
   const { jobs, jobCharacters } = run;
   const askedBefore = jobs.length;
   try {
     callFunction(type, [caller.entities.shownOrNull(now), caller.entities.shownOrNull(before), caller.look], moment);
   } catch (error) {
-    if (!isIncomplete || error instanceof ValueUnknown || codeOf(error) !== null) throw error;
+    // A missing association makes a trigger fail, or gives its write a wrong input.
+    const isOfGap = codeOf(error) === null || (run.writes > 0 && codeOf(error) === 'BAD_INPUT');
+    if (!isIncomplete || error instanceof ValueUnknown || !isOfGap) throw error;
   }
   if (!isIncomplete) return;
   jobs.length = askedBefore;

@@ -95,10 +95,8 @@ class FunctionTypes {
     const entities = this.#operations.map(({ type }) => this.#entity(type)).join('\n');
     const namesake = this.#operations.find(({ one }) => one === 'operator');
     const reads = this.#operations.map((each) => (each === namesake ? '' : this.#reads(each))).join('');
-    const operator = (
-      type: string,
-    ): string => `  /** The same with all rights. The entities that it returns keep them. */
-  readonly operator: ${type}${namesake ? ` & {\n${this.#reads(namesake)}  }` : ''};\n`;
+    const operator = `  /** The graph with all rights, through which a trigger writes. The entities that it returns keep these rights. */
+  readonly operator: Graph${namesake ? ` & {\n${this.#reads(namesake)}  }` : ''};\n`;
     const rights = this.#declarations.rules?.isStrict ? 'the rights of their caller' : 'all rights';
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
     const person = '{ readonly person: Reference | null }';
@@ -123,16 +121,16 @@ export interface Look {
   later<Input>(job: (input: Input, client: ${this.#typedClient}) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
   /** Whether the rules give the caller this right, with the changes so far. Asking about a \`person\` takes all rights; \`null\` is a visitor. */
   may(right: 'read' | 'update' | 'delete', entity: Reference, of?: ${person}): boolean;
-${trials}${operator('Look')}${reads}}
+${trials}${operator}${reads}}
 
 /** The graph for functions of mutations, with ${rights}. All changes are made in one commit, or none. */
 export interface Graph extends Look {
-${operator('Graph')}${writes}}
+${writes}}
 
 ${clientTypes(this.#typedClient, this.#callerClient)}
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
 export interface Functions {
-${calls}  // Called at each change of such an entity: \`now\` is null if it is deleted, \`before\` if it is new. Throw an Error to refuse the change.
+${calls}  // Called at each change of such an entity: \`now\` is null if it is deleted, \`before\` if it is new. Throw an Error to refuse the change, and write through \`graph.operator\`.
 ${triggers}}
 
 /** An entity, or its id. */

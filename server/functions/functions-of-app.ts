@@ -76,8 +76,7 @@ export class FunctionsOfApp implements AppFunctions {
   readonly #lateRuns = new Map<string, LateRuns>();
   /** What each function has read in its last runs. */
   readonly #steps = new LRUCache<string, Step[]>({ max: rememberedFunctionsMax, memoMethod: () => [] });
-  /** By the command. */
-  readonly #limits = new WeakMap<FunctionContext, TimeLimit>();
+  readonly #limits = new WeakMap<FunctionContext['budget'], TimeLimit>();
   #thread: Thread;
   /** When the file could not be loaded again. Null: the thread has it. */
   #failedAtMs: number | null = null;
@@ -118,11 +117,11 @@ export class FunctionsOfApp implements AppFunctions {
   ): Returned {
     if (!this.has(name))
       throw new FunctionFailed(`the leader has no function ${name}: finish the restart of all nodes`);
-    const result = this.#run(name, { kind: 'call', name, input, ...momentOf(context, context.caller) }, context);
+    const { result } = this.#run(name, { kind: 'call', name, input, ...momentOf(context, context.caller) }, context);
     return typeof result === 'string' ? this.#valueOf(name, result) : this.#resultOf(name, result, context);
   }
 
-  runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
+  runTriggers(changes: readonly EntityChange[], context: FunctionContext): EntityChange | undefined {
     const { declarations } = context.draft;
     const moment = momentOf(context, null);
     const missing: CacheKey[] = [];
@@ -135,7 +134,8 @@ export class FunctionsOfApp implements AppFunctions {
       }));
       const names = [...new Set(sent.map(({ type }) => type))].sort().join(' and ');
       try {
-        this.#run(names, { kind: 'trigger', changes: sent, ...moment }, context);
+        const { writer } = this.#run(names, { kind: 'trigger', changes: sent, ...moment }, context);
+        if (writer !== undefined && missing.length === 0) return part[writer];
       } catch (error) {
         // What the other parts lack is loaded together with this.
         if (!(error instanceof KeysMissing) || error.isPause) throw error;
@@ -144,20 +144,20 @@ export class FunctionsOfApp implements AppFunctions {
       }
     }
     if (missing.length > 0) throw new KeysMissing(missing);
+    return undefined;
   }
 
-  /** Returns the result, as the thread has sent it. */
-  #run(name: string, call: FunctionCall, context: FunctionContext): readonly string[] | string {
+  #run(name: string, call: FunctionCall, context: FunctionContext): Extract<RunEnd, { kind: 'done' }> {
     this.#checkReady(name);
-    const limit = this.#limits.get(context) ?? new TimeLimit(name);
-    this.#limits.set(context, limit);
+    const limit = this.#limits.get(context.budget) ?? new TimeLimit(name);
+    this.#limits.set(context.budget, limit);
     const end = this.#untilEnd({ name, call, context, limit });
     if (end.kind === 'thrown') throw this.#thrown(name, end);
     for (const jobs of messageChunks(end.jobs)) {
       if (limit.untilMs() === null) throw this.#late(limit, context);
-      context.carryOut(jobs.map((job) => jobOperation(this.jobs.type, job)));
+      context.addJobs(jobs.map((job) => jobOperation(this.jobs.type, job)));
     }
-    return end.result;
+    return end;
   }
 
   #checkReady(name: string): void {
@@ -180,13 +180,12 @@ export class FunctionsOfApp implements AppFunctions {
   }): RunEnd {
     const { name, call, context, limit } = run;
     const { mailbox } = this.#thread;
-    const writes = call.kind === 'call' ? this.#options.writes : null;
     const voided = new VoidedRun();
     const accessOf = (isOperator: boolean) => ({
       context,
       schema: this.#options.writes,
-      writes,
-      caller: call.kind === 'trigger' || isOperator ? null : context.caller,
+      writes: call.kind === 'call' || isOperator ? this.#options.writes : null,
+      caller: isOperator ? null : context.caller,
     });
     const ahead = new ReadAhead(this.#steps.memo(name), call, ({ request, isOperator }) =>
       earlyAnswerOf(request, accessOf(isOperator)),

@@ -85,7 +85,7 @@ export function earlyAnswerOf(request: GraphRequest, access: Access): AnswerValu
 }
 
 function findAnswer(request: GraphRequest, access: Access): AnswerValue {
-  const { context, writes } = access;
+  const { context } = access;
   switch (request.kind) {
     case 'entity':
       return entityById(request, access);
@@ -114,8 +114,7 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
       );
     }
     case 'computed':
-      // A trigger runs when the command has changed everything, computed properties included.
-      if (writes !== null) context.followComputed();
+      context.followComputed();
       return computedValueOf(request, access);
     case 'text':
       return longTextOf(request, context);
@@ -256,7 +255,7 @@ function computedValueOf(
   );
 }
 
-const loadedTexts = oncePer<FunctionContext, { ids: Set<EntityId>; bytes: number }>(() => ({
+const loadedTexts = oncePer<FunctionContext['budget'], { ids: Set<EntityId>; bytes: number }>(() => ({
   ids: new Set(),
   bytes: 0,
 }));
@@ -265,7 +264,7 @@ const loadedTexts = oncePer<FunctionContext, { ids: Set<EntityId>; bytes: number
 function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): string {
   const written = context.draft.writtenTexts.get(reference.hash);
   if (written !== undefined) return written;
-  const loaded = loadedTexts(context);
+  const loaded = loadedTexts(context.budget);
   if (!loaded.ids.has(reference.id)) loaded.bytes += reference.bytes;
   loaded.ids.add(reference.id);
   if (loaded.bytes > loadedTextBytesMax)
@@ -274,7 +273,7 @@ function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): str
 }
 
 function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: Access): SentEntity | null {
-  if (writes === null) throw new Refusal('FORBIDDEN', 'the function of a type may only refuse, or call later()');
+  if (writes === null) throw new Refusal('FORBIDDEN', 'a trigger changes the graph through graph.operator');
   const read = writes.readers.get(name);
   if (read === undefined) throw new Refusal('BAD_INPUT', `there is no mutation ${name}`);
   const { draft } = context;

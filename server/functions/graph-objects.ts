@@ -11,7 +11,7 @@ type Later = (job: unknown, input: unknown, options?: { readonly at?: unknown } 
 
 export class GraphObjects {
   readonly entities: EntityObjects;
-  /** What triggers may do: read, and ask for jobs. */
+  /** What triggers may do: read, and ask for jobs. They write through `operator`. */
   readonly look: Members;
   /** What the functions of mutations may do. */
   readonly graph: Members = {};
@@ -47,12 +47,11 @@ export class GraphObjects {
   /** If the app has a type Operator, the function that reads it gets the members of `operator`. */
   addOperator(operator: GraphObjects): void {
     const read = this.look['operator'];
-    const joined = (members: Members): unknown =>
+    const members = operator.graph;
+    this.look['operator'] =
       typeof read === 'function'
         ? new Proxy(read, { get: (_, name): unknown => Reflect.get(name in members ? members : read, name) })
         : members;
-    this.look['operator'] = joined(operator.look);
-    this.graph['operator'] = joined(operator.graph);
   }
 
   /** Call it before each function. */

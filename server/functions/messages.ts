@@ -15,7 +15,7 @@ export interface SentEntity {
   readonly properties: Properties;
   readonly createdAt: number;
   readonly updatedAt: number;
-  /** It is as it was before the command, and so are its associations. */
+  /** It is as it was before the command, or at the last run of its trigger, and so are its associations. */
   readonly isBefore?: boolean;
   /** The properties that the caller may not read; `all`: it may not read the entity. Absent: no rules apply. */
   readonly hidden?: readonly string[] | 'all';
@@ -129,8 +129,13 @@ export type FromFunction =
   /** `used`: how many of the last early answers the function has used. */
   | (RequestWithRights & { readonly kind: 'request'; readonly number: number; readonly used: number })
   | { readonly kind: 'log'; readonly text: string }
-  /** `result`: the ids of entities, or any other value as JSON. */
-  | { readonly kind: 'done'; readonly result: readonly string[] | string; readonly jobs: readonly AskedJob[] }
+  /** `result`: the ids of entities, or any other value as JSON. `writer`: the position of the change whose trigger has written. Later ones have not run. */
+  | {
+      readonly kind: 'done';
+      readonly result: readonly string[] | string;
+      readonly jobs: readonly AskedJob[];
+      readonly writer?: number;
+    }
   /** `code`: the function has refused. Null: it has a bug. */
   | {
       readonly kind: 'thrown';

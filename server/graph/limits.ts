@@ -25,12 +25,16 @@ export const jsonDepthMax = 32;
 export const operationsMax = 1_000;
 /** Effects of one command. A larger entry would keep every node busy for too long. */
 export const effectsPerCommandMax = 10_000;
+/** How many runs of triggers may cause each other, one after the other. */
+export const triggerDepthMax = 32;
 /** An entity with more edges than this is deleted in several commits. */
 export const smallDeletionEdgesMax = bound(200, { small: 3 });
 /** Effects of one commit of such a deletion. */
 export const deletionStepEffectsMax = bound(1_000, { small: 64 });
 /** The edges that one check of such a deletion follows, in search of triggers or `RESTRICT`. Each takes memory. */
 export const checkedDeletionEdgesMax = 1_000_000;
+/** The triggers of such a deletion that change something. They all do so in its first commit. */
+export const deletionWritersMax = 1_000;
 /** The compressed jobs that the first commit of such a deletion keeps for the later ones. */
 export const keptJobsBytesMax = 2 * 1024 * 1024;
 

@@ -37,7 +37,7 @@ export async function untilResumable(
   progress.awaited = null;
   if (clock.monotonicMs() - arrivedAt > checkMsMax)
     throw new GraphError('BUSY', 'the deletion could not be checked in time, and nothing was changed: try again');
-  if (awaited?.kind === 'deletions') await delay(clock, pauseMs);
+  if (awaited?.kind === 'deletions' || awaited?.kind === 'schema') await delay(clock, pauseMs);
   if (awaited?.kind !== 'page') return;
   const options = { min: cache.appliedIndex, deadline: clock.monotonicMs() + fetchMsMax };
   const [page] = (await fills.query([awaited.query], options)).results;

@@ -341,7 +341,7 @@ function withCheck(functions: AppFunctions, check: () => void): AppFunctions {
     call: (mutation, context) => functions.call(mutation, context),
     runTriggers: (changes, context) => {
       check();
-      functions.runTriggers(changes, context);
+      return functions.runTriggers(changes, context);
     },
   };
 }

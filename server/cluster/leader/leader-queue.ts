@@ -291,13 +291,14 @@ export class LeaderQueue {
   }
 
   #add(pending: PendingCommand, batch: Batch): ReturnType<Batch['add']> {
-    const { cache, clock, deletions, hasFormerMember } = this.#options;
+    const { cache, clock, deletions, hasFormerMember, schema } = this.#options;
     const { key, pinned, progress, request } = pending;
     progress.leader = leaderState(clock, {
       appliedIndex: cache.appliedIndex,
       isDeleting: deletions.isUnderWay || this.#begun.index > cache.appliedIndex,
       deletionsBegun: this.#begun.count,
       hasFormerMember,
+      isReadyFor: (command, view) => schema.isReadyFor(command, view),
       changesAfter: batch.changesAfter,
     });
     const added = batch.add({ ...request, idempotencyKey: key.name }, pinned, progress);

@@ -60,8 +60,9 @@ const functions: AppFunctions = {
   runTriggers: (changes, context) => {
     for (const { before, now } of changes) {
       const input = `${before && described(context.before, before)} -> ${now && described(context.now, now)}`;
-      context.carryOut([{ kind: 'create-entity', type: 'Job', properties: { input } }]);
+      context.addJobs([{ kind: 'create-entity', type: 'Job', properties: { input } }]);
     }
+    return undefined;
   },
 };
 

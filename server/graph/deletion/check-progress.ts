@@ -3,7 +3,8 @@
  * the leader must not block. So a check pauses, and goes on when its command is evaluated again.
  */
 import type { ListPrefix, StoreQuery } from '../cache-key.ts';
-import { KeysMissing } from '../evaluation/graph-view.ts';
+import type { Command } from '../evaluation/command.ts';
+import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import type { LogIndex } from '../identifiers.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
 
@@ -16,6 +17,8 @@ export interface LeaderState {
   readonly deletionsBegun: number;
   /** For mixed nodes of 0.5.0: whether a member runs it. As the next leader, it would run the triggers in the steps. */
   readonly hasFormerMember?: (() => boolean) | undefined;
+  /** Whether the record of the schema allows these operations now. Those of a trigger are not known before. */
+  readonly isReadyFor?: (command: Command, view: GraphView) => boolean;
   /** The effects after an index, up to the end of the log. Undefined: they are not known. */
   readonly changesAfter: (index: LogIndex) => readonly EffectHead[] | undefined;
   /** Whether the checks have used the time of this evaluation, which counts from the first call. */
@@ -24,9 +27,9 @@ export interface LeaderState {
 
 type WantedPage = Pick<Extract<StoreQuery, { kind: 'page' }>, 'from' | 'type' | 'after' | 'length'>;
 
-/** What a paused check waits for: its next turn, the progress of other deletions, or a page of a long list. */
+/** What a paused check waits for: its next turn, the progress of other deletions or of a change of the schema, or a page of a long list. */
 type Awaited =
-  | { readonly kind: 'turn' | 'deletions' }
+  | { readonly kind: 'turn' | 'deletions' | 'schema' }
   | { readonly kind: 'page'; readonly query: StoreQuery; readonly onLoaded: (page: ListPrefix) => void };
 
 /** The state of one command's checks. It outlives the evaluations of that command. */

@@ -149,17 +149,17 @@ export class DeletionWalk {
   }
 
   #follow(draft: GraphDraft, change: EffectHead): void {
-    if (change.kind === 'entity-put') this.#visitAgain(change.entity.id);
+    if (change.kind === 'entity-put') this.visitAgain(change.entity.id);
     else if (change.kind === 'association-put') {
       this.#add(draft, change.association);
-      this.#visitAgain(change.association.from);
+      this.visitAgain(change.association.from);
     } else if (change.kind === 'association-removed') {
       this.#remove(change);
-      this.#visitAgain(change.from);
+      this.visitAgain(change.from);
     }
   }
 
-  #visitAgain(id: EntityId): void {
+  visitAgain(id: EntityId): void {
     if (this.isEnd(id)) this.#unvisited.add(id);
   }
 

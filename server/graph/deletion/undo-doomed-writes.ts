@@ -17,12 +17,13 @@ import { deletionUnderWay } from './under-way.ts';
 import { markEntity, removeBareEntity } from './delete-entity.ts';
 import { isDoomedByCommand } from './doomed.ts';
 
-/** Call it after the last operation. `before`: the graph before the command. Throws KeysMissing. */
+/** Call it after the last operation, or on a draft of its own after a change of a trigger. `before`: the graph before the command. Throws KeysMissing. */
 export function undoDoomedWrites(draft: GraphDraft, before: GraphView): void {
   const [first] = draft.deletions;
   if (first === undefined) return;
-  const written = draft.effects.flatMap((effect) => (effect.kind === 'entity-put' ? effect.entity.id : []));
-  const edges = draft.effects.flatMap((effect) => (effect.kind === 'association-put' ? effect.association : []));
+  const effects = draft.effectsOfCommand(Infinity) ?? [];
+  const written = effects.flatMap((effect) => (effect.kind === 'entity-put' ? effect.entity.id : []));
+  const edges = effects.flatMap((effect) => (effect.kind === 'association-put' ? effect.association : []));
   const ids = new Set([...written, ...edges.map(({ from }) => from)]);
   const doomed = new Set(readEach([...ids], (id) => (isDoomedByCommand(draft, id) ? id : [])).flat());
   // An association without an inverse outlives its end, so only the start counts.
@@ -32,8 +33,7 @@ export function undoDoomedWrites(draft: GraphDraft, before: GraphView): void {
 
   for (const { edge, old } of undone) if (old === null && doomed.has(edge.to)) keepDoomed(draft, edge);
   for (const { edge, old } of undone) restoreEdge(draft, edge, old);
-  for (const id of written)
-    if (doomed.has(id)) restoreEntity(draft, id, draft.view.hasCreated(id) ? null : before.entity(id));
+  for (const id of written) if (doomed.has(id)) restoreEntity(draft, id, draft.isNew(id) ? null : before.entity(id));
   // Walks are cached by the list of deletions. With one more entry, they begin again without the undone associations.
   if (undone.length > 0) draft.noteDeletion({ ...first, isLarge: false });
 
@@ -43,7 +43,7 @@ export function undoDoomedWrites(draft: GraphDraft, before: GraphView): void {
 }
 
 function formerEdge(draft: GraphDraft, before: GraphView, { from, type, to }: Association): Association | null {
-  if (draft.view.hasCreated(from) || draft.view.hasCreated(to)) return null;
+  if (draft.isNew(from) || draft.isNew(to)) return null;
   const edge = before.association(from, type, to);
   if (edge === undefined) throw new KeysMissing([{ kind: 'association', from, type, to }]);
   return edge;
@@ -52,7 +52,7 @@ function formerEdge(draft: GraphDraft, before: GraphView, { from, type, to }: As
 /** An older entity may be doomed only by a new association with `CASCADE`. It gets a mark of its own instead. */
 function keepDoomed(draft: GraphDraft, { from, type }: Association): void {
   const [entity, association] = [draft.entity(from), draft.declarations.associations.get(type)];
-  if (entity?.deletingKey !== null || draft.view.hasCreated(from)) return;
+  if (entity?.deletingKey !== null || draft.isNew(from)) return;
   if (association?.onDelete !== 'CASCADE' || !constrains(association, entity.type)) return;
   markEntity(draft, entity, null);
   draft.noteDeletion({ id: from, type: entity.type, isLarge: true });

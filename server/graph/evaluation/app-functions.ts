@@ -3,16 +3,11 @@
  * change the draft of the command that calls them, so they see the end of the log, and no other commit comes in between.
  */
 import { followComputed } from '../computed/follow-changes.ts';
-import { inverseTypes, typesIn, type Declarations } from '../declarations.ts';
-import { walkOf, type DeletionWalk } from '../deletion/deletion-walk.ts';
-import { isDoomed, noteDoomed } from '../deletion/doomed.ts';
-import { AskedJobs, keepJobs, type Job } from '../deletion/kept-jobs.ts';
+import type { Declarations } from '../declarations.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity } from '../entity.ts';
-import { assert, GraphError } from '../errors.ts';
+import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
-import { mergeProperties } from '../json.ts';
-import { oncePer } from '../once-per.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CommandAuthorization } from './authorization.ts';
@@ -21,8 +16,9 @@ import type { Command, Operation, PropertyChanges, OperationOf } from './command
 import { GraphDraft } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
 import { Refusal } from './refusal.ts';
-import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
+import { KeysMissing, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
+import { Triggers, type TriggersOptions } from './triggers.ts';
 import { validateCommand } from './validate.ts';
 
 /** What the function of a mutation has returned: entities, or any other value as JSON. */
@@ -40,14 +36,17 @@ export interface AppFunctions {
    * Refusal, KeysMissing if the command must be evaluated again, and FunctionFailed.
    */
   call(mutation: { readonly name: string; readonly input: PropertyChanges }, context: FunctionContext): Returned;
-  /** Shows changed entities to their triggers, which may refuse the command. */
-  runTriggers(changes: readonly EntityChange[], context: FunctionContext): void;
+  /**
+   * Shows changed entities to their triggers, which may refuse the command. It stops after the first trigger that calls
+   * `carryOut`, and returns its change. Undefined: all have run, and none did.
+   */
+  runTriggers(changes: readonly EntityChange[], context: FunctionContext): EntityChange | undefined;
 }
 
 /** What a function sees and does of a command. */
 export interface FunctionContext {
   readonly draft: GraphDraft;
-  /** The graph that functions read: with the changes so far, and before the command. */
+  /** The graph that functions read: with the changes so far, and before the command or at the last run of the trigger. */
   readonly now: RemainingGraph;
   readonly before: RemainingGraph;
   readonly actor: Command['actor'];
@@ -57,6 +56,10 @@ export interface FunctionContext {
   readonly key: string;
   /** Evaluates further operations as a part of the command: all of them, or none. No rules apply. */
   readonly carryOut: (operations: readonly Operation[]) => readonly OperationResult[];
+  /** Creates the jobs for which a function has asked. No trigger sees those of a trigger. */
+  readonly addJobs: (operations: readonly Operation[]) => void;
+  /** Functions with the same object share their time, and the long texts that they may read. */
+  readonly budget: object;
   /** From now on, computed properties in the draft include what `carryOut` has changed. Otherwise they follow at the end of the command. */
   readonly followComputed: () => void;
   /** Null: the function of a mutation has all rights, as triggers always do. */
@@ -81,7 +84,7 @@ export interface EntityChange {
   readonly now: Entity | null;
   /** Null: it is new. */
   readonly before: Entity | null;
-  /** It is being imported, and its associations follow. So its trigger may fail, and asks for no jobs. */
+  /** It is being imported and its associations follow, or the trigger of such an entity has led to it. So its trigger may fail, and asks for no jobs. */
   readonly isIncomplete: boolean;
 }
 
@@ -95,6 +98,7 @@ export class FunctionFailed extends GraphError {
 interface CalledFunctionsOptions {
   readonly functions: AppFunctions;
   readonly evaluateOperation: (operation: Operation, context: EvaluationContext) => OperationResult;
+  readonly complete: TriggersOptions['complete'];
   readonly context: EvaluationContext;
   /** The graph before the command. */
   readonly view: GraphView;
@@ -124,6 +128,8 @@ export class CalledFunctions {
       }),
       key: context.key,
       carryOut: (operations) => this.#carryOut({ operations }),
+      addJobs: (operations) => this.#carryOut({ operations }),
+      budget: {},
       followComputed: () => {
         if (!this.#followsComputed) followComputed(draft, view);
         this.#followsComputed = true;
@@ -144,103 +150,14 @@ export class CalledFunctions {
     return returned.map((id) => ({ id, changed: true, type: this.#functionContext.draft.entity(id)?.type ?? null }));
   }
 
-  /** Call it when all operations are evaluated. `incomplete`: imported entities, whose associations follow. */
-  runTriggers(incomplete: ReadonlySet<EntityId>): void {
-    const changes = this.#changes(incomplete);
-    if (changes.length > 0) this.#options.functions.runTriggers(changes, this.#functionContext);
-    if (this.#functionContext.draft.deletions.length > 0) this.#triggerLargeDeletions(changes);
-  }
-
-  /**
-   * Runs the trigger of each entity that the later commits will change or delete, on the result of them all, and keeps
-   * their jobs. `changes`: those of the command itself, whose jobs are created already.
-   */
-  #triggerLargeDeletions(changes: readonly EntityChange[]): void {
-    const { context, functions } = this.#options;
-    const { draft, progress } = context;
-    const walk = walkOf(draft, progress, {
-      name: 'triggers',
-      roots: draft.deletions,
-      isWanted: (each) =>
-        inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
-    });
-    noteDoomed(draft, walk.doomed);
-    const asked = askedJobs(walk);
-    const { before } = this.#functionContext;
-    // The triggers have already seen the loss of what an earlier deletion dooms.
-    const wasDoomed = (id: EntityId): boolean => !draft.view.hasCreated(id) && isDoomed(before.draft, id);
-    walk.finish(draft, (id) => asked.set(id, this.#jobsFor(id)), wasDoomed);
-    // Earlier triggers did not know of a deletion that has begun since. Its steps make the walk visit their entities again.
-    const { leader } = progress;
-    if (leader?.isDeleting && leader.deletionsBegun !== walk.deletionsBegun && walk.hasFoundAny)
-      progress.pause({ kind: 'deletions' });
-    const changed = new Set(changes.map((change) => (change.now ?? change.before)?.id));
-    const texts = asked.texts((id) => walk.isEnd(id) && !changed.has(id));
-    if (texts !== null && leader?.hasFormerMember?.() !== true) keepJobs(context, texts);
-  }
-
-  /** Runs the trigger of an entity that the walk has found, and returns the jobs for which it asks. */
-  #jobsFor(id: EntityId): readonly Job[] {
-    const { draft } = this.#functionContext;
-    if (present(draft.entity(id)) === null || draft.view.hasCreated(id)) return [];
-    const change = this.#changeOf(id, isDoomed(draft, id) ? null : draft.entity(id));
-    const jobs: Job[] = [];
-    const carryOut: FunctionContext['carryOut'] = (operations) => {
-      validateCommand({ operations }, draft.declarations);
-      for (const operation of operations) {
-        assert(operation.kind === 'create-entity', `a trigger can only create jobs, and not ${operation.kind}`);
-        jobs.push({ type: operation.type, properties: mergeProperties({}, operation.properties) });
-      }
-      return [];
-    };
-    // A new context has its own time limit.
-    if (change !== null) this.#options.functions.runTriggers([change], { ...this.#functionContext, carryOut });
-    return jobs;
-  }
-
-  /** Runs the triggers for changes that can no longer be refused. */
-  runEachTrigger(onFailure: (error: Error) => void): void {
-    for (const change of this.#changes(new Set()))
-      try {
-        this.#options.functions.runTriggers([change], this.#functionContext);
-      } catch (error) {
-        if (!(error instanceof Refusal) && !(error instanceof GraphError)) throw error;
-        onFailure(error);
-      }
-  }
-
-  /** The entities with a trigger that the command has changed so far: their properties, or their associations. */
-  #changes(incomplete: ReadonlySet<EntityId>): readonly EntityChange[] {
-    const { draft } = this.#functionContext;
-    const { functions } = this.#options;
-    const triggering = triggeringAssociations(functions)(draft.declarations);
-    const ids = new Set<EntityId>();
-    for (const effect of draft.effects) {
-      if (effect.kind === 'entity-put' && functions.hasTrigger(effect.entity.type)) ids.add(effect.entity.id);
-      else if (effect.kind === 'entity-removed' && functions.hasTrigger(effect.type)) ids.add(effect.id);
-      else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
-        const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
-        if (triggering.has(type)) ids.add(from);
-      }
-    }
-    if (ids.size === 0) return [];
-    draft.need([...ids].map((id) => ({ kind: 'entity', id })));
-    return readEach([...ids], (id) => {
-      const now = present(draft.entity(id));
-      // A later commit deletes it.
-      if (now !== null && isDoomed(draft, id)) return [];
-      const change = this.#changeOf(id, now);
-      return change === null ? [] : { ...change, isIncomplete: incomplete.has(id) };
-    }).flat();
-  }
-
-  /** Null: no trigger sees it. */
-  #changeOf(id: EntityId, now: Entity | null): EntityChange | null {
-    const { before, draft } = this.#functionContext;
-    const old = draft.view.hasCreated(id) ? null : before.entity(id);
-    const type = (now ?? old)?.type;
-    if (type === undefined || !this.#options.functions.hasTrigger(type)) return null;
-    return { now, before: old, isIncomplete: false };
+  /** Call it when all operations are evaluated, and the computed properties have followed them. */
+  triggers(): Triggers {
+    const { complete, context, functions, view } = this.#options;
+    const carryOut: TriggersOptions['carryOut'] = (operations, end) => this.#carryOut({ operations }, end);
+    // `complete` lets them follow each change of a trigger.
+    this.#followsComputed = false;
+    const shown = { ...this.#functionContext, followComputed: () => undefined, caller: null };
+    return new Triggers({ functions, context, shown, view, carryOut, complete });
   }
 
   /** The caller stays the same person if the function renames them. */
@@ -261,13 +178,17 @@ export class CalledFunctions {
   }
 
   /** Lets a function change the graph with operations like those of clients. It may catch a refusal, so that leaves no effects. */
-  #carryOut(change: Command): readonly OperationResult[] {
+  #carryOut(change: Command, end?: (step: GraphDraft) => void): readonly OperationResult[] {
     const { draft } = this.#options.context;
     const { declarations, view } = draft;
     validateCommand(change, declarations);
     let results: readonly OperationResult[];
     try {
-      results = draft.allOrNothing((step) => this.#evaluateOn(step, change));
+      results = draft.allOrNothing((step) => {
+        const own = this.#evaluateOn(step, change);
+        end?.(step);
+        return own;
+      });
     } catch (error) {
       // Loaded together: one by one, each unknown value would be a read of the database.
       if (error instanceof KeysMissing) draft.need(keysOfCommand(change, declarations, view));
@@ -297,20 +218,3 @@ export class CalledFunctions {
 }
 
 const nothing: ReadonlySet<EntityId> = new Set();
-
-const askedJobs = oncePer<DeletionWalk, AskedJobs>(() => new AskedJobs());
-
-/** The association types that can begin at an entity with a trigger. */
-const triggeringAssociations = oncePer((functions: AppFunctions) =>
-  oncePer(({ associations }: Declarations) => {
-    const all = [...associations].filter(([, { fromType }]) =>
-      typesIn(fromType).some((each) => functions.hasTrigger(each)),
-    );
-    return new Set(all.map(([type]) => type));
-  }),
-);
-
-/** An entity that is marked for a large deletion is gone for everybody. */
-function present(entity: Entity | null): Entity | null {
-  return entity?.deletingKey === null ? entity : null;
-}

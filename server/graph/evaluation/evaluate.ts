@@ -85,7 +85,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const authorization = isRestricted ? new CommandAuthorization({ draft, progress }, rules, command) : null;
   const hidden = authorization?.hidden ?? nothing;
   const context: EvaluationContext = { draft, results, progress, key, nextId, alone, hidden };
-  const app = functions === null ? null : new CalledFunctions({ functions, evaluateOperation, context, view, command });
+  const app = functions && new CalledFunctions({ functions, evaluateOperation, complete, context, view, command });
+  let isPending: boolean;
   /** The position of the operation that is being evaluated. */
   let position: number | null = null;
   try {
@@ -112,9 +113,10 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     // `undelete` restores entities with their times, and their associations in later commits.
     if (command.operations[0]?.kind !== 'module') followSingleAssociations(draft);
     followComputed(draft, view);
+    isPending = alone && !isCall(command) && draft.deletions.length > 0;
     // Only operators import. Others could get around a function by claiming that they do.
-    if (command.actor !== undefined) app?.runTriggers(nothing);
-    else if (command.skipsFunctions !== true) app?.runTriggers(incompleteOf(command, results));
+    if (command.actor !== undefined) app?.triggers().runAll(nothing);
+    else if (command.skipsFunctions !== true) app?.triggers().runAll(incompleteOf(command, results));
     else if (app !== null) keepJobs(context, []);
     afterCommand(draft, view, command);
     draft.refuseTooMany();
@@ -127,13 +129,21 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     const { message, details } = located(shown, position, command);
     return { outcome: { kind: 'refused', code, message, ...recordedDetails(details) }, effects: [] };
   }
-  if (alone && !isCall(command) && draft.deletions.length > 0)
-    return { outcome: { kind: 'pending' }, effects: draft.takeEffects() };
+  if (isPending) return { outcome: { kind: 'pending' }, effects: draft.takeEffects() };
   for (const [at, { reference, type }] of present) {
     const id = typeof reference === 'number' ? reference : (results[reference.created]?.id ?? null);
     results[at] = { id, changed: results[at]?.changed === true, type };
   }
   return { outcome: { kind: 'done', results }, effects: draft.takeEffects() };
+}
+
+/** Ends one change of a trigger as a command is ended. `before`: the graph without that change. */
+function complete(step: GraphDraft, before: GraphView): void {
+  refuseIncomplete(step, { operations: [] }, []);
+  const [duplicate] = followCombinations(step, before);
+  if (duplicate !== undefined) throw takenCombination(step, duplicate.combination);
+  followSingleAssociations(step);
+  followComputed(step, before);
 }
 
 /** Validation knows only the schema, and not the types that were removed from it. */
@@ -168,8 +178,7 @@ export function triggerDeletionStep(
   const progress = new CheckProgress();
   const context: EvaluationContext = { draft, progress, results: [], key: '', nextId, alone: false, hidden: nothing };
   const command = { operations: [], ...(actor !== undefined && { actor }) };
-  const called = new CalledFunctions({ functions, evaluateOperation, context, view, command });
-  called.runEachTrigger(onFailure);
+  new CalledFunctions({ functions, evaluateOperation, complete, context, view, command }).triggers().runEach(onFailure);
 }
 
 export function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult {

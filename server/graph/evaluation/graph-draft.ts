@@ -150,8 +150,7 @@ export class GraphDraft {
   allOrNothing<Result>(change: (step: GraphDraft) => Result): Result {
     return this.tentatively((step) => {
       const result = change(step);
-      for (const effect of step.takeEffects()) this.#put(effect);
-      this.#deletions = step.#deletions;
+      this.takeOver(step.takeEffects(), step.#deletions);
       return result;
     });
   }
@@ -169,6 +168,12 @@ export class GraphDraft {
     } catch (error) {
       throw error instanceof KeysMissing ? this.#missing(error.keys) : error;
     }
+  }
+
+  /** Adds the effects of a draft that began where this one is, and adopts its deletions. */
+  takeOver(effects: readonly Effect[], deletions: readonly Deletion[]): void {
+    for (const effect of effects) this.#put(effect);
+    this.#deletions = deletions;
   }
 
   /** The base must have more of a list than is asked for, if the effects so far have changed that list. */

@@ -42,10 +42,10 @@ export class PeopleFunctions implements AppFunctions {
     return [];
   }
 
-  runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
+  runTriggers(changes: readonly EntityChange[], context: FunctionContext): EntityChange | undefined {
     if (context.actor !== undefined) for (const change of changes) refuseBlocked(change, context);
     const others = changes.filter(({ before, now }) => this.#app?.hasTrigger((now ?? before)?.type ?? '') === true);
-    if (others.length > 0) this.#app?.runTriggers(others, context);
+    return others.length > 0 ? this.#app?.runTriggers(others, context) : undefined;
   }
 }
 

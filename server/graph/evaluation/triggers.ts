@@ -1,0 +1,422 @@
+/**
+ * Runs the triggers of one command, until none of them changes anything. Changed entities wait in a queue. A trigger gets its
+ * entity as it is at its turn, and as `before` what it got in its last run. So it sees each change once.
+ */
+import { inverseTypes, typesIn, type Declarations } from '../declarations.ts';
+import { walkOf, type DeletionWalk } from '../deletion/deletion-walk.ts';
+import { isDoomed, noteDoomed } from '../deletion/doomed.ts';
+import { AskedJobs, keepJobs, type Job } from '../deletion/kept-jobs.ts';
+import { undoDoomedWrites } from '../deletion/undo-doomed-writes.ts';
+import type { Entity } from '../entity.ts';
+import { assert, GraphError } from '../errors.ts';
+import type { EntityId } from '../identifiers.ts';
+import { jsonEqual, mergeProperties } from '../json.ts';
+import { deletionWritersMax, triggerDepthMax } from '../limits.ts';
+import { oncePer } from '../once-per.ts';
+import type { Effect, OperationResult } from '../payload/log-payload.ts';
+import { entityTypeName } from '../schema-names.ts';
+import type { AppFunctions, EntityChange, FunctionContext } from './app-functions.ts';
+import type { Operation } from './command.ts';
+import { DraftHistory } from './draft-history.ts';
+import type { EvaluationContext } from './evaluation-context.ts';
+import type { GraphDraft } from './graph-draft.ts';
+import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
+import { Refusal } from './refusal.ts';
+import { validateCommand } from './validate.ts';
+
+export interface TriggersOptions {
+  readonly functions: AppFunctions;
+  readonly context: EvaluationContext;
+  /** That of the command's own function. */
+  readonly shown: FunctionContext;
+  /** The graph before the command. */
+  readonly view: GraphView;
+  /** Evaluates operations on a draft of their own, and then calls `complete` with that draft. */
+  readonly carryOut: (
+    operations: readonly Operation[],
+    complete: (step: GraphDraft) => void,
+  ) => readonly OperationResult[];
+  /** Checks a change as at the end of a command, and adds what follows from it. `before`: the graph without it. */
+  readonly complete: (step: GraphDraft, before: GraphView) => void;
+}
+
+/** The run of a trigger. */
+interface Run {
+  readonly entity: Entity;
+  /** The run that has changed the entity. Null: the command itself has. */
+  readonly cause: Run | null;
+  /** How many runs lead to this one, itself included. */
+  readonly depth: number;
+  readonly isIncomplete: boolean;
+}
+
+/** Why an entity is in the queue. */
+interface Due {
+  readonly cause: Run | null;
+  /** The effects on it since its last run. */
+  readonly effects: Effect[];
+}
+
+/** What the last run of an entity's trigger has got. */
+interface Seen {
+  readonly now: Entity | null;
+  /** Of `DraftHistory`. */
+  readonly moment: number;
+  readonly largeDeletions: number;
+}
+
+type Turn = EntityChange & Run;
+
+/** What the check of large deletions keeps from one evaluation to the next. */
+interface WalkedTriggers {
+  readonly jobs: AskedJobs;
+  /** The entities whose triggers have changed something, or have run for other reasons. Each evaluation visits them again. */
+  readonly repeated: Set<EntityId>;
+  /** Those whose triggers have asked for a change without effect, perhaps because a repeated one had made it. */
+  readonly idle: Set<EntityId>;
+}
+
+export class Triggers {
+  readonly #options: TriggersOptions;
+  readonly #draft: GraphDraft;
+  readonly #history: DraftHistory;
+  readonly #queue = new Map<EntityId, Due>();
+  readonly #seen = new Map<EntityId, Seen>();
+  #incomplete: ReadonlySet<EntityId> = new Set();
+  /** How often triggers have asked for a change, with or without effect. */
+  #askedChanges = 0;
+  #largeDeletions = 0;
+  /** The run that has begun the last of them. */
+  #deleter: Run | null = null;
+  #deletionWriters = 0;
+  /** Why a trigger of a large deletion has ended between two changes. No later run counts. */
+  #interruption: KeysMissing | null = null;
+
+  constructor(options: TriggersOptions) {
+    this.#options = options;
+    this.#draft = options.context.draft;
+    this.#history = new DraftHistory(options.context, options.view);
+  }
+
+  /** Call it when the command has changed everything. `incomplete`: imported entities, whose associations follow. */
+  runAll(incomplete: ReadonlySet<EntityId>): void {
+    this.#incomplete = incomplete;
+    this.#largeDeletions = largeDeletionsOf(this.#draft);
+    this.#enqueue(this.#draft.effects, null);
+    this.#runQueue();
+    let walk: DeletionWalk | null = null;
+    for (let walked = 0; walked < this.#largeDeletions;) {
+      walked = this.#largeDeletions;
+      walk = this.#walkDeletions();
+      this.#runQueue();
+    }
+    if (walk !== null) this.#keepJobs(walk);
+  }
+
+  /** Runs the triggers for a step of a large deletion. They can neither refuse it nor change anything. */
+  runEach(onFailure: (error: Error) => void): void {
+    const { functions, shown } = this.#options;
+    const carryOut = (): never => {
+      throw new Refusal('FORBIDDEN', 'a trigger can change nothing in the later commits of a deletion');
+    };
+    this.#enqueue(this.#draft.effects, null);
+    for (const turn of this.#turnsOf([...this.#queue]))
+      try {
+        functions.runTriggers([turn], { ...shown, carryOut });
+      } catch (error) {
+        if (!(error instanceof Refusal) && !(error instanceof GraphError)) throw error;
+        onFailure(error);
+      }
+  }
+
+  /** Adds the entities with a trigger whose properties or associations these effects change. */
+  #enqueue(effects: readonly Effect[], cause: Run | null): void {
+    const { functions } = this.#options;
+    const triggering = triggeringAssociations(functions)(this.#draft.declarations);
+    for (const effect of effects) {
+      if (effect.kind === 'entity-put' || effect.kind === 'entity-removed') {
+        const { id, type } = effect.kind === 'entity-put' ? effect.entity : effect;
+        if (functions.hasTrigger(type)) this.#due(id, cause).effects.push(effect);
+      } else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
+        const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
+        if (triggering.has(type)) this.#due(from, cause).effects.push(effect);
+      }
+    }
+  }
+
+  #due(id: EntityId, cause: Run | null): Due {
+    const due = this.#queue.get(id) ?? { cause, effects: [] };
+    this.#queue.set(id, due);
+    return due;
+  }
+
+  /** Triggers run together until one asks for a change, which may outdate what the others would get. */
+  #runQueue(): void {
+    const missing: KeysMissing[] = [];
+    for (let length = Infinity; this.#queue.size > 0;) {
+      const part = this.#nextPart(length);
+      try {
+        length = this.#runPart(part) ? 2 * length : 1;
+      } catch (error) {
+        const isLack = error instanceof KeysMissing && !error.isPause;
+        if (isLack) missing.push(error);
+        else if (missing.length === 0) throw error;
+        else break;
+        // The others still run, so that what they lack is loaded together with this.
+        for (const [id] of part) this.#queue.delete(id);
+      }
+    }
+    if (missing.length > 0) throw new KeysMissing(missing.flatMap(({ keys }) => keys));
+  }
+
+  /** The first entities of the queue, as far as the same graph is `before` for them. */
+  #nextPart(length: number): readonly (readonly [EntityId, Due])[] {
+    const part: [EntityId, Due][] = [];
+    let moment: number | undefined;
+    for (const entry of this.#queue) {
+      const own = this.#seen.get(entry[0])?.moment;
+      if (part.length > 0 && (own !== moment || part.length === length)) break;
+      moment = own;
+      part.push(entry);
+    }
+    return part;
+  }
+
+  /** Returns false if a trigger has asked for a change. The entities after it then stay in the queue. */
+  #runPart(part: readonly (readonly [EntityId, Due])[]): boolean {
+    const { functions, shown } = this.#options;
+    const turns = this.#turnsOf(part);
+    const [first] = turns;
+    const { moment } = this.#history;
+    const context = first && this.#contextOf(first.entity.id, shown);
+    const last = context && functions.runTriggers(turns, context);
+    const writer = turns.find((turn) => turn === last);
+    for (const turn of turns) {
+      this.#noteSeen(turn, moment);
+      if (turn === writer) break;
+    }
+    for (const [id] of part) {
+      this.#queue.delete(id);
+      if (id === writer?.entity.id) break;
+    }
+    if (writer !== undefined) this.#follow(writer, moment);
+    return writer === undefined;
+  }
+
+  #noteSeen({ entity, now }: Turn, moment: number): void {
+    this.#seen.set(entity.id, { now, moment, largeDeletions: this.#largeDeletions });
+  }
+
+  /** Takes in what a run has changed since a moment. */
+  #follow(run: Run, moment: number): void {
+    this.#enqueue(this.#history.effectsSince(moment), run);
+    const largeDeletions = largeDeletionsOf(this.#draft);
+    if (largeDeletions > this.#largeDeletions) this.#deleter = run;
+    this.#largeDeletions = largeDeletions;
+  }
+
+  #contextOf(id: EntityId, shown: FunctionContext): FunctionContext {
+    const seen = this.#seen.get(id);
+    const before = seen === undefined ? shown.before : this.#history.graphAt(seen.moment);
+    return { ...shown, before, carryOut: (operations) => this.#carryOut(operations) };
+  }
+
+  #turnsOf(part: readonly (readonly [EntityId, Due])[]): readonly Turn[] {
+    const draft = this.#draft;
+    draft.need(part.map(([id]) => ({ kind: 'entity', id })));
+    return readEach(part, ([id, { cause, effects }]) => {
+      const [entity, seen] = [present(draft.entity(id)), this.#seen.get(id)];
+      const now = entity === null || isDoomed(draft, id) ? null : entity;
+      // A later commit deletes it, so the check of that deletion runs its trigger.
+      if (now !== entity && seen === undefined) return [];
+      if (seen?.largeDeletions === this.#largeDeletions && this.#isAsSeen(now, seen, effects)) return [];
+      return this.#turnOf(id, now, cause) ?? [];
+    }).flat();
+  }
+
+  /** A trigger may change a value and set it back, or empty a list and fill it again. */
+  #isAsSeen(now: Entity | null, seen: Seen, effects: readonly Effect[]): boolean {
+    if (!jsonEqual(now?.properties ?? null, seen.now?.properties ?? null)) return false;
+    return effects.every((effect) => {
+      if (effect.kind !== 'association-put' && effect.kind !== 'association-removed') return true;
+      const { from, type, to } = effect.kind === 'association-put' ? effect.association : effect;
+      const past = this.#history.graphAt(seen.moment).draft;
+      const old = this.#draft.isNew(to) && !past.isNew(to) ? null : past.association(from, type, to);
+      return jsonEqual(old?.properties ?? null, this.#draft.association(from, type, to)?.properties ?? null);
+    });
+  }
+
+  /** Null: no trigger sees it. */
+  #turnOf(id: EntityId, now: Entity | null, cause: Run | null): Turn | null {
+    const { functions, shown } = this.#options;
+    const seen = this.#seen.get(id);
+    const before = seen !== undefined ? seen.now : this.#draft.isNew(id) ? null : shown.before.entity(id);
+    const entity = now ?? before;
+    if (entity === null || !functions.hasTrigger(entity.type)) return null;
+    const isIncomplete = this.#incomplete.has(id) || cause?.isIncomplete === true;
+    const turn = { now, before, entity, cause, depth: (cause?.depth ?? 0) + 1, isIncomplete };
+    if (turn.depth > triggerDepthMax) throw tooDeep(turn, this.#draft.declarations);
+    return turn;
+  }
+
+  /** Each change of a trigger is whole by itself, so that the next trigger reads a valid graph. */
+  #carryOut(operations: readonly Operation[]): readonly OperationResult[] {
+    const { carryOut, complete, context, view } = this.#options;
+    const draft = this.#draft;
+    if (context.progress.leader?.isReadyFor?.({ operations }, draft.view) === false)
+      context.progress.pause({ kind: 'schema' });
+    const end = (step: GraphDraft): void => {
+      complete(step, draft.view);
+      this.#history.add(step);
+    };
+    const largeDeletions = largeDeletionsOf(draft);
+    this.#askedChanges += 1;
+    const results = carryOut(operations, end);
+    if (largeDeletionsOf(draft) > largeDeletions)
+      draft.allOrNothing((step) => {
+        undoDoomedWrites(step, view);
+        end(step);
+      });
+    return results;
+  }
+
+  /**
+   * Runs the trigger of each entity that the later commits of large deletions will change or delete, on the result of them all.
+   * What these triggers change is a part of this commit. The jobs of those that change nothing are kept for the later ones.
+   */
+  #walkDeletions(): DeletionWalk {
+    const { context, functions, shown } = this.#options;
+    const { draft, progress } = context;
+    const walk = walkOf(draft, progress, {
+      name: 'triggers',
+      roots: draft.deletions,
+      isWanted: (each) =>
+        inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
+    });
+    noteDoomed(draft, walk.doomed);
+    const { idle, repeated } = walkedTriggers(walk);
+    const cause = this.#deleter;
+    const count = repeated.size;
+    readEach([...repeated], (id) => {
+      if (walk.isEnd(id)) this.#visit(id, { walk, cause, budget: shown.budget });
+      else repeated.delete(id);
+    });
+    // Another command has come in between. The change that a repeated trigger made may now be up to one of the others.
+    if (repeated.size < count) for (const id of idle) walk.visitAgain(id);
+    // The triggers have already seen the loss of what an earlier deletion dooms.
+    const wasDoomed = (id: EntityId): boolean => !draft.isNew(id) && isDoomed(shown.before.draft, id);
+    walk.finish(draft, (id) => this.#visit(id, { walk, cause, budget: {} }), wasDoomed);
+    // Earlier triggers did not know of a deletion that has begun since. Its steps make the walk visit their entities again.
+    const { leader } = progress;
+    if (leader?.isDeleting && leader.deletionsBegun !== walk.deletionsBegun && walk.hasFoundAny)
+      progress.pause({ kind: 'deletions' });
+    return walk;
+  }
+
+  #visit(id: EntityId, { walk, cause, budget }: { walk: DeletionWalk; cause: Run | null; budget: object }): void {
+    const { idle, jobs: kept, repeated } = walkedTriggers(walk);
+    const seen = this.#seen.get(id);
+    if (seen !== undefined) {
+      if (seen.largeDeletions < this.#largeDeletions) this.#due(id, cause);
+      return void repeated.add(id);
+    }
+    const draft = this.#draft;
+    const entity = draft.isNew(id) ? null : present(draft.entity(id));
+    const turn = entity && this.#turnOf(id, isDoomed(draft, id) ? null : entity, cause);
+    const [{ moment }, askedChanges] = [this.#history, this.#askedChanges];
+    const jobs = turn === null ? [] : this.#jobsOf(turn, budget);
+    if (turn === null || this.#history.moment === moment) {
+      if (this.#askedChanges > askedChanges) idle.add(id);
+      repeated.delete(id);
+      return kept.set(id, jobs.map(keptJob));
+    }
+    if (++this.#deletionWriters > deletionWritersMax)
+      throw new Refusal(
+        'TOO_LARGE',
+        `more than ${deletionWritersMax} triggers would change something for this deletion: delete a part first`,
+      );
+    repeated.add(id);
+    if (jobs.length > 0) this.#options.shown.addJobs(jobs);
+    this.#noteSeen(turn, moment);
+    this.#queue.delete(id);
+    this.#follow(turn, moment);
+  }
+
+  /** Runs one trigger, and returns the jobs for which it asks. */
+  #jobsOf(turn: Turn, budget: object): readonly Operation[] {
+    const { functions, shown } = this.#options;
+    const { moment } = this.#history;
+    const jobs: Operation[] = [];
+    const addJobs: FunctionContext['addJobs'] = (operations) => {
+      validateCommand({ operations }, this.#draft.declarations);
+      jobs.push(...operations);
+    };
+    try {
+      functions.runTriggers([turn], this.#contextOf(turn.entity.id, { ...shown, addJobs, budget }));
+    } catch (error) {
+      if (!(error instanceof KeysMissing)) throw this.#interruption ?? error;
+      if (this.#history.moment > moment) this.#interruption ??= error;
+      throw error;
+    }
+    if (this.#interruption !== null) throw this.#interruption;
+    return jobs;
+  }
+
+  /** If the jobs are not kept, the later commits run the triggers again. That would not do for triggers that write. */
+  #keepJobs(walk: DeletionWalk): void {
+    const { context } = this.#options;
+    const { idle, jobs } = walkedTriggers(walk);
+    const texts = jobs.texts((id) => walk.isEnd(id) && !this.#seen.has(id));
+    const mayRunAgain = this.#askedChanges + idle.size === 0;
+    if (mayRunAgain && (texts === null || context.progress.leader?.hasFormerMember?.() === true)) return;
+    if (texts === null)
+      throw new Refusal('TOO_LARGE', 'the triggers of this deletion ask for too many jobs: delete a part first');
+    keepJobs(context, texts);
+  }
+}
+
+const walkedTriggers = oncePer<DeletionWalk, WalkedTriggers>(() => ({
+  jobs: new AskedJobs(),
+  repeated: new Set(),
+  idle: new Set(),
+}));
+
+/** The association types that can begin at an entity with a trigger. */
+const triggeringAssociations = oncePer((functions: AppFunctions) =>
+  oncePer(({ associations }: Declarations) => {
+    const all = [...associations].filter(([, { fromType }]) =>
+      typesIn(fromType).some((each) => functions.hasTrigger(each)),
+    );
+    return new Set(all.map(([type]) => type));
+  }),
+);
+
+function largeDeletionsOf({ deletions }: GraphDraft): number {
+  return deletions.filter(({ isLarge }) => isLarge).length;
+}
+
+function keptJob(operation: Operation): Job {
+  assert(operation.kind === 'create-entity', `a job is created, and not made by ${operation.kind}`);
+  return { type: operation.type, properties: mergeProperties({}, operation.properties) };
+}
+
+/** An entity that is marked for a large deletion is gone for everybody. */
+function present(entity: Entity | null): Entity | null {
+  return entity?.deletingKey === null ? entity : null;
+}
+
+/** Names the last turn of the cycle: back to the same entity, or else to one of the same type. */
+function tooDeep(last: Run, declarations: Declarations): Refusal {
+  const chain: Entity[] = [];
+  for (let run = last.cause; run !== null; run = run.cause) chain.push(run.entity);
+  const positions = [
+    chain.findIndex(({ id }) => id === last.entity.id),
+    chain.findIndex(({ type }) => type === last.entity.type),
+  ];
+  const cycle = chain.slice(0, (positions.find((position) => position >= 0) ?? chain.length) + 1);
+  const names = [...cycle.toReversed(), last.entity].map(({ type }) => entityTypeName(declarations, type));
+  return new Refusal(
+    'LIMIT_EXCEEDED',
+    `triggers still cause each other after ${triggerDepthMax} steps: ${names.join(' -> ')}`,
+  ).about({ reason: 'TRIGGER_CYCLE' });
+}
