@@ -187,9 +187,9 @@ test('an import keeps the changes of triggers, but not the jobs of those that th
   const { graph, ada } = await started();
   const notify = 'if (before === null) operator.createNotice({ person: graph.person({ name: "ada" }), text: "new" })';
   const operations = [
-    { createTask: { title: ' tiles ' } },
-    { createTask: { title: 'greet' } },
-    { createScript: { name: 'a', code: notify } },
+    { createEntity: { type: 'Task', properties: { title: ' tiles ' } } },
+    { createEntity: { type: 'Task', properties: { title: 'greet' } } },
+    { createEntity: { type: 'Script', properties: { name: 'a', code: notify } } },
   ];
   await batch(graph, operations, { allowIncomplete: true });
   await batch(graph, [{ createTask: { title: ' exported ', owner: ada } }], { skipFunctions: true });
