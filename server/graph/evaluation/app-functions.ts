@@ -18,7 +18,6 @@ import type { EvaluationContext } from './evaluation-context.ts';
 import { Refusal } from './refusal.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
-import { Triggers, type TriggersOptions } from './triggers.ts';
 import { validateCommand } from './validate.ts';
 
 /** What the function of a mutation has returned: entities, or any other value as JSON. */
@@ -95,10 +94,16 @@ export class FunctionFailed extends GraphError {
   }
 }
 
+/** What the triggers of a command take over from it. */
+export interface TriggerScope extends Pick<CalledFunctionsOptions, 'functions' | 'context' | 'view'> {
+  readonly shown: FunctionContext;
+  /** Evaluates operations on a draft of their own, and then calls `end` with that draft. */
+  readonly carryOut: (operations: readonly Operation[], end: (step: GraphDraft) => void) => readonly OperationResult[];
+}
+
 interface CalledFunctionsOptions {
   readonly functions: AppFunctions;
   readonly evaluateOperation: (operation: Operation, context: EvaluationContext) => OperationResult;
-  readonly complete: TriggersOptions['complete'];
   readonly context: EvaluationContext;
   /** The graph before the command. */
   readonly view: GraphView;
@@ -151,13 +156,12 @@ export class CalledFunctions {
   }
 
   /** Call it when all operations are evaluated, and the computed properties have followed them. */
-  triggers(): Triggers {
-    const { complete, context, functions, view } = this.#options;
-    const carryOut: TriggersOptions['carryOut'] = (operations, end) => this.#carryOut({ operations }, end);
-    // `complete` lets them follow each change of a trigger.
+  forTriggers(): TriggerScope {
+    const { context, functions, view } = this.#options;
+    // They follow each change of a trigger when that is completed.
     this.#followsComputed = false;
     const shown = { ...this.#functionContext, followComputed: () => undefined, caller: null };
-    return new Triggers({ functions, context, shown, view, carryOut, complete });
+    return { functions, context, shown, view, carryOut: (operations, end) => this.#carryOut({ operations }, end) };
   }
 
   /** The caller stays the same person if the function renames them. */

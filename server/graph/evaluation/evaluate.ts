@@ -27,6 +27,7 @@ import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts'
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
 import { followSingleAssociations } from './single-associations.ts';
+import { Triggers } from './triggers.ts';
 
 interface EvaluateOptions extends Omit<DraftOptions, 'isDeleting'> {
   /** Validated before (`validateCommand`). */
@@ -85,7 +86,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const authorization = isRestricted ? new CommandAuthorization({ draft, progress }, rules, command) : null;
   const hidden = authorization?.hidden ?? nothing;
   const context: EvaluationContext = { draft, results, progress, key, nextId, alone, hidden };
-  const app = functions && new CalledFunctions({ functions, evaluateOperation, complete, context, view, command });
+  const app = functions && new CalledFunctions({ functions, evaluateOperation, context, view, command });
   let isPending: boolean;
   /** The position of the operation that is being evaluated. */
   let position: number | null = null;
@@ -114,10 +115,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     if (command.operations[0]?.kind !== 'module') followSingleAssociations(draft);
     followComputed(draft, view);
     isPending = alone && !isCall(command) && draft.deletions.length > 0;
-    // Only operators import. Others could get around a function by claiming that they do.
-    if (command.actor !== undefined) app?.triggers().runAll(nothing);
-    else if (command.skipsFunctions !== true) app?.triggers().runAll(incompleteOf(command, results));
-    else if (app !== null) keepJobs(context, []);
+    if (app !== null) runTriggers(app, command, context);
     afterCommand(draft, view, command);
     draft.refuseTooMany();
   } catch (error) {
@@ -135,6 +133,17 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     results[at] = { id, changed: results[at]?.changed === true, type };
   }
   return { outcome: { kind: 'done', results }, effects: draft.takeEffects() };
+}
+
+function runTriggers(app: CalledFunctions, command: Command, context: EvaluationContext): void {
+  // Only operators import. Others could get around a function by claiming that they do.
+  if (command.actor !== undefined) triggersOf(app).runAll(nothing);
+  else if (command.skipsFunctions !== true) triggersOf(app).runAll(incompleteOf(command, context.results));
+  else keepJobs(context, []);
+}
+
+function triggersOf(app: CalledFunctions): Triggers {
+  return new Triggers({ ...app.forTriggers(), complete });
 }
 
 /** Ends one change of a trigger as a command is ended. `before`: the graph without that change. */
@@ -178,7 +187,7 @@ export function triggerDeletionStep(
   const progress = new CheckProgress();
   const context: EvaluationContext = { draft, progress, results: [], key: '', nextId, alone: false, hidden: nothing };
   const command = { operations: [], ...(actor !== undefined && { actor }) };
-  new CalledFunctions({ functions, evaluateOperation, complete, context, view, command }).triggers().runEach(onFailure);
+  triggersOf(new CalledFunctions({ functions, evaluateOperation, context, view, command })).runEach(onFailure);
 }
 
 export function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult {

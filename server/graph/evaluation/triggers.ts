@@ -15,27 +15,15 @@ import { deletionWritersMax, triggerDepthMax } from '../limits.ts';
 import { oncePer } from '../once-per.ts';
 import type { Effect, OperationResult } from '../payload/log-payload.ts';
 import { entityTypeName } from '../schema-names.ts';
-import type { AppFunctions, EntityChange, FunctionContext } from './app-functions.ts';
+import type { AppFunctions, EntityChange, FunctionContext, TriggerScope } from './app-functions.ts';
 import type { Operation } from './command.ts';
 import { DraftHistory } from './draft-history.ts';
-import type { EvaluationContext } from './evaluation-context.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
 import { Refusal } from './refusal.ts';
 import { validateCommand } from './validate.ts';
 
-export interface TriggersOptions {
-  readonly functions: AppFunctions;
-  readonly context: EvaluationContext;
-  /** That of the command's own function. */
-  readonly shown: FunctionContext;
-  /** The graph before the command. */
-  readonly view: GraphView;
-  /** Evaluates operations on a draft of their own, and then calls `complete` with that draft. */
-  readonly carryOut: (
-    operations: readonly Operation[],
-    complete: (step: GraphDraft) => void,
-  ) => readonly OperationResult[];
+interface TriggersOptions extends TriggerScope {
   /** Checks a change as at the end of a command, and adds what follows from it. `before`: the graph without it. */
   readonly complete: (step: GraphDraft, before: GraphView) => void;
 }
