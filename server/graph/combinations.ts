@@ -42,7 +42,7 @@ export const combinationsOf = oncePer(({ entities, removed }: Declarations): Rea
 });
 
 /** For messages: `message, person and emoji`. */
-export function fieldsText({ fields }: Combination): string {
+export function listText(fields: readonly string[]): string {
   return fields.join(', ').replace(/, (?=[^,]*$)/, ' and ');
 }
 

@@ -221,6 +221,12 @@ export function restrictionsOf(own: Declarations, stored: StoredSchema): Restric
   };
 }
 
+/** Whether the entities that are older than a combination have got its keys. */
+export function hasKeysOf({ keys }: StoredSchema, { type, space, property }: Combination): boolean {
+  const key = keys.get(space);
+  return key === undefined ? !keys.has(type) : key.property === property && key.change === null;
+}
+
 /** A key proves that there is no such entity only if all keys are built, and no two entities share one. */
 function completePairs(own: Declarations, stored: StoredSchema): readonly UniquePair[] {
   if (own.rules === undefined) return [];

@@ -37,17 +37,24 @@ export type ForwardRequest = is.Checked<typeof isRequest>;
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
   const { intent: _, ...command } = asked.request.command;
-  return { ...asked, request: { ...asked.request, command } };
+  const operations = command.operations.map(sentOperation);
+  return { ...asked, request: { ...asked.request, command: { ...command, operations } } };
+}
+
+/** A leader of 0.5.0 would ignore the combination of an upsert, and create an entity. It refuses this kind. */
+function sentOperation(operation: Operation): unknown {
+  return 'combination' in operation ? { kind: 'combined', operation } : operation;
 }
 
 // `validateCommand` checks the inner operation.
-const isDated = is.variants('kind', { dated: { operation: is.recordOf<Operation>() } });
+const wrapper = { operation: is.recordOf<Operation>() };
+// For mixed nodes of 0.5.0: they send an operation with `createdAt` inside one of the kind `dated`.
+const isWrapper = is.variants('kind', { combined: wrapper, dated: wrapper });
 
-/** For mixed nodes of 0.5.0: they send an operation with `createdAt` inside one of the kind `dated`. */
-function withoutDatedKinds(request: CommandRequest): CommandRequest {
+function withoutWrappers(request: CommandRequest): CommandRequest {
   const { command } = request;
-  if (!Array.isArray(command.operations) || !command.operations.some(isDated)) return request;
-  const inner = (sent: unknown): Operation | null => (isDated(sent) ? sent.operation : null);
+  if (!Array.isArray(command.operations) || !command.operations.some(isWrapper)) return request;
+  const inner = (sent: unknown): Operation | null => (isWrapper(sent) ? sent.operation : null);
   return {
     ...request,
     command: { ...command, operations: command.operations.map((each: Operation) => inner(each) ?? each) },
@@ -132,7 +139,7 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
   const requestId = payload.requestId?.slice(0, shortCharactersMax) ?? null;
   return {
     ...payload,
-    request: withReceivedMatches(withoutDatedKinds(payload.request)),
+    request: withReceivedMatches(withoutWrappers(payload.request)),
     requestId,
     waitMs,
   };

@@ -254,8 +254,9 @@ export class SchemaWatch {
         !operations.some((operation) => needsRecord(operation, declarations))
       );
     if (!this.#isRecorded) return false;
-    if (!this.#isChanging) return true;
     const inForce = this.#declarations;
+    if (operations.some((operation) => lacksCombination(operation, inForce))) return false;
+    if (!this.#isChanging) return true;
     const changing = [...combinationsOf(inForce).values()].filter(({ space }) => stored.keys.get(space)?.change);
     return !operations.some(
       (operation) =>
@@ -415,6 +416,12 @@ function needsRecord(operation: Operation, declarations: Declarations): boolean 
 
 function uniqueProperties(declaration: EntityDeclaration | undefined): readonly string[] {
   return declaration === undefined ? [] : keySpaces(declaration).map(({ property }) => property);
+}
+
+/** An upsert by a new combination would find nothing before its keys are built. */
+function lacksCombination(operation: Operation, inForce: Declarations): boolean {
+  const space = operation.kind === 'put-entity' ? operation.combination : undefined;
+  return space !== undefined && !combinationsOf(inForce).has(space);
 }
 
 function isAboutAnyKey(operation: Operation, declarations: Declarations): boolean {

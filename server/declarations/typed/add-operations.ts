@@ -3,9 +3,10 @@ import { GraphQLError, Kind, parse, type DefinitionNode, type ObjectTypeDefiniti
 import { directiveOf, directiveText, locatedAt } from '../type-nodes.ts';
 import { aggregateOf, aggregateText } from './aggregates.ts';
 import { associationInputText } from './association-properties.ts';
-import { entityTypes, operationsOf, uniqueProperties, type EntityOperations } from './entity-operations.ts';
+import { entityTypes, operationsOf, type EntityOperations } from './entity-operations.ts';
 import { filterTexts } from './filters.ts';
 import { createFieldText, inputFields, updateFieldText } from './input-fields.ts';
+import { lookUpText, upsertDescription } from './look-up.ts';
 import { matchingOf, matchingText } from './matching.ts';
 import type { KnownDefinitions, Extended } from './known-definitions.ts';
 import { pagingArguments } from './paging-texts.ts';
@@ -57,19 +58,17 @@ function definitionsOf(
   operations: EntityOperations,
   known: KnownDefinitions,
 ): readonly Extended[] {
-  const { type, one, all, connection, payload, payloadField, createInput, updateInput } = operations;
+  const { type, all, connection, payload, payloadField, createInput, updateInput } = operations;
   const fields = inputFields(entity, known);
   const properties = new Set(
     fields.flatMap((field) => (field.kind === 'association' && field.properties !== null ? [field.properties] : [])),
   );
   const takesJson = known.input(createInput)?.fields?.some(({ name }) => name.value === 'properties') === true;
-  const keys = uniqueProperties(entity);
   const filters = filterTexts(entity, known);
   return parsed(
     entity,
     `type Query {
-      "The ${type} with this ${['id', ...keys].join(' or this ')}.${keys.length === 0 ? '' : ' Give exactly one of them.'} Null if there is none."
-      ${one}("An id." id: ID${keys.length === 0 ? '!' : ''} ${keys.map((key) => `"The value of \`${key}\`." ${key}: String`).join(' ')}): ${type}
+      ${lookUpText(entity, operations, known)}
       "All entities of the type ${type}, newest first. Read from the database."
       ${all}(
         ${pagingArguments} ${filters.arguments}
@@ -110,15 +109,14 @@ function definitionsOf(
 
 function laterText(entity: ObjectTypeDefinitionNode, operations: EntityOperations, known: KnownDefinitions): string {
   const { type, create, upsert, update, delete: remove, createInput, updateInput, payload } = operations;
-  const keys = uniqueProperties(entity);
   const upserts =
     upsert === null
       ? ''
       : `type Mutation {
-           "Creates a ${type}, or changes the one that has its ${keys[0]}. The fields that are not given then stay."
+           "${upsertDescription(entity)} The fields that are not given then stay."
            ${upsert}("The ${type}." input: ${createInput}!): ${payload}
          }
-         input BatchOperation { "Creates a ${type}, or changes the one that has its ${keys[0]}." ${upsert}: ${createInput} }`;
+         input BatchOperation { "${upsertDescription(entity)}" ${upsert}: ${createInput} }`;
   return `
     ${aggregateText(entity, aggregateOf(entity, operations, known), known)}
     ${matchingText(entity, matchingOf(entity, operations, known), { known, keyText })}

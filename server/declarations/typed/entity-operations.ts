@@ -1,6 +1,6 @@
 /** The queries and mutations that belong to an entity type: how they are called, and which types they use. */
-import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType, isEntityType } from '../type-nodes.ts';
+import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, directiveValue, namedType, isEntityType } from '../type-nodes.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
 export type EntityOperations = ReturnType<typeof operationsOf>;
@@ -48,8 +48,8 @@ export function operationsOf(entity: ObjectTypeDefinitionNode, known: KnownDefin
     ),
     /** The fields of Mutation. */
     create,
-    /** Creates an entity, or changes the one that has its key. Null: the type has no unique property. */
-    upsert: uniqueProperties(entity).length > 0 ? mutation('upsert') : null,
+    /** Creates an entity, or changes the one that has its key. Null: the type has no unique property or combination. */
+    upsert: uniqueProperties(entity).length > 0 ? mutation('upsert') : upsertByCombination(entity, known, isOwnPayload),
     update,
     delete: mutation('delete', (result) => result === 'DeletePayload'),
     /** The types that these fields use. */
@@ -67,6 +67,32 @@ export function uniqueProperties(entity: ObjectTypeDefinitionNode): readonly str
   const key = directiveText(directiveOf(entity, 'entity'), 'key');
   const marked = (entity.fields ?? []).filter((field) => directiveOf(field, 'unique') !== undefined);
   return [...new Set([...(key === null ? [] : [key]), ...marked.map(({ name }) => name.value)])];
+}
+
+/** The names of the fields of each `@unique(fields:)`. `read-combinations.ts` reports those that are invalid. */
+export function uniqueCombinations({ directives = [] }: ObjectTypeDefinitionNode): readonly (readonly string[])[] {
+  return directives.flatMap((directive) => {
+    const value = directive.name.value === 'unique' ? directiveValue(directive, 'fields') : undefined;
+    if (value === undefined) return [];
+    const items = value.kind === Kind.LIST ? value.values : [value];
+    return [items.flatMap((item) => (item.kind === Kind.STRING ? item.value : []))];
+  });
+}
+
+/** For apps of 0.5.0: it had no such upsert, so a function may have the name. Only ours is an operation of a batch, too. */
+function upsertByCombination(
+  entity: ObjectTypeDefinitionNode,
+  known: KnownDefinitions,
+  isOwnPayload: (name: string) => boolean,
+): string | null {
+  if (uniqueCombinations(entity).length === 0) return null;
+  const isInBatch = (name: string): boolean =>
+    known.input('BatchOperation')?.fields?.some((field) => field.name.value === name) === true;
+  return nameFor(
+    entity.name.value,
+    (stem) => `upsert${capitalized(stem)}`,
+    (name) => isFieldOr(known.field('Mutation', name), (result) => isOwnPayload(result) && isInBatch(name)),
+  );
 }
 
 /** The connection type of lists of an entity type. */

@@ -9,6 +9,7 @@ import { inputFields, type InputField } from '#server/declarations/typed/input-f
 import { matchingOf, type Matching } from '#server/declarations/typed/matching.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { searchFieldOf } from '#server/declarations/typed/search-field.ts';
+import { combinedValues } from '#server/graph/combinations.ts';
 import { keySpaces } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,
@@ -16,7 +17,7 @@ import type {
   EntityDeclaration,
   PropertyDeclaration,
 } from '#server/graph/declarations.ts';
-import type { EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { EntityReference, Operation, OperationOf, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -28,7 +29,7 @@ import { batchMutation } from './batch-mutation.ts';
 import { graphMutation, payloadEntity } from './graph-mutation.ts';
 import { deleteEntity, presentEnd, propertiesOf, versionOf } from './input-operations.ts';
 import type { InputIds, TypedInput, TypedOperations } from './input-operations.ts';
-import { entityByKey } from './queries.ts';
+import { lookUp, waysText } from './look-up.ts';
 import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
 import { aggregateResolvers } from './aggregates.ts';
 import { listOfType } from './filtered-list.ts';
@@ -44,7 +45,7 @@ export function typedResolvers(known: KnownDefinitions): ResolverMap {
     const fields = inputFields(entity, known);
     for (const [name, read] of Object.entries(typedOperations(operations, fields))) typed.set(name, read);
     add('Mutation', matchingMutations(matchingOf(entity, operations, known), fields));
-    add('Query', queriesOf(operations));
+    add('Query', queriesOf(operations, fields));
     add('Query', searchQuery(operations.type, searchFieldOf(entity, operations, known)));
     add('Mutation', mutationsOf(operations, typed));
     for (const [type, fields] of Object.entries(aggregateResolvers(aggregateOf(entity, operations, known))))
@@ -55,27 +56,9 @@ export function typedResolvers(known: KnownDefinitions): ResolverMap {
   return Object.fromEntries(merged);
 }
 
-interface Reading {
-  readonly id?: string | null;
-  readonly [key: string]: string | null | undefined;
-}
-
-function queriesOf({ type, one, all }: EntityOperations): FieldResolvers {
+function queriesOf({ type, one, all }: EntityOperations, fields: readonly InputField[]): FieldResolvers {
   return {
-    [one]: (_, { id = null, ...keys }: Reading, context) => {
-      const declaration = declaredEntity(context.declarations, type);
-      const spaces = keySpaces(declaration).map(({ space, property }) => ({
-        space,
-        name: declaration.properties.get(property)?.renamed ?? property,
-      }));
-      const [found, ...others] = spaces.filter(({ name }) => typeof keys[name] === 'string');
-      if ((id === null) === (found === undefined) || others.length > 0) {
-        const names = spaces.map(({ name }) => `a ${name}`).join(' or ');
-        throw new GraphError('BAD_INPUT', `give either an id or ${names}`);
-      }
-      if (id !== null) return context.reader.entity(idOfType(id, declaration.type, 'id', context.declarations));
-      return entityByKey(context, found?.space ?? declaration.type, keys[found?.name ?? ''] ?? '');
-    },
+    [one]: lookUp(type, fields),
     [all]: (_, args: ListArguments, context, info) => listOfType(context, type, args, info),
   };
 }
@@ -96,17 +79,12 @@ function typedOperations(
   const put: TypedOperations = (input: TypedInput, declarations, ids) => {
     const declaration = declaredEntity(declarations, name);
     const properties = givenProperties(declaration, fields, input);
-    const stored = toStoredNames(properties, declaration.properties);
-    if (keySpaces(declaration).every(({ property }) => typeof stored[property] !== 'string'))
-      throw new GraphError('BAD_INPUT', `a ${name} is only found by a unique property: give one`);
-    return [
-      { kind: 'put-entity', type: declaration.type, properties },
-      ...fields.flatMap((field) => {
-        const value = givenFor(field, input);
-        const isList = field.kind === 'association' && field.isList;
-        return (isList ? additions : changes)(ids.created, field, value, { declarations, ids });
-      }),
-    ];
+    const associations = fields.flatMap((field) => {
+      const isList = field.kind === 'association' && field.isList;
+      return (isList ? additions : changes)(ids.created, field, givenFor(field, input), { declarations, ids });
+    });
+    const by = foundBy(declaration, toStoredNames(properties, declaration.properties), associations);
+    return [{ kind: 'put-entity', type: declaration.type, properties, ...by }, ...associations];
   };
   return {
     ...(upsert === null ? {} : { [upsert]: put }),
@@ -128,6 +106,25 @@ function typedOperations(
       return [deleteEntity(input)];
     },
   };
+}
+
+/** An upsert finds its entity by a unique property, or else by the first combination that is given as a whole. */
+function foundBy(
+  declaration: EntityDeclaration,
+  stored: PropertyChanges,
+  associations: readonly Operation[],
+): Pick<OperationOf<'put-entity'>, 'combination'> {
+  if (keySpaces(declaration).some(({ property }) => typeof stored[property] === 'string')) return {};
+  const { type, renamed = type, combinations = [] } = declaration;
+  const isSet = (part: string): boolean =>
+    associations.some((each) => each.kind === 'set-association' && each.type === part && each.to !== null);
+  const given = combinations.find(
+    (each) => !combinedValues(each, declaration, stored).includes(null) && each.associations.every(isSet),
+  );
+  if (given !== undefined) return { combination: given.space };
+  const ways =
+    combinations.length === 0 ? 'property: give one' : `property or combination: give ${waysText(declaration)}`;
+  throw new GraphError('BAD_INPUT', `a ${renamed} is only found by a unique ${ways}`);
 }
 
 /** Outside of a batch, an input names entities by their ids, and the operation is the first one. */

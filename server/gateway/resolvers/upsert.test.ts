@@ -113,6 +113,36 @@ describe('under rules', () => {
     expect(await put({ name: 'Saw' })).toMatchObject({ price: 7, owner: { handle: 'ada' } });
   });
 
+  test('what is already so needs no right', async () => {
+    const input = { name: 'Saw', price: 7, owner: ada, helpers: [bob] };
+    await put(input);
+    expect(await codes('bob', input)).toBeUndefined();
+    for (const change of [{ price: null }, { owner: bob }, { owner: null }, { helpers: [ada] }])
+      expect(await codes('bob', { ...input, ...change })).toEqual([expect.stringMatching(/^FORBIDDEN/)]);
+  });
+
+  test('a right guess of a hidden value is refused like a wrong one', async () => {
+    const twin = await put({ name: 'Axe', owner: ada });
+    await put({ name: 'Saw', secret: 'x', helpers: [bob], twin: twin.id });
+    await put({ name: 'Awl', helpers: [bob] });
+    const guess = async (input: object) => String(await codes('bob', input)).replace(/Tool \S+/g, 'Tool');
+    for (const input of [{ secret: 'x' }, { secret: null }, { twin: twin.id }]) {
+      expect(await guess({ name: 'Saw', ...input })).toMatch(/^(FORBIDDEN|NOT_FOUND)/);
+      expect(await guess({ name: 'Saw', ...input })).toBe(await guess({ name: 'Awl', ...input }));
+    }
+    expect(await guess({ name: 'Awl', twin: null })).toMatch(/^FORBIDDEN/);
+    expect(await guess({ name: 'Axe' })).toMatch(/^CONFLICT/);
+  });
+
+  test('it restores what an earlier operation of its batch has changed', async () => {
+    const { id } = await put({ name: 'Saw', price: 7, owner: ada, helpers: [bob] });
+    gateway.subject = 'ada';
+    await gateway.data(`mutation { batch(input: { operations: [
+      { updateTool: { id: "${id}", price: 8, helpers: { disconnect: ["${bob}"] } } }
+      { upsertTool: { name: "Saw", price: 7, helpers: ["${bob}"] } }] }) { ids } }`);
+    expect(await put({ name: 'Saw' })).toMatchObject({ price: 7, helpers: { nodes: [{ handle: 'bob' }] } });
+  });
+
   test('of a hidden entity, it tells what a creation tells', async () => {
     await put({ name: 'Saw', owner: ada, secret: 'x' });
     expect(await codes('bob', { name: 'Saw' })).toEqual(['CONFLICT: another Tool already has the name "Saw"']);

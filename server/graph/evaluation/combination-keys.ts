@@ -2,7 +2,7 @@
  * Keeps the keys of unique combinations true. They follow from the effects of a whole commit, because an entity gets
  * its parts in several operations, and an association can change from either end.
  */
-import { combinationsOf, combinedKey, combinedValues, fieldsText } from '../combinations.ts';
+import { combinationsOf, combinedKey, combinedValues, listText } from '../combinations.ts';
 import { isOneOf, type Combination, type Declarations } from '../declarations.ts';
 import { isDoomed } from '../deletion/doomed.ts';
 import { GraphError } from '../errors.ts';
@@ -112,7 +112,7 @@ function isTaken(draft: GraphDraft, { combination, id }: CombinedEntity, key: st
 /** It names no values, since the client may not be allowed to read them all. */
 export function takenCombination({ declarations }: GraphDraft, combination: Combination): GraphError {
   const type = entityTypeName(declarations, combination.type);
-  return new GraphError('CONFLICT', `another ${type} already has the same ${fieldsText(combination)}`);
+  return new GraphError('CONFLICT', `another ${type} already has the same ${listText(combination.fields)}`);
 }
 
 /** Whether the operation may set a property or an association of the combination, from either end. */

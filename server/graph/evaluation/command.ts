@@ -39,7 +39,11 @@ export type Operation =
         readonly isIncomplete?: boolean;
       })
   /** If an entity has the unique value already, it is changed instead. */
-  | (Creation & { readonly kind: 'put-entity' })
+  | (Creation & {
+      readonly kind: 'put-entity';
+      /** The space of the unique combination that finds the entity instead. Its associations are among `associationsOf`. */
+      readonly combination?: string;
+    })
   | (Target &
       Imported & {
         readonly kind: 'update-entity';
@@ -113,6 +117,25 @@ export function isCreation(
   operation: Operation | undefined,
 ): operation is Extract<Operation, { kind: 'create-entity' | 'put-entity' }> {
   return operation?.kind === 'create-entity' || operation?.kind === 'put-entity';
+}
+
+/** The operations that directly follow a creation or an upsert, and give its entity associations. */
+export function associationsOf(
+  operations: readonly Operation[],
+  position: number,
+): readonly OperationOf<'add-association' | 'set-association'>[] {
+  const own = [];
+  for (let next = position + 1; ; next++) {
+    const operation = operations[next];
+    if (operation?.kind !== 'add-association' && operation?.kind !== 'set-association') return own;
+    if (!isSameReference(operation.from, { created: position })) return own;
+    own.push(operation);
+  }
+}
+
+export function isSameReference(left: EntityReference | null, right: EntityReference | null): boolean {
+  if (typeof left === 'number' || typeof right === 'number') return left === right;
+  return left?.created === right?.created;
 }
 
 export function isCall({ operations }: Command): boolean {
@@ -195,6 +218,8 @@ const identifies: Readonly<Record<Field, boolean>> = {
   properties: true,
   isIncomplete: false,
   longTexts: false,
+  // It follows from the other fields.
+  combination: false,
   // Only operations that state it have this field, so the hashes of others stay the same.
   createdAt: true,
   id: true,

@@ -64,10 +64,13 @@ export function evaluate(options: EvaluateOptions): Evaluation {
     const remaining = progress?.leader?.isDeleting
       ? new RemainingGraph({ draft: new GraphDraft({ ...options, isDeleting: true }), progress })
       : view;
-    const settled = settle(beforeCommand(command, remaining, declarations), remaining, declarations);
+    const settled = settle(beforeCommand(command, remaining, declarations), options);
     command = settled.command;
     return evaluateKnown(options, settled);
   } catch (error) {
+    // The rules that `settle` decides may need too many look-ups.
+    if (error instanceof Refusal)
+      return { outcome: { kind: 'refused', code: error.code, message: error.messageForSubjects }, effects: [] };
     if (!(error instanceof KeysMissing)) throw error;
     // Evaluation stopped at the first missing key. All of them are reported, so that they can be loaded together.
     const missing = keysOfCommand(command, declarations, view);
@@ -96,7 +99,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     if (rules?.actions !== undefined && command.actor !== undefined && isCall(command))
       new CommandAuthorization(context, rules, command).authorizeBefore();
     for (const { reference, refusal } of present.values())
-      if (typeof reference === 'number' && hidden.has(reference)) throw refusal;
+      if (refusal !== null && typeof reference === 'number' && hidden.has(reference)) throw refusal;
     for (const operation of command.operations) {
       position = results.length;
       if (operation.kind === 'call') results.push(...(app ?? noFunctions(operation)).call(operation));

@@ -7,7 +7,9 @@ import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
 import { longNames, withImportedTexts } from '../long-texts.ts';
 import { oncePer } from '../once-per.ts';
-import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
+import { setsPart } from './combination-keys.ts';
+import { associationsOf, isCreation, isSameReference } from './command.ts';
+import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
 import { checkPurgedName } from './evaluate-purge.ts';
 import { moduleOperation } from './graph-module.ts';
 import {
@@ -78,7 +80,7 @@ function checkOperation(check: Check): void {
       const { properties, type, kind } = operation;
       const declaration = withImportedTexts(declaredEntity(check, type), operation);
       if ('createdAt' in operation) checkTime(check, operation.createdAt);
-      if (kind === 'put-entity') refuseAfterMovedKeys(check, declaration);
+      if (kind === 'put-entity') refuseAfterMovedKeys(check, declaration, operation.combination);
       return checkEntityProperties({ properties, declaration, create: true, path: path(check, 'properties') });
     }
     case 'update-entity':
@@ -125,15 +127,24 @@ function checkPropertyPurge(check: Check, { type, name, id, to }: OperationOf<'p
 }
 
 /** Whether the entity is there is decided before the first operation. */
-function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration): void {
-  const { type } = declaration;
+function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration, space: string | undefined): void {
+  const { type, combinations = [] } = declaration;
+  const combination = combinations.find((each) => each.space === space);
+  if (combination?.space !== space) throw badInput(check, `names no unique combination of ${entityName(check, type)}`);
   const names = keySpaces(declaration).map(({ property }) => property);
   const moves = (operation: Operation): boolean => {
-    if (operation.kind !== 'delete-entity' && operation.kind !== 'update-entity') return false;
-    if (operation.expectedType !== null && operation.expectedType !== type) return false;
-    return operation.kind === 'delete-entity' || names.some((name) => Object.hasOwn(operation.properties, name));
+    const isOfType = 'expectedType' in operation && (operation.expectedType ?? type) === type;
+    if (operation.kind === 'delete-entity') return isOfType;
+    if (combination !== undefined) return setsPart(operation, combination, check.declarations);
+    if (operation.kind !== 'update-entity' || !isOfType) return false;
+    return names.some((name) => Object.hasOwn(operation.properties, name));
   };
-  const position = check.operations.slice(0, check.position).findIndex(moves);
+  // `settle` follows what creations and upserts do.
+  let ownUntil = -1;
+  const position = check.operations.slice(0, check.position).findIndex((operation, at) => {
+    if (isCreation(operation)) ownUntil = at + associationsOf(check.operations, at).length;
+    return at > ownUntil && moves(operation);
+  });
   if (position < 0) return;
   const name = entityName(check, type);
   throw badInput(
@@ -307,11 +318,6 @@ function checkTime(check: Check, time: unknown): void {
   if (typeof time !== 'number' || !Number.isInteger(time) || time < timeMsMin || time > timeMsMax) {
     throw badInput(check, 'has a time outside of the years 1 to 9999');
   }
-}
-
-function isSameReference(left: EntityReference, right: EntityReference): boolean {
-  if (typeof left === 'number' || typeof right === 'number') return left === right;
-  return left.created === right.created;
 }
 
 function createdBy(reference: EntityReference): string {

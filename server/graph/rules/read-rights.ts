@@ -154,10 +154,16 @@ export class ReadRights {
     return [...new Set(guards)];
   }
 
-  /** Whether the entity, as the client sees it, has this unique value. `space`: where the value is stored as a key. */
-  isFoundBy({ type, properties }: Entity, space: string, key: string): boolean {
+  /**
+   * Whether the entity, as the client sees it, has this unique value. `space`: where the value is stored as a key. The associations of a combination
+   * are not checked.
+   */
+  isFoundBy(entity: Entity & { readonly unreadable?: ReadonlySet<string> }, space: string, key: string): boolean {
+    const { type, properties, unreadable } = entity;
     if (!this.#guarded.has(type)) return true;
     const declaration = this.#entities.get(type);
+    const combination = declaration?.combinations?.find((each) => each.space === space);
+    if (combination !== undefined) return !combination.properties.some(({ name }) => unreadable?.has(name));
     const property = declaration?.properties.get(propertyOfSpace(space) ?? declaration.key ?? '');
     const value = property && valueIn(property, properties);
     return typeof value === 'string' && spellingsOf(key).includes(value);

@@ -1,5 +1,5 @@
 import { allAssociations, type StoredEntity } from '#server/files/transfer/graph-pages.ts';
-import { combinedKey, fieldsText, spaceName } from '#server/graph/combinations.ts';
+import { combinedKey, listText, spaceName } from '#server/graph/combinations.ts';
 import type { Combination, Declarations } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
@@ -49,7 +49,7 @@ export class CombinationComparison {
       {
         code: 'KEY_CONFLICTS',
         subject: spaceName(this.#declarations, this.#combination.space),
-        message: `${this.#conflicts} have the same ${fieldsText(this.#combination)} as an older ${type}`,
+        message: `${this.#conflicts} have the same ${listText(this.#combination.fields)} as an older ${type}`,
         advice: 'change one of these fields, or delete them',
       },
     ];
