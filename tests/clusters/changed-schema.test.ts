@@ -164,6 +164,31 @@ test('a combination is built page by page, and holds under the next leader', asy
   for (const name of ['a0', 'b299', 'new']) await expect(create([name])).rejects.toMatchObject({ code: 'CONFLICT' });
 });
 
+test('an upsert by a new combination waits for its keys, whichever node it is sent to', async () => {
+  const before = withPhotos(null);
+  const combination = combinationOf('Photo', {
+    properties: [{ name: 'url', isTime: false, defaultValue: null }],
+    associations: [],
+  });
+  const entities = new Map(
+    [...before.entities].map(([type, each]) => [
+      type,
+      type === 'Photo' ? { ...each, combinations: [combination] } : each,
+    ]),
+  );
+  const after = { ...before, entities, digest: 'photos by url' };
+  const changing = await ChangingCluster.start(before);
+  const [id] = await createPhotos(
+    await changing.cluster.leader(),
+    Array.from({ length: 700 }, (_, nth) => `a${nth}`),
+  );
+  await changing.restartWith(after);
+  const properties = { url: 'a0', code: 'new' };
+  const put = { kind: 'put-entity', type: 'Photo', properties, combination: combination.space } as const;
+  const answers = await Promise.all(changing.cluster.ids.map((node) => mutate(changing.cluster.node(node), [put])));
+  expect(answers.map(idOf)).toEqual([id, id, id]);
+});
+
 test('a duplicate gets the key of its deleted twin, also if there are too many to list', async () => {
   const changing = await ChangingCluster.start(withPhotos(null));
   const photos = Array.from(

@@ -373,6 +373,9 @@ test(
       seats('@unique(fields: ["line", "hall"])', 'line: Int @default(value: 1) @was(name: "row")'),
     );
     await expect(seat('line: 2')).rejects.toThrow('the same line and hall');
+    const { seat: found } = await graph.ask<{ seat: { id: string } }>(`{ seat(hall: "${hall}", line: 2) { id } }`);
+    const upsert = `mutation { upsertSeat(input: { hall: "${hall}", line: 2 }) { seat { id } } }`;
+    expect(await running.mutate(upsert)).toEqual({ upsertSeat: { seat: found } });
     running = await graph.start(seats('', 'row: Int'));
     await seat('row: 2');
   },

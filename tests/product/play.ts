@@ -16,6 +16,7 @@ import { deletedDataSteps } from './steps/deleted-data.ts';
 import { creationTimeSteps, fileSteps } from './steps/files.ts';
 import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, guardSteps, visitorSteps } from './steps/functions.ts';
+import { keySteps } from './steps/keys.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
 import { operationSteps } from './steps/operations.ts';
@@ -51,6 +52,7 @@ const closingSteps = {
   ...guardSteps,
   ...strictWriteSteps,
   ...undeclaredPropertySteps,
+  ...keySteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -168,7 +170,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   const closing = closingNames[position - stepsOfRun - 1];
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
   const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
-  const notDrawn = { ...onlyAtEnd, ...undeclaredPropertySteps, ...(!draws.hasRoles && roleSteps) };
+  const notDrawn = { ...onlyAtEnd, ...undeclaredPropertySteps, ...keySteps, ...(!draws.hasRoles && roleSteps) };
   const names = [...steps.keys()].filter((name) => !(name in notDrawn));
   return draws.pickByWeight(names, weights);
 }

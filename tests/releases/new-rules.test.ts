@@ -116,6 +116,13 @@ test('under a leader of 0.5.0 with the former rules, a node reads by its new one
   ).toEqual({
     seatsAggregate: { groups: [{ count: 119 }, { count: 1 }] },
   });
+  // It would ignore the combination of an upsert, and create a second seat. A look-up needs nothing of it.
+  type Found = Readonly<Record<'club' | 'person', { readonly id: string }>>;
+  const found = await askUntilAnswered<Found>(node.url, '{ club(name: "chess") { id } person(handle: "p1") { id } }');
+  const parts = `club: "${found.club.id}", person: "${found.person.id}"`;
+  const upsert = await ask(node.url, `mutation { upsertSeat(input: { ${parts}, rank: ADMIN }) { seat { id } } }`);
+  expect(upsert.errors?.[0]?.extensions?.['code']).toBe('SCHEMA_DIFFERS');
+  expect(await askUntilAnswered(node.url, `{ seat(${parts}) { rank } }`)).toEqual({ seat: { rank: 'MEMBER' } });
   const { errors } = await ask(node.url, 'mutation { purgeProperty(type: "Club", property: "extra") { count } }');
   expect(errors?.[0]?.extensions?.['code']).toBe('SCHEMA_DIFFERS');
   expect((await cluster.leader()).url).not.toBe(node.url);

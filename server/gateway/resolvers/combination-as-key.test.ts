@@ -1,5 +1,6 @@
 // Goal: a unique combination finds an entity as a key does, in queries and upserts, and tells nothing that is hidden. Method: votes and issues over a node in memory.
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { emptyStoredSchema, recordTypes } from '#server/graph/stored-schema.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
@@ -62,6 +63,16 @@ describe('a query', () => {
     for (const by of ['number: 7', 'slug: "a", number: 7', `poll: "${poll}", number: 7, title: "a"`, 'id: null'])
       expect(await find(by)).toBe(message);
     expect(await find(`poll: "${ada}", number: 7`)).toMatch(/^BAD_INPUT: poll must be the id of a Poll/);
+  });
+
+  test('does not claim that there is none while the keys are built', async () => {
+    const keys = new Map([['Issue', { property: null, change: null, checked: true, conflicts: [] }]]);
+    const stored = recordTypes({ ...emptyStoredSchema, keys }, served.declarations);
+    vi.spyOn(gateway.node, 'storedSchema').mockReturnValue(stored);
+    await issue(`poll: "${poll}", number: 1, owner: "${ada}"`);
+    expect(await find(`poll: "${poll}", number: 1`, 'ada')).toEqual({ number: 1 });
+    for (const number of [1, 2])
+      expect(await find(`poll: "${poll}", number: ${number}`, 'bob')).toMatch(/^DATABASE_BEHIND/);
   });
 
   test('answers a hidden entity, property or association like a missing one', async () => {

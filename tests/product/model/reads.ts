@@ -63,9 +63,16 @@ export const measures = ['pathCount', 'distance'] as const;
 
 type Row = Pick<Entry, 'end'> & Partial<Entry>;
 
+/** The parts of a unique combination: the values of its properties, and the tags of the ends of its associations. */
+export interface Parts {
+  readonly values: Readonly<Record<string, Value>>;
+  readonly ends: Readonly<Record<string, string>>;
+}
+
 export type Query = { readonly type: string } & (
   | { readonly kind: 'by id' | 'feed'; readonly tag: string; readonly select: Selection }
   | { readonly kind: 'by key'; readonly property: string; readonly value: Value; readonly select: Selection }
+  | ({ readonly kind: 'by combination'; readonly select: Selection } & Parts)
   | ({ readonly kind: 'list' } & List)
   | ({ readonly kind: 'search'; readonly word: string } & List)
   /** Groups by a single association. They are sorted by `count`, or by the sum of a property. */
@@ -102,6 +109,8 @@ export class View {
           all.find((entity) => this.#value(entity, query.property) === query.value),
           query.select,
         );
+      case 'by combination':
+        return this.select(this.withCombination(query.type, query), query.select);
       case 'list':
         return this.#list(rowsOf(all), query, query.type !== 'Status');
       case 'search': {
@@ -122,6 +131,14 @@ export class View {
 
   matching(type: string, where: Condition | undefined): Entity[] {
     return this.#graph.all(type).filter((entity) => this.sees(entity) && this.#passes(entity, where));
+  }
+
+  withCombination(type: string, { values, ends }: Parts): Entity | undefined {
+    return this.matching(type, undefined).find(
+      (entity) =>
+        Object.entries(values).every(([name, value]) => value !== null && this.#value(entity, name) === value) &&
+        Object.entries(ends).every(([field, tag]) => this.ends(entity, field)[0]?.tag === tag),
+    );
   }
 
   sees(entity: Entity | undefined): entity is Entity {

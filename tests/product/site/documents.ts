@@ -43,6 +43,11 @@ export function queryRequest(app: App, query: Query): Request {
       return {
         query: `{ it: ${one}(${query.property}: ${literal(query.value)}) ${selectionText(app, query.select)} }`,
       };
+    case 'by combination': {
+      const ends = Object.entries(query.ends).map(([field, tag]) => [field, idOf(tag)] as const);
+      const parts = [...Object.entries(query.values), ...ends].map(([name, value]) => `${name}: ${literal(value)}`);
+      return { query: `{ it: ${one}(${parts.join(', ')}) ${selectionText(app, query.select)} }` };
+    }
     case 'list':
       return { query: `{ it: ${all}${listText(app, query, query.type !== 'Status')} }` };
     case 'search': {

@@ -2,11 +2,12 @@
 import { drawValue, withLongText } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { drawnPropertiesOf, fieldOf, type Condition } from '../model/app.ts';
+import { drawnPropertiesOf, type Condition } from '../model/app.ts';
 import { withoutForChanges, withoutForRoleChanges } from '../model/features.ts';
 import type { Actor } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
 import type { Change, Link } from '../model/changes.ts';
+import { updateOf } from '../model/upserts.ts';
 import { befriend, write } from '../model/writes.ts';
 import type { Client, Run } from '../run.ts';
 import {
@@ -82,15 +83,9 @@ export const mutationSteps = {
     weight: 3,
     async play(run, draws) {
       const client = run.drawClient(draws);
-      const { actor } = client();
-      const upsert = drawUpsert(run, draws, actor);
+      const upsert = drawUpsert(run, draws, client().actor);
       if (upsert === null) throw new NotApplicable();
-      const { change, given } = upsert;
-      const { faults, ...rest } = write(run.graph, actor, [change]);
-      // The key of a hidden entity is taken.
-      const outcome = { ...rest, faults: faults.includes('NOT_FOUND') ? [...faults, 'CONFLICT'] : faults };
-      const operation = { name: `upsert${change.type}`, input: inputOf(run.app, given) };
-      await run.mutate(draws, client, outcome, withPayload(run, draws, operation, change));
+      await sendUpsert(run, draws, client, upsert);
     },
   },
   'a bulk mutation': {
@@ -239,7 +234,21 @@ function withoutSetting(change: Change): Change {
 }
 
 /** `given` is what the client sends. `change` is what it turns out to be: a creation, or an update of the entity that has the key. */
-export function drawUpsert(run: Run, draws: Draws, actor: Actor): { given: Change; change: Change } | null {
+interface Upsert {
+  readonly given: Change;
+  readonly change: Change;
+}
+
+/** Returns whether it has taken effect. */
+export async function sendUpsert(run: Run, draws: Draws, client: Client, { change, given }: Upsert): Promise<boolean> {
+  const { faults, ...rest } = write(run.graph, client().actor, [change]);
+  // The key of a hidden entity is taken.
+  const outcome = { ...rest, faults: faults.includes('NOT_FOUND') ? [...faults, 'CONFLICT'] : faults };
+  const operation = { name: `upsert${change.type}`, input: inputOf(run.app, given) };
+  return (await run.mutate(draws, client, outcome, withPayload(run, draws, operation, change))) !== null;
+}
+
+export function drawUpsert(run: Run, draws: Draws, actor: Actor): Upsert | null {
   const types = run.app.types.filter(({ key }) => key === 'code');
   if (types.length === 0) return null;
   const drawn = run.changes(draws, actor).one(run.graph, { act: 'create', type: draws.pick(types).name });
@@ -251,8 +260,5 @@ export function drawUpsert(run: Run, draws: Draws, actor: Actor): { given: Chang
   const given = { ...drawn, tag, values, links: drawn.links.filter(({ to }) => to !== tag) };
   // The input is that of a creation, also if the entity is there.
   if (write(run.graph, 'operator', [{ ...given, tag: drawn.tag }]).faults.includes('BAD_INPUT')) return null;
-  const links = given.links.map((link): Link =>
-    fieldOf(run.app, link.field).isSingle ? { ...link, how: 'set' } : link,
-  );
-  return { given, change: found === undefined ? given : { ...given, act: 'update', links } };
+  return { given, change: found === undefined ? given : updateOf(run.graph, actor, found, given) };
 }

@@ -220,7 +220,7 @@ function listsOf(query: Query): Selection['fields'] {
 }
 
 /** Asks until the parts of the answer are cached, makes a change, and asks again. Then everybody else asks, who may get the same parts. */
-async function readAround(
+export async function readAround(
   run: Run,
   client: Client,
   { after, query }: { readonly query: Query; readonly after: string },
@@ -240,7 +240,7 @@ async function readAround(
   await read(54, run.operator());
 }
 
-async function watch(run: Run, client: Client, query: Query): Promise<void> {
+export async function watch(run: Run, client: Client, query: Query): Promise<void> {
   const request = queryRequest(run.app, query);
   run.trace.push(`${JSON.stringify(client().actor)}, live: ${request.query}`);
   run.live.push({ client, query, ...run.site.watch(client(), request) });
