@@ -9,7 +9,7 @@ function compiled(more: string): KnownDefinitions {
   const text = `type Vote @entity @unique(fields: ["voter", "round"]) @unique(fields: ["code", "round"]) {
     code: String @unique
     round: Int!
-    voter: User! @association(type: "castby", inverse: "cast")
+    voter: Seat! @association(type: "castby", inverse: "cast")
   }
   type Seat @entity @unique(fields: ["row"]) { row: Int }
   ${more}`;
