@@ -2,11 +2,18 @@ import type { CacheKey, CacheValue, ListPrefix } from '#server/graph/cache-key.t
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import { assert } from '#server/graph/errors.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import {
+  createdIn,
+  type AssociationType,
+  type EntityId,
+  type EntityType,
+  type LogIndex,
+} from '#server/graph/identifiers.ts';
 import { textBytes } from '#server/graph/heap-bytes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { EdgeLists } from './edge-lists.ts';
 import { PackedEntities } from './packed-entities.ts';
+import type { PageReader, PageWriter } from './record-page.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';
 import { S3Fifo } from './s3-fifo.ts';
 import { ValuePool } from './value-pool.ts';
@@ -19,6 +26,8 @@ const presentBytes = 24;
 const nowhere = -1;
 /** The cost of checking a record with the wanted code, and the most work between two yields. Skipping any other record costs 1. */
 const scanWork = { withCode: 32, ofStretch: 512 };
+/** For eviction, entities are told apart by so many ages. */
+const agesMax = 16_384;
 
 interface CacheRecordsOptions {
   readonly bytesMax: number;
@@ -186,7 +195,8 @@ export class CacheRecords {
     assert(key.kind === value.kind, `a value of the kind ${value.kind} under a key of the kind ${key.kind}`);
     if (value.kind === 'list' && value.prefix.edges.length === 0 && !value.prefix.complete) return -1;
     const known = this.recordOf(key);
-    const record = known < 0 ? this.#add(key, value) : known;
+    const isExpendable = value.kind === 'entity' && value.entity !== null && !isPreloaded(value.entity.type);
+    const record = known < 0 ? this.#add(key, isExpendable) : known;
     const before = this.bytesOf(record);
     this.#release(record);
     this.#hold(record, value);
@@ -228,6 +238,100 @@ export class CacheRecords {
     this.#entities.clear();
     this.#lists.clear();
     this.#present.clear();
+  }
+
+  /** Orders what is cached now: old entities and their lists are evicted before new ones, and unique keys last. */
+  evictOldestFirst(applied: LogIndex): void {
+    const ages = Math.min(applied + 1, agesMax);
+    this.eviction.sort(ages + 1, (record) =>
+      kindOf(this.table.codeOf(record)) === recordKinds.unique
+        ? ages
+        : Math.min(ages, Math.floor((createdIn(this.#first(record) as EntityId) * ages) / (applied + 1))),
+    );
+  }
+
+  /** Whether the value of a record exists and is of those that are preloaded. */
+  holdsGraph(record: number): boolean {
+    const second = this.#second(record);
+    switch (kindOf(this.table.codeOf(record))) {
+      case recordKinds.entity:
+        return second !== nowhere && isPreloaded(this.#entities.typeAt(second));
+      case recordKinds.unique:
+        return this.uniqueAt(record) !== null;
+      case recordKinds.association:
+        return this.#present.has(record);
+      case recordKinds.count:
+        return second > 0;
+      default:
+        return second !== nowhere;
+    }
+  }
+
+  /** Adds a record to a page, if it `holdsGraph`. */
+  write(record: number, page: PageWriter): void {
+    const code = this.table.codeOf(record);
+    const second = this.#second(record);
+    page.number(code);
+    page.number(this.#first(record));
+    if (code === recordKinds.entity) return this.#entities.write(second, page);
+    page.explain('type', typeNumberOf(code), () => this.#ownerOf(record).type);
+    switch (kindOf(code)) {
+      case recordKinds.unique:
+        return page.text(this.#texts.get(second));
+      case recordKinds.association:
+        page.number(second);
+        return this.#lists.write(this.#present.get(record) ?? nowhere, page);
+      case recordKinds.count:
+        return page.number(second);
+      default:
+        page.number(Number(this.isComplete(record)));
+        return this.#lists.write(second, page);
+    }
+  }
+
+  /**
+   * Returns a function that reads the next record of a page. If that `isWanted`, it replaces the `known` record of its key. Otherwise the
+   * function returns -1 as the record. Evicts nothing yet.
+   */
+  reading(page: PageReader, isWanted: (key: CacheKey, known: number, isComplete: boolean) => boolean) {
+    const typeOf = page.codes((name) => name);
+    const [nextEntity, nextList] = [this.#entities.reading(page), this.#lists.reading(page)];
+    /** `held`: the count, the id of a unique key, or the position of the value. */
+    const add = (key: CacheKey, held: number, isComplete = false): { key: CacheKey; record: number } => {
+      const known = this.recordOf(key);
+      if (!isWanted(key, known, isComplete)) {
+        if (key.kind === 'entity') this.#entities.remove(held);
+        else if (key.kind === 'list' || key.kind === 'association') this.#lists.drop(held);
+        return { key, record: -1 };
+      }
+      if (known >= 0) this.drop(known);
+      const record = this.#add(key, false);
+      const before = this.bytesOf(record);
+      if (key.kind === 'unique') this.table.setFirst(record, held);
+      else if (key.kind === 'association') this.#present.set(record, held);
+      else this.table.setSecond(record, held);
+      this.mark(record, marks.yes, isComplete);
+      this.#resized(record, before);
+      return { key, record };
+    };
+    return () => {
+      const code = page.number();
+      const from = page.number() as EntityId;
+      if (code === recordKinds.entity) return add({ kind: 'entity', id: from }, nextEntity());
+      const type = typeOf(typeNumberOf(code));
+      switch (kindOf(code)) {
+        case recordKinds.unique:
+          return add({ kind: 'unique', type, key: page.text() }, from);
+        case recordKinds.association:
+          return add({ kind: 'association', from, type, to: page.number() as EntityId }, nextList(type));
+        case recordKinds.count:
+          return add({ kind: 'count', from, type }, page.number());
+        default: {
+          const isComplete = page.number() === 1;
+          return add({ kind: 'list', from, type, length: 0 }, nextList(type), isComplete);
+        }
+      }
+    };
   }
 
   /** The key of a record. For a list: with the length that is cached. */
@@ -284,14 +388,14 @@ export class CacheRecords {
     }
   }
 
-  #add(key: CacheKey, value: CacheValue): number {
+  #add(key: CacheKey, isExpendable: boolean): number {
     const first = key.kind === 'entity' ? key.id : key.kind === 'unique' ? 0 : key.from;
     const second = key.kind === 'unique' ? this.#texts.add(key.key) : key.kind === 'association' ? key.to : nowhere;
     const type = key.kind === 'entity' ? null : key.type;
     if (type !== null && !this.#typeNumbers.has(type)) this.#typeNumbers.set(type, this.#types.push(type) - 1);
     const code = type === null ? recordKinds.entity : this.#codeOf(recordKinds[key.kind], type);
     const record = this.table.add(code, first, second);
-    this.eviction.added(record, value.kind === 'entity' && value.entity !== null && !isPreloaded(value.entity.type));
+    this.eviction.added(record, isExpendable);
     return record;
   }
 

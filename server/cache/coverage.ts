@@ -3,6 +3,7 @@ import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } fr
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import type { CacheRecords } from './cache-records.ts';
 import { marks } from './record-table.ts';
+import { ValuePool } from './value-pool.ts';
 
 /** A list that has edges, and is not cached as a whole. */
 export interface UnloadedList {
@@ -23,7 +24,12 @@ export class Coverage {
   readonly #records: CacheRecords;
   /** The invariant holds for the entities from this id on, and for their counts. 0: the cache is whole. Infinity: it does not track the log. */
   #firstId = Infinity;
-  readonly #notPreloaded = new Set<EntityId>();
+  #since = 0 as LogIndex;
+  /** The ids of the entities that are not preloaded, each with its position in the pool. A transfer pages through these positions. */
+  readonly #notPreloaded = new Map<EntityId, number>();
+  readonly #notPreloadedIds = new ValuePool<EntityId>();
+  /** The records of the counts whose edges all have records of their own. */
+  readonly #longLists = new Set<number>();
   /** The records of the counts whose lists are still to be loaded. */
   readonly #unloaded = new Set<number>();
 
@@ -39,12 +45,18 @@ export class Coverage {
     return this.#firstId === 0;
   }
 
+  /** The index after which the tracking began. */
+  get since(): LogIndex {
+    return this.#since;
+  }
+
   get hasUnloaded(): boolean {
     return this.#unloaded.size > 0;
   }
 
   /** Tracks the entries after P, unless the cache has been full. */
   track(applied: LogIndex): void {
+    this.#since = applied;
     if (!this.#records.eviction.hasBeenFull) this.#firstId = (applied + 1) * idsPerEntryMax;
   }
 
@@ -56,6 +68,8 @@ export class Coverage {
   end(): void {
     this.#firstId = Infinity;
     this.#notPreloaded.clear();
+    this.#notPreloadedIds.clear();
+    this.#longLists.clear();
     this.#unloaded.clear();
   }
 
@@ -100,8 +114,20 @@ export class Coverage {
   }
 
   setNotPreloaded(id: EntityId, exists: boolean): void {
-    if (exists) this.#notPreloaded.add(id);
-    else this.#notPreloaded.delete(id);
+    const position = this.#notPreloaded.get(id);
+    if (exists && position === undefined) this.#notPreloaded.set(id, this.#notPreloadedIds.add(id));
+    if (exists || position === undefined) return;
+    this.#notPreloaded.delete(id);
+    this.#notPreloadedIds.remove(position);
+  }
+
+  /** An id keeps its position, which is below this one. */
+  get notPreloadedEnd(): number {
+    return this.#notPreloadedIds.end;
+  }
+
+  notPreloadedAt(position: number): EntityId | undefined {
+    return this.#notPreloadedIds.at(position);
   }
 
   /** Notes the list of a cached count, if that list is still to be loaded. */
@@ -121,12 +147,13 @@ export class Coverage {
 
   onForgotten(record: number): void {
     this.#unloaded.delete(record);
+    this.#longLists.delete(record);
   }
 
   /** For a list that is longer than a prefix may be: from now on, each edge that an entry changes gets a record of its own. */
-  trackEdges(from: EntityId, type: AssociationType): void {
+  trackEdges(from: EntityId, type: AssociationType, isTracked = true): void {
     const count = this.#records.countRecord(from, type);
-    if (count >= 0) this.#records.mark(count, marks.tracked, true);
+    if (count >= 0) this.#records.mark(count, marks.tracked, isTracked);
   }
 
   tracksEdges(from: EntityId, type: AssociationType): boolean {
@@ -135,7 +162,18 @@ export class Coverage {
 
   /** As `setWhole`, for the edges of such a list. */
   setEdgesWhole(from: EntityId, type: AssociationType): void {
-    if (this.tracksEdges(from, type)) this.#records.mark(this.#records.countRecord(from, type), marks.yes, true);
+    if (!this.tracksEdges(from, type)) return;
+    const count = this.#records.countRecord(from, type);
+    this.#records.mark(count, marks.yes, true);
+    this.#longLists.add(count);
+  }
+
+  /** The lists for which `setEdgesWhole` holds. */
+  longLists(): readonly UnloadedList[] {
+    return [...this.#longLists].flatMap((record) => {
+      const key = this.#records.keyOf(record);
+      return key.kind === 'count' ? { from: key.from, type: key.type, count: this.#records.countAt(record) } : [];
+    });
   }
 
   #hasMark(from: EntityId, type: AssociationType, mark: number): boolean {

@@ -4,6 +4,7 @@ import { comparePositions } from '#server/graph/opaque-text.ts';
 import { noProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import { EdgeFinder, finderBytesFor } from './edge-finder.ts';
 import { notShared, OwnProperties, SharedProperties } from './edge-properties.ts';
+import type { PageReader, PageWriter } from './record-page.ts';
 import { ValuePool } from './value-pool.ts';
 
 /**
@@ -55,6 +56,45 @@ export class EdgeLists {
     }
     // The copy has no spare capacity, unlike an array that grew by `push`.
     return this.#replace(nowhere, packed.slice(), properties);
+  }
+
+  write(list: number, page: PageWriter): void {
+    const packed = this.#get(list);
+    page.number(edgesIn(packed));
+    for (const number of packed) page.number(number);
+    for (let offset = 0; offset < packed.length; offset += numbersPerEdge) {
+      const tag = tagIn(packed[offset + 2] ?? 0);
+      if (tag === notShared) {
+        const held = this.#properties.get(list)?.get(positionAt(packed, offset).to) ?? noProperties;
+        page.text(typeof held === 'string' ? held : JSON.stringify(held));
+      } else if (tag > 0) page.explain('tag', tag, () => JSON.stringify(this.#shared.get(tag)));
+    }
+  }
+
+  /** Returns a function that adds the next list of the page, with the tags that its properties have here. That returns its position. */
+  reading(page: PageReader): (type: AssociationType) => number {
+    const sharedOf = page.codes((json, type: AssociationType) => ({
+      json,
+      tag: this.#shared.tagOf(withProperties({ type, properties: noProperties }, json)),
+    }));
+    return (type) => {
+      const packed: PackedEdges = [];
+      let properties: OwnProperties | undefined;
+      for (let left = page.number(); left > 0; left--) {
+        const to = page.number() as EntityId;
+        const time = page.number();
+        const tagged = page.number();
+        const sent = tagIn(tagged);
+        const shared = sent > notShared ? sharedOf(sent, type) : null;
+        const tag = shared?.tag ?? sent;
+        packed.push(to, time, tagged - sent + tag);
+        if (tag === notShared)
+          (properties ??= new OwnProperties()).set(
+            withProperties({ to, properties: noProperties }, shared?.json ?? page.text()),
+          );
+      }
+      return this.#replace(nowhere, packed.slice(), properties);
+    };
   }
 
   length(list: number): number {
@@ -216,6 +256,10 @@ function isSingle(list: number): boolean {
 
 function numbersOf({ to, time, version }: Association, tag: number): PackedEdges {
   return [to, time, version * tagsMax + tag];
+}
+
+function tagIn(tagged: number): number {
+  return tagged - Math.floor(tagged / tagsMax) * tagsMax;
 }
 
 function positionAt(packed: PackedEdges, offset: number): { readonly time: number; readonly to: EntityId } {

@@ -25,7 +25,7 @@ export class SharedProperties {
     return this.#byTag[tag];
   }
 
-  tagOf(edge: Association): number {
+  tagOf(edge: Pick<Association, 'type' | 'properties'>): number {
     const text = propertiesJson(edge);
     if (text === '{}') return 0;
     if (text.length > sharedLengthMax) return notShared;
@@ -50,7 +50,7 @@ export class OwnProperties {
     return this.#ofEdges.get(to);
   }
 
-  set(edge: Association): void {
+  set(edge: Pick<Association, 'to' | 'properties'>): void {
     const [to, properties] = [edge.to, unparsedProperties(edge) ?? edge.properties];
     this.delete(to);
     this.#ofEdges.set(to, properties);

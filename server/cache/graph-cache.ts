@@ -13,6 +13,7 @@ import { indexShare } from '#server/graph/limits.ts';
 import { changedNames } from '#server/graph/query/property-indexes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
+import { CacheTransfer } from './cache-transfer.ts';
 import { Coverage } from './coverage.ts';
 import { CachedIndexes } from './indexes/cached-indexes.ts';
 import { IndexChanges } from './indexes/index-changes.ts';
@@ -58,6 +59,7 @@ export const uncountedEdgesMax = bound(16, { small: 2 });
 export class GraphCache implements GraphView {
   readonly tail: Tail;
   readonly coverage: Coverage;
+  readonly transfer: CacheTransfer;
   readonly indexes: CachedIndexes;
   readonly bytesMax: number;
   readonly #records: CacheRecords;
@@ -91,6 +93,7 @@ export class GraphCache implements GraphView {
       spareBytes: () => bytesMax * indexShare - this.indexes.bytes,
     });
     this.coverage = new Coverage(this.#records);
+    this.transfer = new CacheTransfer({ records: this.#records, coverage: this.coverage, tail: this.tail });
   }
 
   /** P, the index of the last applied entry. */
@@ -228,9 +231,9 @@ export class GraphCache implements GraphView {
     this.#records.eviction.makeSpace();
   }
 
-  /** See `S3Fifo.reverse`. */
-  reverseEviction(): void {
-    this.#records.eviction.reverse();
+  /** See `CacheRecords.evictOldestFirst`. */
+  evictOldestFirst(): void {
+    this.#records.evictOldestFirst(this.#appliedIndex);
   }
 
   /** Whether the value is cached, perhaps from ahead or as a shorter prefix, or is known to be absent. Eviction does not count this as a use. */

@@ -3,7 +3,8 @@ import { textBytes } from '#server/graph/heap-bytes.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { eagerCharactersMax, noProperties, propertiesJson } from '#server/graph/payload/large-properties.ts';
 import { unparsedProperties, withProperties } from '#server/graph/payload/large-properties.ts';
-import { PackedValues, packValues } from './packed-values.ts';
+import { PackedValues, packValues, withFirstNumber } from './packed-values.ts';
+import type { PageReader, PageWriter } from './record-page.ts';
 import { ValuePool } from './value-pool.ts';
 
 /** How many entities that are read often are held as objects as well: a power of two, one for about so many bytes of the cache. */
@@ -36,10 +37,22 @@ export class PackedEntities {
 
   add(entity: Entity): number {
     const text = this.#codec.textOf(entity);
-    const position = this.#texts.add(text);
-    this.#counts.set(entity.type, this.countOf(entity.type) + 1);
+    const position = this.#addText(text, entity.type);
     if (text.length <= objectTextMax) this.#recent.set(position, entity);
     return position;
+  }
+
+  write(position: number, page: PageWriter): void {
+    this.#codec.write(this.#texts.get(position), page);
+  }
+
+  /** Returns a function that adds the next entity of the page, and returns its position. */
+  reading(page: PageReader): () => number {
+    const nextText = this.#codec.reading(page);
+    return () => {
+      const text = nextText();
+      return this.#addText(text, this.#codec.typeOf(text));
+    };
   }
 
   get(position: number): Entity {
@@ -72,6 +85,11 @@ export class PackedEntities {
     this.#counts.clear();
     this.#recent.clear();
     this.#frequent.clear();
+  }
+
+  #addText(text: string, type: EntityType): number {
+    this.#counts.set(type, this.countOf(type) + 1);
+    return this.#texts.add(text);
   }
 
   #parse(position: number): Entity {
@@ -146,7 +164,8 @@ class EntityTexts {
   textOf(entity: Entity): string {
     const { id, type, createdAt, updatedAt, version, deletingKey } = entity;
     const fields = [id, createdAt, updatedAt - createdAt, version];
-    const layout = deletingKey === null && unparsedProperties(entity) === undefined ? this.#layoutOf(entity) : null;
+    const isPlain = deletingKey === null && unparsedProperties(entity) === undefined;
+    const layout = isPlain ? this.#layoutOf(type, Object.keys(entity.properties)) : null;
     if (layout !== null) {
       const text = packValues([layout.number, ...fields, ...Object.values(entity.properties)]);
       if (text.length <= eagerCharactersMax) return text;
@@ -154,9 +173,34 @@ class EntityTexts {
     return packValues([noLayout, type, ...fields, deletingKey, propertiesJson(entity)]);
   }
 
-  entityOf(text: string): Entity {
+  write(text: string, page: PageWriter): void {
+    const layout = this.#layouts[new PackedValues(text).nextNumber() - 1];
+    page.text(text);
+    if (layout !== undefined)
+      page.explain('layout', layout.number, () => JSON.stringify([layout.type, ...layout.names]));
+  }
+
+  /** Returns a function that reads the next text of the page, and gives it the number that its layout has here. */
+  reading(page: PageReader): () => string {
+    const layoutsOf = page.codes((meaning) => {
+      const [type, ...names] = JSON.parse(meaning) as [EntityType, ...string[]];
+      return { sent: newLayout(noLayout, type, names), own: this.#layoutOf(type, names) };
+    });
+    return () => {
+      const text = page.text();
+      const number = new PackedValues(text).nextNumber();
+      if (number === noLayout) return text;
+      const { sent, own } = layoutsOf(number);
+      if (own === null) return this.textOf(this.entityOf(text, sent));
+      return own.number === number ? text : withFirstNumber(text, own.number);
+    };
+  }
+
+  /** `sent`: the layout, if the text comes from another cache. */
+  entityOf(text: string, sent?: Layout): Entity {
     const values = new PackedValues(text);
-    const layout = this.#layouts[values.nextNumber() - 1];
+    const number = values.nextNumber();
+    const layout = sent ?? this.#layouts[number - 1];
     const type = layout?.type ?? values.nextString();
     const id = values.nextNumber() as EntityId;
     const createdAt = values.nextNumber();
@@ -176,18 +220,20 @@ class EntityTexts {
   }
 
   /** Null: the type has too many layouts, or the names are too long. */
-  #layoutOf({ type, properties }: Entity): Layout | null {
-    const names = Object.keys(properties);
+  #layoutOf(type: EntityType, names: readonly string[]): Layout | null {
     const others = this.#ofTypes.get(type) ?? [];
     const known = others.find((other) => areSame(other.names, names));
     if (known !== undefined || others.length === layoutsMax || names.join().length > namesLengthMax)
       return known ?? null;
-    const template = Object.fromEntries(names.map((name) => [name, null]));
-    const layout = { number: this.#layouts.length + 1, type, names, template };
+    const layout = newLayout(this.#layouts.length + 1, type, names);
     this.#layouts.push(layout);
     this.#ofTypes.set(type, [...others, layout]);
     return layout;
   }
+}
+
+function newLayout(number: number, type: EntityType, names: readonly string[]): Layout {
+  return { number, type, names, template: Object.fromEntries(names.map((name) => [name, null])) };
 }
 
 function areSame(one: readonly string[], other: readonly string[]): boolean {

@@ -21,6 +21,13 @@ export function packValues(values: readonly JsonValue[]): string {
   return parts.join('');
 }
 
+/** The same values, with another whole number in place of the first. */
+export function withFirstNumber(text: string, number: number): string {
+  let end = 1;
+  while (text.charCodeAt(end - 1) >= hasMore) end++;
+  return [headOf(kinds.wholeNumber, number), text.slice(end)].join('');
+}
+
 function pack(value: JsonValue, parts: string[]): void {
   if (typeof value === 'string') parts.push(headOf(kinds.string, value.length), value);
   else if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0)

@@ -60,6 +60,11 @@ export class S3Fifo {
     return this.#smallBytes + this.#mainBytes + this.#ghosts.bytes;
   }
 
+  /** Until the cache is full: the bytes of the records that are not expendable. */
+  get graphBytes(): number {
+    return this.#smallBytes;
+  }
+
   /** How near the cache is to being full for the first time, from 0 to 1. Expendable records do not count. */
   get filledShare(): number {
     return this.#hasBeenFull ? 1 : Math.max(this.#smallBytes / this.#bytesMax, this.#table.size / recordsMax);
@@ -99,9 +104,9 @@ export class S3Fifo {
     if (!this.#hasBeenFull) this.#toSweep += sweptPerDeath;
   }
 
-  /** Of the records that are in the small queue now, those that were added first will leave last. */
-  reverse(): void {
-    this.#small.reverse();
+  /** Of the records that are in the small queue now, those with a lower rank will leave first. A rank is a whole number below `ranks`. */
+  sort(ranks: number, rankOf: (record: number) => number): void {
+    this.#small.sort(ranks, rankOf);
   }
 
   makeSpace(): void {
@@ -234,9 +239,16 @@ class RecordQueue {
     return record;
   }
 
-  reverse(): void {
-    const { length } = this.#ring.reverse();
-    this.#head = (2 * length - this.#head - this.size) % length;
+  /** A counting sort, which takes some milliseconds for a million records. */
+  sort(ranks: number, rankOf: (record: number) => number): void {
+    const { length } = this.#ring;
+    const at = (nth: number): number => this.#ring[(this.#head + nth) % length] ?? 0;
+    const [sorted, ends] = [new Uint32Array(length), new Uint32Array(ranks)];
+    const add = (rank: number, count: number): number => (ends[rank] = (ends[rank] ?? 0) + count);
+    for (let nth = 0; nth < this.size; nth++) add(rankOf(at(nth)), 1);
+    for (let rank = 1; rank < ranks; rank++) add(rank, ends[rank - 1] ?? 0);
+    for (let nth = 0; nth < this.size; nth++) sorted[add(rankOf(at(nth)), -1)] = at(nth);
+    [this.#ring, this.#head] = [sorted, 0];
   }
 
   /** The record after which so many others were pushed. */

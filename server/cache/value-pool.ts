@@ -18,6 +18,16 @@ export class ValuePool<Value> {
     return value;
   }
 
+  /** Undefined: the position is free. */
+  at(position: number): Value | undefined {
+    return this.#values[position];
+  }
+
+  /** All values have lower positions. */
+  get end(): number {
+    return this.#values.length;
+  }
+
   set(position: number, value: Value): void {
     this.#values[position] = value;
   }

@@ -29,6 +29,7 @@ import { appWarnings, functionsWarning, mixtureWarning } from './telemetry/membe
 import { cacheWarning } from './telemetry/cache-warning.ts';
 import { isIndexesRequest } from './protocol/index-protocol.ts';
 import { isProbeRequest } from './protocol/monitor-protocol.ts';
+import { isTransferRequest } from './protocol/transfer-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
 import { buildParts, type NodeParts } from './node-parts.ts';
@@ -382,9 +383,9 @@ export class InstafaceNode implements NodeService {
 
   /** Answers another node, or a read view in another thread of this one. */
   #onRequest(channel: Channel, from: NodeId, payload: Payload): Promise<Payload> {
-    const { databaseHandOver, fillAnswers, operator, relay, readView } = this.#parts;
+    const { databaseHandOver, fillAnswers, operator, relay, readView, transfers } = this.#parts;
     if (channel === 'forward') return readView.forwarder.answer(from, payload);
-    if (channel === 'fill') return fillAnswers.answer(payload);
+    if (channel === 'fill') return isTransferRequest(payload) ? transfers.answer(payload) : fillAnswers.answer(payload);
     if (isBootstrapRequest(payload)) return this.#answerBootstrap(from, payload);
     if (isProbeRequest(payload)) return databaseHandOver.answer();
     if (isIndexesRequest(payload)) return this.#usedIndexes();

@@ -21,6 +21,7 @@ import type { DatabaseReport } from './node-service.ts';
 import type { OnEntry } from './read-view/applier.ts';
 import { fetchMsMax } from './read-view/fills.ts';
 import { ReadView, type ReadViewOptions } from './read-view/read-view.ts';
+import { TransferSender } from './read-view/transfers.ts';
 import { EventFeed, eventBounds } from './telemetry/event-feed.ts';
 import { EventRelay } from './telemetry/event-relay.ts';
 import { Monitor } from './telemetry/monitor.ts';
@@ -110,7 +111,8 @@ function buildReadView(
   const core: NodeCore = { self, links, cache, clock, declarations, log, ended, raftStatus, progress, members };
   const deduplicator = new Deduplicator({ cache, keys, storeReads });
   const status = new MutationStatus({ ...core, deduplicator, readIndex: () => reads.readIndex() });
-  return { core, readView, storeReads, deduplicator, fillAnswers: new FillAnswers({ ...core, fills }) };
+  const transfers = new TransferSender({ ...options, progress, isLoading: () => readView.mayBecomeWhole });
+  return { core, readView, storeReads, deduplicator, transfers, fillAnswers: new FillAnswers({ ...core, fills }) };
 }
 
 function buildWriting(

@@ -1,5 +1,7 @@
-// Goal: a cold node leaves clients and leadership to warm nodes, as long as there are any. Method: the database holds back the pages of preloading.
+// Goal: a cold node leaves clients and leadership to warm nodes, as long as there are any. Method: no node sends its cache, and the database holds
+// back the pages of preloading.
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { TransferSender } from '#server/cluster/read-view/transfers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -18,8 +20,12 @@ async function withColdNode() {
   };
   const cluster = await InProcessCluster.startSteady({ wrapStore });
   const { promise, resolve: release } = Promise.withResolvers<void>();
+  const refusing = vi
+    .spyOn(TransferSender.prototype, 'answer')
+    .mockResolvedValue({ kind: 'refusal', isLoading: false });
   onTestFinished(() => {
     release();
+    refusing.mockRestore();
     return cluster.close();
   });
   await waitFor('warm nodes', () => cluster.running.every((node) => node.report().isWarm), waitMsMax);

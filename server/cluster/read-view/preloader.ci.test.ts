@@ -1,7 +1,9 @@
 // Goal: a preloaded cache answers for every key without the database, and never wrongly. Method: a database that lags behind a log which grows
-// with every read. The simulator of whole nodes adds failures; this adds what is too large for it: long lists, pictures, many deletions.
+// with every read. The same holds for the other caches that are copied. The simulator of whole nodes adds failures; this adds what is too large
+// for it: long lists, pictures, many deletions.
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
+import { LinkError } from '#consensus/transport/links.ts';
 import { GraphCache, uncountedEdgesMax } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
@@ -15,10 +17,12 @@ import { socialDeclarations } from '#server/graph/testing/social-declarations.ts
 import { edgesIn, listsPage, rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
 import { systemClock } from '../clock.ts';
 import { RecentKeys } from '../leader/recent-keys.ts';
+import { isTransferRequest, type TransferRequest } from '../protocol/transfer-protocol.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
 import { AppliedProgress } from './applied-progress.ts';
 import { Preloader } from './preloader.ts';
+import { TransferSender } from './transfers.ts';
 
 const quiet = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 const type = 'follows';
@@ -30,6 +34,8 @@ const associations = new Map(
   ]),
 );
 
+type Peer = (request: TransferRequest) => Promise<unknown>;
+
 class Bench {
   readonly graph = new ReplayedGraph();
   readonly recentKeys = new RecentKeys(1_000, { seesAll: false });
@@ -39,7 +45,11 @@ class Bench {
   readonly #raftStatus = new RaftStatusWatch(systemClock, new RaftDouble().status());
   /** The keys that were loaded one by one. */
   readonly loaded: CacheKey[] = [];
-  #node: { readonly cache: GraphCache; readonly preloader: Preloader } | null = null;
+  /** The nodes that a starting one can ask for their caches. */
+  readonly peers = new Map<string, Peer>();
+  /** The kinds of queries that the database was asked, or their tables. */
+  readonly queried = new Set<string>();
+  readonly #nodes: { readonly cache: GraphCache; readonly preloader: Preloader }[] = [];
   #index = 0 as LogIndex;
   #made = 0;
 
@@ -62,6 +72,18 @@ class Bench {
       readIndex: async () => this.#index,
       percent: 100,
       recentKeys: this.recentKeys,
+      nodeId: 'own' as NodeId,
+      links: {
+        states: () =>
+          [...this.peers.keys()].map((to) => ({
+            to: to as NodeId,
+            open: true,
+            cut: false,
+            roundTripMs: 0,
+            failure: null,
+          })),
+        request: async (to, _, request) => late(isTransferRequest(request) && (await this.peers.get(to)?.(request))),
+      },
       fills: {
         query: (queries) => late({ asOfIndex: this.#index, results: queries.map((query) => this.#result(query)) }),
         preload: async (keys) => {
@@ -75,11 +97,27 @@ class Bench {
         },
       },
     });
-    this.#node = { cache, preloader };
+    this.#nodes.push({ cache, preloader });
     onTestFinished(() => preloader.stop());
     // The cache must be complete at the very moment at which the loading ends.
     while (preloader.isLoading) await nextTick();
     return cache;
+  }
+
+  /** Starts a node, and returns how it answers. Afterwards nothing counts as loaded or queried. */
+  async startPeer(bytesMax: number): Promise<Peer> {
+    const [cache, clock] = [await this.start(bytesMax), systemClock];
+    const progress = new AppliedProgress(clock, Infinity as LogIndex);
+    const sender = new TransferSender({
+      cache,
+      clock,
+      progress,
+      incarnation: `${this.#nodes.length}`,
+      isLoading: () => false,
+    });
+    this.loaded.length = 0;
+    this.queried.clear();
+    return (request) => sender.answer(request);
   }
 
   /** Default: the node leads. */
@@ -94,8 +132,10 @@ class Bench {
     for (const effect of effects) this.keys.set(cacheKeyText(changedKey(effect)), changedKey(effect));
     const record = { key: `key ${index}`, hash: '', outcome: { kind: 'done', results: [] }, effects } as const;
     const payload = { kind: 'mutations', time: 1, leader: 'n1' as NodeId, records: [record] } as const;
-    this.#node?.cache.apply(logged({ index, term: 1 as Term, payload }));
-    this.#node?.preloader.onApplied();
+    for (const { cache, preloader } of this.#nodes) {
+      cache.apply(logged({ index, term: 1 as Term, payload }));
+      preloader.onApplied();
+    }
   }
 
   /** Writes an entity. */
@@ -148,6 +188,7 @@ class Bench {
   }
 
   #result(query: StoreQuery): StoreResult {
+    this.queried.add(query.kind === 'table-page' ? query.table : query.kind);
     if (query.kind === 'page') return pageOfList(this.graph.list(query.from, type, Infinity).edges, query);
     if (query.kind === 'entities-of-type') {
       const ofType = [...this.graph.entities.values()].filter((entity) => entity.type === query.type);
@@ -219,13 +260,13 @@ test('a list that changes while its page is under way keeps its count', async ()
   expect(bench.misses(cache)).toEqual([]);
 });
 
-test('a follower asks for each list, which the leader may have in memory', async () => {
+test('a follower reads lists in pages too', async () => {
   const bench = new Bench();
-  const people = range(60).map(() => bench.create());
+  const people = range(30).map(() => bench.create());
   for (const [nth, id] of people.entries()) bench.toggle(id, range(nth + 1));
   bench.setLeading(false);
   expect(bench.misses(await bench.start(160_000))).toEqual([]);
-  expect(new Set(bench.loaded.flatMap((key) => (key.kind === 'list' ? key.from : [])))).toEqual(new Set(people));
+  expect(bench.loaded.filter(({ kind }) => kind === 'list')).toEqual([]);
 });
 
 test.each([true, false])(
@@ -327,12 +368,15 @@ test('of a graph that is larger than the cache, the newest entities are loaded w
 });
 
 test.each([
-  ['is larger than the cache', 500],
-  ['outgrows the cache', 80],
-])('of a graph that %s, the newest entities are evicted last', async (_, count) => {
+  ['is larger than the cache', 500, false],
+  ['outgrows the cache', 80, false],
+  ['is larger than the cache, unlike that of another node', 500, true],
+  ['was copied and outgrows the cache', 80, true],
+])('of a graph that %s, the newest entities are evicted last', async (_, count, hasPeer) => {
   const bench = new Bench();
   const people = range(count).map(() => bench.create());
   for (const id of people) bench.toggle(id, range(3));
+  if (hasPeer) bench.peers.set('n2', await bench.startPeer(1_000_000));
   const cache = await bench.start(40_000);
   expect(cache.coverage.isWhole).toBe(count === 80);
   const held = (): EntityId[] => people.filter((id) => cache.holds({ kind: 'entity', id }));
@@ -365,4 +409,105 @@ test('of a graph that is larger than the cache, a small type is loaded as a whol
   expect(held(photos).length).toBeGreaterThan(150);
   expect(Math.abs(held(photos).length - held(statuses).length)).toBeLessThan(60);
   bench.misses(cache);
+});
+
+/** A graph with a node that holds it. Each answer is followed by a write. */
+async function withPeer(): Promise<{ readonly bench: Bench; readonly peer: Peer }> {
+  const bench = new Bench();
+  const people = range(150).map(() => bench.create());
+  people.forEach((id, nth) => bench.toggle(id, range(1 + (nth % 20))));
+  const peer = await bench.startPeer(400_000);
+  let tick = 0;
+  bench.meanwhile = () => bench.toggle(people[(++tick * 7) % people.length] ?? bench.create(), [1, 30]);
+  return { bench, peer };
+}
+
+function expectWhole(bench: Bench, cache: GraphCache, source: 'a node' | 'the database'): void {
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  cache.assertInvariants();
+  expect([cache.coverage.isWhole, bench.misses(cache)]).toEqual([true, []]);
+  expect(bench.queried.has('entities')).toBe(source === 'the database');
+}
+
+test('a cache is copied with its long lists and the ids of its pictures, while all of them change', async () => {
+  const bench = new Bench();
+  const long = bench.create();
+  bench.toggle(long, range(edgesHeldMax + 500));
+  const pictures = range(5_000).map(() => bench.create(pictureType));
+  bench.peers.set('n2', await bench.startPeer(8_000_000));
+  let tick = 0;
+  bench.meanwhile = () => {
+    bench.toggle(long, [++tick * 100, 20_000 + tick]);
+    bench.write(pictures.splice(tick * 100, 1).map((id) => ({ kind: 'entity-removed', id, type: pictureType })));
+    pictures.push(bench.create(pictureType));
+  };
+  const cache = await bench.start(8_000_000);
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(tick).toBeGreaterThan(5);
+  expect([bench.loaded, [...bench.queried], cache.association(long, type, 99_999 as EntityId)]).toEqual([[], [], null]);
+  expect(bench.misses(cache)).toEqual(pictures.map((id) => ({ kind: 'entity', id })));
+});
+
+test('a long list whose transfer breaks off is loaded from the database', async () => {
+  const bench = new Bench();
+  const long = bench.create();
+  bench.toggle(long, range(edgesHeldMax + 500));
+  const peer = await bench.startPeer(8_000_000);
+  let requests = 0;
+  bench.peers.set('n2', (request) => peer(++requests < 4 ? request : { ...request, format: 0 }));
+  const cache = await bench.start(8_000_000);
+  expectWhole(bench, cache, 'the database');
+  expect(cache.association(long, type, 99_999 as EntityId)).toBeNull();
+});
+
+test('a page that fails is asked for again', async () => {
+  const { bench, peer } = await withPeer();
+  let requests = 0;
+  bench.peers.set('n2', (request) => (++requests === 3 ? Promise.reject(new Error('lost')) : peer(request)));
+  expectWhole(bench, await bench.start(400_000), 'a node');
+});
+
+test('if a sender restarts, the transfer begins again at another node', async () => {
+  const { bench, peer } = await withPeer();
+  bench.peers.set('n2', peer);
+  // This cache has the same values in another order.
+  const restarted = await bench.startPeer(400_000);
+  let requests = 0;
+  bench.peers.set('n2', (request) => (++requests < 5 ? peer : restarted)(request)).set('n3', peer);
+  expectWhole(bench, await bench.start(400_000), 'a node');
+  expect(requests).toBe(5);
+});
+
+test.each<[string, (peer: Peer) => Peer]>([
+  ['has another format', (peer) => (request) => peer({ ...request, format: request.format + 1 })],
+  ['is of 0.5.0', () => () => Promise.reject(new LinkError({ kind: 'answered', code: 'BAD_INPUT', message: '' }))],
+  [
+    'does not answer',
+    () => () => Promise.reject(new LinkError({ kind: 'timeout', code: 'LINK_TIMEOUT', message: '' })),
+  ],
+  ['is loading, and does not lead', () => async () => ({ kind: 'refusal', isLoading: true })],
+])('if the other node %s, the database is read', async (_, changed) => {
+  const { bench, peer } = await withPeer();
+  bench.peers.set('n2', changed(peer));
+  expectWhole(bench, await bench.start(400_000), 'the database');
+});
+
+test('a thread waits for the cache of its member', async () => {
+  const { bench, peer } = await withPeer();
+  let requests = 0;
+  bench.peers.set('n2', () => expect.unreachable('another node is asked'));
+  bench.peers.set('own', async (request) => (++requests < 4 ? { kind: 'refusal', isLoading: true } : peer(request)));
+  expectWhole(bench, await bench.start(400_000), 'a node');
+});
+
+test('a cache that fills up during a transfer is not whole', async () => {
+  const { bench, peer } = await withPeer();
+  bench.peers.set('n2', (request) => {
+    if (request.page !== null) bench.create('User', 'x'.repeat(5_000));
+    return peer(request);
+  });
+  const cache = await bench.start(160_000);
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(cache.coverage.isTracking).toBe(false);
+  expect(bench.misses(cache).length).toBeGreaterThan(0);
 });

@@ -5,10 +5,10 @@ import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { uncountedEdgesMax } from '#server/cache/graph-cache.ts';
-import { fillWeightMax, portionsOf, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
+import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
-import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
@@ -17,11 +17,10 @@ import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
 import { preloadTypes } from './preload-types.ts';
+import { TransferReceiver, type ReceiverOptions } from './transfers.ts';
 
-export interface PreloaderOptions extends Pick<
-  NodeCore,
-  'cache' | 'clock' | 'declarations' | 'log' | 'raftStatus' | 'progress' | 'ended'
-> {
+export interface PreloaderOptions
+  extends Pick<NodeCore, 'declarations' | 'ended'>, Omit<ReceiverOptions, 'signal' | 'space' | 'rest'> {
   readonly fills: Pick<Fills, 'preload' | 'query'>;
   readonly readIndex: () => Promise<LogIndex>;
   /** The share of the time in which a step may be under way. */
@@ -64,9 +63,9 @@ const retryPauses = { firstMs: 100, maxMs: 10_000 };
 const restMsMin = 4;
 
 /**
- * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database names
- * the keys that exist, page by page, and ordinary fills bring their values. `server/cache/coverage.ts` has the invariant. If the graph does not
- * fit, `preload-types.ts` goes on.
+ * Loads the graph into the cache in the background. It copies a whole cache if there is one (`transfers.ts`). Otherwise it reads the database page
+ * by page, the newest entities first, until the cache is whole or nearly full. `server/cache/coverage.ts` has the invariant. If the graph does
+ * not fit, `preload-types.ts` goes on.
  *
  * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
  * a tracked entry.
@@ -83,6 +82,7 @@ export class Preloader {
   #since = 0 as LogIndex;
   #restMs = 0;
   #isLoading = true;
+  #mayBecomeWhole = true;
   #isStalled = false;
 
   constructor(options: PreloaderOptions) {
@@ -95,12 +95,17 @@ export class Preloader {
     });
   }
 
-  /** False once the cache is whole, or as full as it gets. */
+  /** False once the cache is whole or as full as it gets, and the idempotency keys are loaded. */
   get isLoading(): boolean {
     return this.#isLoading;
   }
 
-  /** Resolves when `isLoading` becomes false. */
+  /** Whether it is worth waiting for this cache to become whole. */
+  get mayBecomeWhole(): boolean {
+    return this.#mayBecomeWhole && !this.#isStalled;
+  }
+
+  /** Resolves when the cache is whole, or as full as it gets. Reads do not need the idempotency keys, which come afterwards. */
   get loaded(): Promise<void> {
     return this.#loaded.promise;
   }
@@ -130,18 +135,24 @@ export class Preloader {
     const beganMs = clock.monotonicMs();
     this.#since = cache.appliedIndex;
     cache.coverage.track(this.#since);
-    await this.#loadGraph();
+    const from = await this.#loadGraph();
+    this.#mayBecomeWhole = false;
     const { isWhole } = cache.coverage;
     log.info(
-      { isWhole, ms: Math.round(clock.monotonicMs() - beganMs), bytes: cache.stats().bytes },
+      {
+        isWhole,
+        from: from ?? 'the database',
+        ms: Math.round(clock.monotonicMs() - beganMs),
+        bytes: cache.stats().bytes,
+      },
       isWhole ? 'the cache holds the whole graph' : 'the graph is larger than the cache, which holds a part of it',
     );
-    await this.#loadIdempotencyKeys();
     if (!isWhole) await this.#loadTypes();
     // A list that has grown too much on its way must be loaded again.
     for (let round = 0; round < lastListRoundsMax && cache.coverage.hasUnloaded; round++) await this.#loadLists();
-    this.#isLoading = false;
     this.#loaded.resolve();
+    await this.#loadIdempotencyKeys();
+    this.#isLoading = false;
     // Lists that outgrow a prefix.
     while (cache.coverage.isWhole && this.#hasSpace()) {
       await this.#loadLists();
@@ -150,11 +161,26 @@ export class Preloader {
     }
   }
 
-  async #loadGraph(): Promise<void> {
+  /** Resolves to the node that has sent the graph, if one has. */
+  async #loadGraph(): Promise<NodeId | null> {
     const { cache } = this.#options;
-    const { coverage } = cache;
+    const from = await new TransferReceiver({
+      ...this.#options,
+      signal: this.#over.signal,
+      space: () => this.#space(),
+      rest: (beganMs) => this.#rest(beganMs),
+    }).run();
+    if (from !== null || (await this.#readDatabase())) cache.coverage.setWhole();
+    else cache.coverage.end();
+    // The newest entities are the most likely to be read.
+    cache.evictOldestFirst();
+    return from;
+  }
+
+  /** Resolves to whether all of it has fitted. */
+  async #readDatabase(): Promise<boolean> {
     const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
-    const lists = this.#pagesOfLists();
+    const lists = this.#cursor<ListRow>((after, deadline) => this.#scanLists(after, deadline));
     const keys = this.#pages('keys', (rows, asOfIndex) => {
       for (const { type, key, id } of rows)
         this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, asOfIndex);
@@ -165,11 +191,8 @@ export class Preloader {
       else await lists.next();
       await this.#loadLists();
     }
-    // The newest entities were loaded first, and are the most likely to be read.
-    cache.reverseEviction();
     while (entities.isDone && lists.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
-    if (keys.isDone) coverage.setWhole();
-    else coverage.end();
+    return keys.isDone;
   }
 
   #loadTypes(): Promise<void> {
@@ -209,9 +232,11 @@ export class Preloader {
     take: (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void,
   ): Pages {
     return this.#cursor<TableRow>(async (after, deadline) => {
-      const { asOfIndex, rows } = await this.#rows(table, after, deadline);
-      await take(rows, asOfIndex, deadline);
-      return { last: rows.at(-1), isDone: rows.length < this.#length };
+      const query = { kind: 'table-page', table, after, length: this.#length } as const;
+      const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
+      assert(result?.kind === 'rows', 'a page of a table has rows');
+      await take(result.rows, asOfIndex, deadline);
+      return { last: result.rows.at(-1), isDone: result.rows.length < this.#length };
     });
   }
 
@@ -232,13 +257,6 @@ export class Preloader {
     return pages;
   }
 
-  async #rows(table: PagedTable, after: TableRow | null, deadline: number) {
-    const query = { kind: 'table-page', table, after, length: this.#length } as const;
-    const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
-    assert(result?.kind === 'rows', 'a page of a table has rows');
-    return { asOfIndex, rows: result.rows };
-  }
-
   #loadEntities(rows: readonly TableRow[], deadline: number): Promise<void> {
     const { cache } = this.#options;
     const keys: CacheKey[] = [];
@@ -251,19 +269,11 @@ export class Preloader {
     );
   }
 
-  /** The leader scans the table of associations. Other nodes ask it for the lists, most of which it then has in memory. */
-  #pagesOfLists(): Pages {
-    return this.#cursor<ListRow>((after, deadline) =>
-      this.#options.raftStatus.now.role === 'leader'
-        ? this.#scanLists(after, deadline)
-        : this.#askForLists(after, deadline),
-    );
-  }
-
-  /** This takes the database half the time that asking for each list does. */
   async #scanLists(row: ListRow | null, deadline: number): Promise<LoadedPage<ListRow>> {
     const after = row && { from: row.id, type: row.type };
-    const query = { kind: 'lists-page', after, length: edgesPerRow * this.#length } as const;
+    // Edges may have large properties, and a follower gets its page in one message.
+    const length = (this.#options.raftStatus.now.role === 'leader' ? edgesPerRow : 1) * this.#length;
+    const query = { kind: 'lists-page', after, length } as const;
     const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
     assert(result?.kind === 'page', 'a page of lists has edges');
     const lists = listsIn(result.edges);
@@ -273,25 +283,6 @@ export class Preloader {
     if (cut !== undefined && lists.length === 0) await this.#loadCount(cut, deadline);
     const last = lists.at(-1) ?? cut;
     return { last: last && { id: last.from, type: last.type }, isDone: result.complete };
-  }
-
-  /** The counts name the lists. Short ones come before their counts, which then need no records. `#loadLists` brings the others. */
-  async #askForLists(after: ListRow | null, deadline: number): Promise<LoadedPage<ListRow>> {
-    const { cache } = this.#options;
-    const row = after && { id: after.id, type: after.type, key: '', count: 0 };
-    const { asOfIndex, rows } = await this.#rows('counts', row, deadline);
-    const lists = rows.map(({ id: from, type, count }) => ({ from, type, count }));
-    const short = lists.filter(({ count }) => count <= uncountedEdgesMax).map(keyOfList);
-    for (const portion of portionsOf(
-      short.filter((key) => !cache.holds(key)),
-      ({ length }) => length,
-    ))
-      if (this.#hasSpace()) await this.#load(portion, deadline);
-    for (const { from, type, count } of lists) {
-      this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
-      if (cache.coverage.isTracking) cache.coverage.noteList(from, type);
-    }
-    return { last: rows.at(-1), isDone: rows.length < this.#length };
   }
 
   /** If a short list has grown since it was read, the tracking has cached its count. */
@@ -393,10 +384,10 @@ export class Preloader {
 
   /**
    * Repeats a step until it succeeds, and then rests. It fails while the leader or the database is away, and while a node of an earlier
-   * version leads. The time of a step includes its waits, so the rests grow when this node, the leader or the database is busy.
+   * version leads.
    */
   async #step<Result>(step: (deadline: number) => Promise<Result>): Promise<Result> {
-    const { clock, log, percent, raftStatus } = this.#options;
+    const { clock, log, raftStatus } = this.#options;
     const { signal } = this.#over;
     let beganMs = 0;
     let failingSinceMs: number | undefined;
@@ -415,13 +406,20 @@ export class Preloader {
       pause: (pauseMs) => raftStatus.changedWithin(pauseMs, signal),
     });
     this.#isStalled = false;
+    await this.#rest(beganMs);
+    return result;
+  }
+
+  /** The time of a step includes its waits, so the rests grow when this node, the other one or the database is busy. */
+  async #rest(beganMs: number): Promise<void> {
+    const { clock, percent } = this.#options;
+    const { signal } = this.#over;
     this.#restMs += (clock.monotonicMs() - beganMs) * (100 / percent - 1);
     if (this.#restMs >= restMsMin) {
       await delay(clock, this.#restMs, signal);
       this.#restMs = 0;
     }
     signal.throwIfAborted();
-    return result;
   }
 }
 

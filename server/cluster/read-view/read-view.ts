@@ -186,6 +186,11 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     };
   }
 
+  /** See `Preloader.mayBecomeWhole`. */
+  get mayBecomeWhole(): boolean {
+    return this.#preloader?.mayBecomeWhole ?? false;
+  }
+
   /** Null: the cache is warm, or preloading is turned off. */
   get warmUpProgress(): WarmUpProgress | null {
     return this.#warmUp?.progress ?? null;

@@ -24,6 +24,7 @@ const mustOccur = [
   'changes observed',
   'threads left behind',
   'graphs preloaded',
+  'caches copied',
   'graphs larger than the cache',
 ] as const;
 

@@ -494,6 +494,7 @@ export class ClusterWorld {
       say(fields, message);
       if ('isWhole' in fields)
         this.count(fields.isWhole === true ? 'graphs preloaded' : 'graphs larger than the cache');
+      if ('isWhole' in fields && 'from' in fields && fields.from !== 'the database') this.count('caches copied');
     };
     return { debug: () => undefined, info, warn: say, error };
   }
