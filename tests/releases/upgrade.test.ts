@@ -7,6 +7,7 @@ import type { NodeProcessOptions } from '#server/command-line/start/node-process
 import { ownProgram } from '#server/config/program-folder.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
+import { untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { ask, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import {
   formerRelease,
@@ -108,6 +109,15 @@ test('nodes of the former release are replaced one by one under load, and nothin
     env: { ...options.env, ...(options.id === 'n2' && sqlOnly) },
   });
   await cluster.replaceEach(thisProgram, async (node) => {
+    // The former release cannot send its cache, so the first new node reads the database. The others copy from a new one.
+    await untilPreloaded(node.url);
+    const sources = { n1: /"from":"the database"/, n2: /"from":"n1"/, n3: /"from":"n[12]"/ }[node.options.id];
+    expect(
+      node
+        .lastLines(1_000)
+        .split('\n')
+        .filter((line) => line.includes('holds the whole graph')),
+    ).toContainEqual(expect.stringMatching(sources ?? node.options.id));
     await lead(node.options.id);
     expect((await sendPicture(node.url)).status).toBe(201);
     expect(await silentMisses(urls)).toEqual([]);

@@ -1,6 +1,7 @@
 import type { Entry, NodeId } from '#consensus/core/types.ts';
 import { SimulatedDisk } from '#consensus/storage/testing/simulated-disk.ts';
 import { readFillAnswer, readFillRequest } from '#server/cluster/protocol/fill-protocol.ts';
+import { isTransferRequest } from '#server/cluster/protocol/transfer-protocol.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
@@ -452,7 +453,7 @@ export class ClusterWorld {
   }
 
   #onAnswer({ from, channel, request, payload }: Parameters<LinksWorld['onAnswer']>[0]): void {
-    if (channel !== 'fill') return;
+    if (channel !== 'fill' || isTransferRequest(request)) return;
     const asked = readFillRequest(request);
     const { values, asOfIndex } = readFillAnswer(payload, asked);
     this.#fills.push({ from, asOfIndex, keys: asked.keys, values });
