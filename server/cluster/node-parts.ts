@@ -8,6 +8,7 @@ import { KeyMemory } from './leader/key-memory.ts';
 import { FillAnswers } from './leader/fill-answers.ts';
 import { Deduplicator, MutationStatus } from './leader/deduplicator.ts';
 import { LargeDeletions } from './leader/large-deletions.ts';
+import { leaderIndexes } from './leader/leader-indexes.ts';
 import { LeaderQueue } from './leader/leader-queue.ts';
 import { LogRetention, MaterializedNotices } from './leader/log-retention.ts';
 import { Materializer } from './leader/materializer.ts';
@@ -136,6 +137,7 @@ function buildWriting(
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
     deletions,
+    indexes: leaderIndexes(readView.indexes),
     // For mixed nodes of 0.5.0.
     hasFormerMember: () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.5.')) === false,
     deduplicator,

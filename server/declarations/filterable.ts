@@ -1,5 +1,5 @@
 /** What `where` can ask of the entities of a list, from the schema and the declarations. `typed/filters.ts` makes the inputs for it. */
-import { isInterfaceType, isObjectType, type GraphQLSchema } from 'graphql';
+import { isInterfaceType, isObjectType, type FieldDefinitionNode, type GraphQLSchema } from 'graphql';
 import { directiveOf, directiveText } from './type-nodes.ts';
 import { operatorName, operators } from '#schema/logical-operators.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
@@ -10,7 +10,8 @@ import { listProperties, type Filterable, type Meaning } from '#server/graph/que
 
 interface FilterContext extends Pick<Filterable, 'isComputed'> {
   readonly declarations: Pick<Declarations, 'entities' | 'associations'>;
-  readonly schema: GraphQLSchema;
+  /** By the names of the schema. */
+  readonly fieldOf: (type: string, field: string) => Pick<FieldDefinitionNode, 'directives'> | undefined;
   readonly idOf: (id: string, type: string) => EntityId;
   /** Whether every association of the type has its inverse. */
   readonly isPaired: (type: AssociationType) => boolean;
@@ -23,18 +24,17 @@ export interface FilteredList {
 }
 
 export function filterableIn(context: FilterContext, { type, association }: FilteredList): Filterable {
-  const { declarations, schema, isComputed } = context;
+  const { declarations, fieldOf, isComputed } = context;
   // A single association has no index: it leads to one entity.
   const list = association?.single === true ? null : association;
   const properties = listProperties(declarations.entities.get(type), list);
-  const shown = schema.getType(entityTypeName(declarations, type));
-  const fields = isObjectType(shown) || isInterfaceType(shown) ? shown.getFields() : {};
-  const isTaken = (name: string): boolean => Object.hasOwn(fields, name) || isInOwnFilter(list, name);
+  const shown = entityTypeName(declarations, type);
+  const isTaken = (name: string): boolean => fieldOf(shown, name) !== undefined || isInOwnFilter(list, name);
   const meaningOf = (name: string): Meaning => {
     const operator = operators.find((each) => operatorName(each, isTaken) === name);
     if (operator !== undefined) return { kind: operator };
     if (name === 'id') return { kind: 'id', idOf: (id) => context.idOf(id, type) };
-    const stated = directiveText(directiveOf(fields[name]?.astNode ?? {}, 'association'), 'type');
+    const stated = directiveText(directiveOf(fieldOf(shown, name) ?? {}, 'association'), 'type');
     const declaration = stated === null ? undefined : typeNamed(declarations.associations, stated);
     if (declaration === undefined) throw new GraphError('BAD_INPUT', `there is no property ${name}`);
     const { inverse, toType } = declaration;
@@ -46,6 +46,14 @@ export function filterableIn(context: FilterContext, { type, association }: Filt
     };
   };
   return { properties, meaningOf, isComputed };
+}
+
+export function fieldsIn(schema: GraphQLSchema): FilterContext['fieldOf'] {
+  return (name, field) => {
+    const type = schema.getType(name);
+    const fields = isObjectType(type) || isInterfaceType(type) ? type.getFields() : {};
+    return Object.hasOwn(fields, field) ? (fields[field]?.astNode ?? {}) : undefined;
+  };
 }
 
 /** Only lists with an index on a property of their associations have a filter of their own. */

@@ -12,7 +12,7 @@ import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { namesClient } from '#server/graph/rules/client-conditions.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { filterableIn } from './filterable.ts';
+import { fieldsIn, filterableIn } from './filterable.ts';
 import { directiveOf } from './type-nodes.ts';
 import { inputsOf } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
@@ -54,7 +54,7 @@ export class RuleWhere {
     const idOf = (): never => {
       throw invalid('ids differ from one graph to the next: name the entity by a property, or the client by isMe');
     };
-    const context = { declarations: this.#declarations, schema, idOf, isPaired: () => true, isComputed: () => true };
+    const context = { declarations: this.#declarations, fieldOf: fieldsIn(schema), idOf, isPaired: () => true, isComputed: () => true };
     const conditions = conditionsOf(filterableIn(context, { type, association: null }), where, sortForm, {
       isStrict: true,
       isRule: true,

@@ -48,8 +48,8 @@ export function Note(note, before, graph) {
 }`;
 
 /** Ada owns a private club, and Bob is a member. Ada has written note 1, and Bob note 2. */
-async function chessClub(head = 'extend schema @strict') {
-  const { graph } = await appWith(head + schema, functions, { memory: true, social: false });
+async function chessClub(head = 'extend schema @strict', env: Record<string, string> = {}) {
+  const { graph } = await appWith(head + schema, functions, { memory: true, social: false, env });
   const runner =
     (client: Pick<typeof graph, 'mutate'>) =>
     async (code: string): Promise<unknown> =>
@@ -127,4 +127,77 @@ test('a combination finds nothing if the entity or a part is hidden', async () =
     [1, null],
     [null, null],
   ]);
+});
+
+test('a list takes conditions and orders, with the changes so far', async () => {
+  const { operator, bob, ada } = await chessClub();
+  const read = `graph.createNote({ club, number: 3, mood: 'BAD', fans: [ada, eve], day: new Date(5) });
+    graph.updateNote({ id: note(1), mood: 'GOOD', fans: { connect: [eve] } });
+    const { notes } = graph.club(club);
+    [
+      notes.where({ mood: { in: ['GOOD', 'BAD'] } }),
+      notes.where({ mood: { in: ['GOOD', 'BAD'] } }).where({ day: { lt: new Date(5) } }),
+      notes.where({ fans: { some: { id: { eq: eve } } } }).orderBy({ number: 'ASC' }),
+      notes.orderBy({ fanCount: 'DESC' }),
+      notes.orderBy({ mood: 'ASC_NULLS_LAST' }),
+      notes.orderBy({ day: 'ASC' }),
+      notes.orderBy({ day: 'ASC' }).thenBy({ number: 'DESC' }),
+      notes.where({}),
+    ].map((list) => list.count + ':' + numbers(list).join(''))`;
+  expect(await operator(read)).toEqual(['2:31', '1:1', '2:13', '3:312', '3:132', '3:123', '3:213', '3:321']);
+  expect(await bob('numbers(graph.club(club).notes.where({ author: { id: { isMe: true } } }))')).toEqual([2]);
+  await expect(ada(`graph.updateNote({ id: note(1), text: 'tell' })`)).rejects.toThrow(/^bob,true,,1,0$/);
+});
+
+test('a condition or an order tells nothing of a hidden value', async () => {
+  const { bob, operator } = await chessClub();
+  const read = `const { notes } = graph.club(club);
+    [notes.where({ pin: { eq: 7 } }), notes.where({ not: { pin: { eq: 8 } } }), notes.orderBy({ pin: 'ASC' })]
+      .map((list) => list.count + ':' + numbers(list).join(''))`;
+  expect([await bob(read), await operator(read)]).toEqual([['1:2', '1:2', '1:2'], ['2:21', '2:21', '2:12']]);
+  const authors = `graph.club(club).members.where({ id: { in: [ada, eve, ada] } }).count`;
+  expect(await bob(authors)).toBe(1);
+});
+
+test('a wrong condition or order is refused', async () => {
+  const { operator } = await chessClub();
+  const mistakes = `const { notes } = graph.club(club); [...new Set([
+    ...[{ nubmer: {} }, { number: 1 }, { number: { eq: '1' } }, { number: { lt: null } }, { mood: { eq: 'FINE' } }, { day: { gt: 'soon' } },
+      { id: { eq: ada } }, { and: [null] }, 7, Array.from({ length: 900 }).reduce((not) => ({ not }), {})].map((filter) => () => notes.where(filter).count),
+    ...[{ number: 'UP' }, { number: 'ASC', day: 'ASC' }, { club: 'ASC' }].map((order) => () => notes.orderBy(order).first(1)),
+  ].map(codeOf))]`;
+  expect(await operator(mistakes)).toEqual(['BAD_INPUT']);
+});
+
+/** The notes 3 to 2,502 follow the first two. Each hundredth is bad. */
+async function longList(env: Record<string, string> = {}) {
+  const club = await chessClub(undefined, env);
+  for (let start = 3; start < 2_503; start += 100)
+    await club.operator(`for (let number = ${start}; number < ${start + 100}; number++)
+      graph.createNote({ club, number, mood: number % 100 === 0 ? 'BAD' : 'GOOD' })`);
+  return club;
+}
+
+const bad = `graph.club(club).notes.where({ mood: { eq: 'BAD' } })`;
+
+test('an index answers for a long list, together with the changes that it does not know yet', async () => {
+  const { bob, operator } = await longList();
+  const sorted = `${bad}.orderBy({ number: 'ASC' })`;
+  expect(await bob(`[${bad}.count, numbers(${sorted}, 2), numbers(${bad}, 2)]`)).toEqual([25, [100, 200], [2_500, 2_400]]);
+  const changed = `graph.deleteNote({ id: note(100) }); graph.updateNote({ id: note(200), number: 9000 });
+    for (let number = 250; number < 320; number++) graph.updateNote({ id: note(number), mood: number === 300 ? 'GOOD' : 'BAD' });
+    graph.createNote({ club, number: 0, mood: 'BAD' }); [${bad}.count, numbers(${sorted}, 3)]`;
+  expect(await operator(changed)).toEqual([93, [0, 250, 251]]);
+  expect(await operator(`numbers(graph.club(club).notes.orderBy({ number: 'DESC' }), 250).slice(-2)`)).toEqual([2_255, 2_254]);
+  // These meet in batches and entries in flight. Each takes another note.
+  const take = `const [{ id, number }] = ${sorted}.first(1); graph.updateNote({ id, mood: 'GOOD' }); number + ':' + ${bad}.count`;
+  const taken = await Promise.all(Array.from({ length: 40 }, () => operator(take)));
+  expect(new Set(taken)).toEqual(new Set(Array.from({ length: 40 }, (_, nth) => `${nth && 249 + nth}:${92 - nth}`)));
+  expect(await bob(`codeOf(() => graph.club(club).notes.where({ pin: { eq: 7 } }).count)`)).toBe('LIMIT_EXCEEDED');
+});
+
+test('without an index, a long list is refused unless its head has the answer', async () => {
+  const { bob } = await longList({ INSTAFACE_MEMORY_INDEXES: '0' });
+  const reads = `[() => numbers(${bad}, 2), () => numbers(${bad}, 25), () => ${bad}.count, () => numbers(${bad}.orderBy({ day: 'ASC' }))]`;
+  expect(await bob(`${reads}.map(codeOf)`)).toEqual([[2_500, 2_400], 'LIMIT_EXCEEDED', 'LIMIT_EXCEEDED', 'LIMIT_EXCEEDED']);
 });

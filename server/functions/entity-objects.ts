@@ -1,7 +1,7 @@
 /** Shows entities to functions as objects, in their thread. Reading an association, a long text or a computed property asks the leader. */
 import { isTextReference } from '#server/graph/long-texts.ts';
-import { GraphRefusal, idIn, lengthOf, rightsHint } from './given-values.ts';
-import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
+import { GraphRefusal, idIn, jsonOf, lengthOf, rightsHint } from './given-values.ts';
+import type { Answers, GivenSelection, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { FieldOutline, Outline } from './outline.ts';
 import { withTimes } from './times.ts';
 
@@ -87,7 +87,7 @@ export class EntityObjects {
     if (hidden === 'all') throw notReadable(`${type} ${id}`);
     if (association !== null) {
       const list = { id, association, isBefore };
-      if (field.isList) return this.#listOf(list, field);
+      if (field.isList) return this.#listOf(list, field, type);
       const [end = null] = this.#first(list, 1);
       if (end === null && field.isRequired && hidden !== undefined) throw notReadable(`the ${name} of ${type} ${id}`);
       return end;
@@ -100,7 +100,7 @@ export class EntityObjects {
     return this.withTimes(value, this.#outline.times.get(type)?.get(name));
   }
 
-  #listOf(list: ListName, { edge }: FieldOutline): object {
+  #listOf(list: ListName, { edge, name }: FieldOutline, type: string): object {
     const ask = this.#ask;
     const edgeTo = (other: unknown): Answers['edge'] => ask({ kind: 'edge', ...list, to: idIn(other) });
     return {
@@ -108,6 +108,7 @@ export class EntityObjects {
         return ask({ kind: 'count', ...list });
       },
       first: (length: unknown) => this.#first(list, lengthOf(length)),
+      ...this.#narrowing(list, { type, field: name, where: [], orders: [] }),
       has: (other: unknown) => edgeTo(other) !== null,
       propertiesOf: (other: unknown) => {
         const properties = edgeTo(other);
@@ -117,15 +118,46 @@ export class EntityObjects {
     };
   }
 
-  #first(list: ListName, length: number): Ends {
+  /** The members that add a condition or an order to a list. Each returns a new one. */
+  #narrowing(list: ListName, given: GivenSelection) {
+    const { where, orders } = given;
+    return {
+      where: (filter: unknown) => this.#selected(list, { ...given, where: withInput(where, 'where', filter) }),
+      orderBy: (order: unknown) => this.#selected(list, { ...given, orders: withInput([], 'orderBy', order) }),
+      thenBy: (order: unknown) => this.#selected(list, { ...given, orders: withInput(orders, 'thenBy', order) }),
+    };
+  }
+
+  #selected(list: ListName, given: GivenSelection): object {
+    const ask = this.#ask;
+    return {
+      get count() {
+        return ask({ kind: 'count-matches', ...list, given });
+      },
+      first: (length: unknown) => this.#first(list, lengthOf(length), given),
+      ...this.#narrowing(list, given),
+    };
+  }
+
+  #first(list: ListName, length: number, given?: GivenSelection): Ends {
     const ends = new Ends();
     for (let offset: number | null = 0; offset !== null;) {
-      const page: Answers['ends'] = this.#ask({ kind: 'ends', ...list, length: length - ends.length, offset });
+      const part: ListName & Record<'length' | 'offset', number> = { ...list, length: length - ends.length, offset };
+      const page: Answers['ends'] = this.#ask(given ? { kind: 'matches', given, ...part } : { kind: 'ends', ...part });
       for (const entity of page.entities) ends.push(this.shown(entity));
       offset = page.next;
     }
     return ends;
   }
+}
+
+/** The most calls of `where` on one list, and of `orderBy` and `thenBy`. */
+const inputsMax = 4;
+
+function withInput(inputs: readonly string[], call: string, input: unknown): readonly string[] {
+  if (inputs.length === inputsMax)
+    throw new GraphRefusal('BAD_INPUT', `${call}: a list takes at most ${inputsMax} filters and ${inputsMax} orders`);
+  return [...inputs, jsonOf(call, input)];
 }
 
 /** A hidden property reads as null. A copy must leave it out, or an update with that copy would erase its value. */

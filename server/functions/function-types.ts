@@ -145,6 +145,17 @@ export interface List<Item, Properties = Record<string, any>> {
   propertiesOf(entity: Reference): Properties | null;
 }
 
+/** A list with conditions and orders, as in a query. Each call returns a new one. */
+interface Selection$<Item, Filter, Order> {
+  readonly count: number;
+  first(length: number): readonly Item[];
+  /** The entities that also meet these conditions. */
+  where(filter: Filter): Selection$<Item, Filter, Order>;
+  orderBy(order: Order): Selection$<Item, Filter, Order>;
+  /** Sorts the entities that have the same values so far. */
+  thenBy(order: Order): Selection$<Item, Filter, Order>;
+}
+
 ${[...this.#inputs.values()].join('\n')}`;
   }
 
@@ -198,7 +209,12 @@ ${own.join('')}}
     if (!field.isList) return `${this.#ends(name)}${orNull}`;
     const nodes = this.#known.field(name, 'nodes');
     const item = this.#ends(nodes === undefined ? name : namedType(nodes.type).name.value);
-    return field.properties === null ? `List<${item}>` : `List<${item}, ${this.#object(field.properties)}>`;
+    const list = field.properties === null ? `List<${item}>` : `List<${item}, ${this.#object(field.properties)}>`;
+    const [filter, order] = ['where', 'orderBy'].map((argument) => {
+      const input = field.node.arguments?.find((each) => each.name.value === argument);
+      return input && this.#value(input.type, true);
+    });
+    return filter === undefined || order === undefined ? list : `${list} & Selection$<${item}, ${filter}, ${order}>`;
   }
 
   /** An association may lead to an interface or a union. */

@@ -12,6 +12,7 @@ import type { CallerGraph } from '#server/graph/evaluation/caller-graph.ts';
 import { holdersOf } from '#server/graph/evaluation/combination-holders.ts';
 import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import { SelectedList } from '#server/graph/evaluation/selected-list.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -26,6 +27,7 @@ import {
 import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { askedCombination } from './asked-combination.ts';
+import { askedList } from './asked-list.ts';
 import type { FunctionInputs } from './function-inputs.ts';
 import { rightsHint } from './given-values.ts';
 import type { Answers, AnswerValue, Asked, ListName, GraphRequest, SentEntity } from './messages.ts';
@@ -103,6 +105,10 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
       const { from, type, graph } = namedList(request, access);
       return graph.count(from, type);
     }
+    case 'matches':
+      return matchesOf(request, access);
+    case 'count-matches':
+      return selectedList(request, access)?.count() ?? findAnswer({ ...request, kind: 'count' }, access);
     case 'edge': {
       const { from, type, graph } = namedList(request, access);
       const edge = graph.association(from, type, decodeGlobalId(request.to).id);
@@ -223,6 +229,34 @@ function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   const entities = found.slice(0, length).map((entity) => ({ ...entity, isBefore }));
   const hasMore = page.length < edges.length || (mayHaveGaps && found.length < page.length);
   return { entities, next: hasMore && found.length < length ? offset + page.length : null };
+}
+
+/** The ids of the last `matches`. Its pages are asked for one right after the other. */
+const lastMatches = oncePer<FunctionContext, { ids: readonly EntityId[] | null }>(() => ({ ids: null }));
+
+function matchesOf(request: Asked<'matches'>, access: Access): Answers['matches'] {
+  const { isBefore, length, offset } = request;
+  const { whole } = namedList(request, access);
+  const last = lastMatches(access.context);
+  if (offset === 0) last.ids = selectedList(request, access)?.first(Math.min(length, endsMax + 1)) ?? null;
+  const { ids } = last;
+  if (ids === null) return endsOf({ ...request, kind: 'ends' }, access);
+  if (ids.length > endsMax)
+    throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list`);
+  if (offset === 0) whole.draft.need(ids.map((id) => ({ kind: 'entity', id })));
+  const end = offset + entitiesPerMessageMax;
+  const found = readEach(ids.slice(offset, end), (id) => sentIfVisible(whole.entity(id), access) ?? []).flat();
+  return { entities: found.map((entity) => ({ ...entity, isBefore })), next: end < ids.length ? end : null };
+}
+
+/** Null: the inputs ask for nothing, so it is the list itself. */
+function selectedList(request: Asked<'matches' | 'count-matches'>, access: Access): SelectedList | null {
+  const { caller, context, schema } = access;
+  const selection = askedList(request, request.given, { context, known: schema.inputs.known });
+  if (selection.where.length + selection.orders.length === 0) return null;
+  if (selection.computations.size > 0) context.followComputed();
+  const { whole } = namedList(request, access);
+  return new SelectedList({ whole, draft: context.draft, caller: caller?.graph() ?? null }, selection);
 }
 
 function namedList({ association, id, isBefore }: ListName, { context, caller }: Access) {

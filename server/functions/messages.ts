@@ -64,6 +64,14 @@ export interface ListName {
   readonly isBefore: boolean;
 }
 
+/** What a function has given to `where`, and to `orderBy` and `thenBy`, each as JSON. The field of the list has the types of these inputs. */
+export interface GivenSelection {
+  readonly type: string;
+  readonly field: string;
+  readonly where: readonly string[];
+  readonly orders: readonly string[];
+}
+
 /** Whose right is asked for. Absent: the caller's. Null: a visitor's. */
 export interface OfPerson {
   readonly person?: string | null;
@@ -81,6 +89,9 @@ export type GraphRequest =
   /** One page of the next `length` ends, after `offset` entries of the list. */
   | (ListName & { readonly kind: 'ends'; readonly length: number; readonly offset: number })
   | (ListName & { readonly kind: 'count' })
+  /** The same for a list with conditions or orders. */
+  | (ListName & { readonly kind: 'matches'; readonly given: GivenSelection; readonly length: number; readonly offset: number })
+  | (ListName & { readonly kind: 'count-matches'; readonly given: GivenSelection })
   | (ListName & { readonly kind: 'edge'; readonly to: string })
   | { readonly kind: 'computed'; readonly id: string; readonly name: string; readonly isBefore: boolean }
   | { readonly kind: 'text'; readonly reference: TextReference }
@@ -112,6 +123,8 @@ export interface Answers {
   /** `next`: the offset of the next page; null: this is the last one. */
   readonly ends: { readonly entities: readonly SentEntity[]; readonly next: number | null };
   readonly count: number;
+  readonly matches: Answers['ends'];
+  readonly 'count-matches': number;
   readonly edge: Properties | null;
   readonly computed: Properties[string];
   readonly text: string;

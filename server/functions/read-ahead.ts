@@ -99,7 +99,7 @@ export class ReadAhead {
   }
 }
 
-/** The ids and keys in a request. Null: its answer changes the draft, counts towards a limit or is a later page of a list, or its ids are inside of JSON. */
+/** The ids and keys in a request. Null: its answer changes the draft, counts towards a limit or is a later page of a list, or its arguments are JSON. */
 function argumentsOf(request: GraphRequest): readonly string[] | null {
   switch (request.kind) {
     case 'entity':
@@ -115,6 +115,8 @@ function argumentsOf(request: GraphRequest): readonly string[] | null {
       return typeof request.person === 'string' ? [request.id, request.person] : [request.id];
     case 'combination':
     case 'trial':
+    case 'matches':
+    case 'count-matches':
     case 'computed':
     case 'text':
     case 'mutate':

@@ -8,7 +8,7 @@ import { fetchMsMax, type Fills } from '../read-view/fills.ts';
 
 /** How long the checks of a large deletion run at a time. The leader answers nobody meanwhile. */
 const turnMs = 10;
-/** How long they pause for other deletions to get further. */
+/** How long they pause for other deletions or commits to get further. */
 const pauseMs = 25;
 /** How long they may take in all. */
 export const checkMsMax = 10 * 60_000;
@@ -37,7 +37,8 @@ export async function untilResumable(
   progress.awaited = null;
   if (clock.monotonicMs() - arrivedAt > checkMsMax)
     throw new GraphError('BUSY', 'the deletion could not be checked in time, and nothing was changed: try again');
-  if (awaited?.kind === 'deletions' || awaited?.kind === 'schema') await delay(clock, pauseMs);
+  if (awaited?.kind === 'deletions' || awaited?.kind === 'schema' || awaited?.kind === 'commits') await delay(clock, pauseMs);
+  if (awaited?.kind === 'indexes') await awaited.built;
   if (awaited?.kind !== 'page') return;
   const options = { min: cache.appliedIndex, deadline: clock.monotonicMs() + fetchMsMax };
   const [page] = (await fills.query([awaited.query], options)).results;

@@ -37,6 +37,7 @@ interface LeaderQueueOptions
   readonly raft: Pick<RaftNode, 'status' | 'propose'>;
   readonly deletions: Pick<LargeDeletions, 'isUnderWay' | 'mayHave' | 'noteSender'>;
   readonly hasFormerMember?: LeaderState['hasFormerMember'];
+  readonly indexes?: LeaderState['indexes'];
   readonly retention: LogRetention;
   readonly storeReads: StoreReads;
   readonly limits: {
@@ -291,10 +292,12 @@ export class LeaderQueue {
   }
 
   #add(pending: PendingCommand, batch: Batch): ReturnType<Batch['add']> {
-    const { cache, clock, deletions, hasFormerMember, schema } = this.#options;
+    const { cache, clock, deletions, hasFormerMember, indexes, schema } = this.#options;
     const { key, pinned, progress, request } = pending;
     progress.leader = leaderState(clock, {
       appliedIndex: cache.appliedIndex,
+      applied: pinned,
+      indexes,
       isDeleting: deletions.isUnderWay || this.#begun.index > cache.appliedIndex,
       deletionsBegun: this.#begun.count,
       hasFormerMember,

@@ -11,6 +11,7 @@ import type { CacheKey, StoreQuery, StoreResult } from '#server/graph/cache-key.
 import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
+import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { IndexBuilds } from './index-builds.ts';
 import type { PinnedValues } from './pinned-values.ts';
 
@@ -18,6 +19,12 @@ import type { PinnedValues } from './pinned-values.ts';
 export interface NodeIndexes extends Omit<IndexedGraph, 'view' | 'versionOf'> {
   readonly builds: Pick<IndexBuilds, 'request'>;
   readonly isOff?: boolean;
+}
+
+/** The same for a reader that is always at the applied index. */
+export interface CurrentIndexes extends NodeIndexes, Pick<IndexedGraph, 'versionOf'> {
+  readonly builds: Pick<IndexBuilds, 'request' | 'build'>;
+  readonly storedSchema: () => StoredSchema | null;
 }
 
 /** The work of one run, and of one round of loading. */

@@ -16,7 +16,7 @@ import { Applier, isReadByParts, type OnEntry } from './applier.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';
 import { IndexBuilds } from './index-builds.ts';
-import type { NodeIndexes } from './memory-queries.ts';
+import type { CurrentIndexes, NodeIndexes } from './memory-queries.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
 import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate, type AnsweredCommits } from './read-session.ts';
@@ -81,6 +81,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   readonly fills: Fills;
   readonly reads: ReadGate;
   readonly schema: SchemaWatch;
+  readonly indexes: CurrentIndexes;
   readonly forwarder: MutationForwarder;
   readonly traced: TracedCommands;
   readonly #options: ReadViewOptions;
@@ -141,6 +142,12 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     this.#builds = new IndexBuilds({ ...core, fills });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
     this.schema = new SchemaWatch({ ...core, fills, onRecord: options.onSchema });
+    this.indexes = {
+      ...this.#nodeIndexes(),
+      builds: this.#builds,
+      versionOf: (dependencies) => touched.lastTouch(dependencies),
+      storedSchema: this.storedSchema,
+    };
     this.reads = new ReadGate({
       ...core,
       touched,

@@ -1,6 +1,6 @@
 /** What `where` can ask of the entities of a list. */
 import type { GraphQLResolveInfo } from 'graphql';
-import { filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
+import { fieldsIn, filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
@@ -21,7 +21,7 @@ export function filterableOf(
   return filterableIn(
     {
       declarations,
-      schema,
+      fieldOf: fieldsIn(schema),
       idOf: (id, type) => idOfType(id, type, 'id', declarations),
       isPaired: (type) => schemaState.isPaired(type),
       isComputed: (computation) => schemaState.isComputed(computation),

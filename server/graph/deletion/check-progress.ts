@@ -4,6 +4,7 @@
  */
 import type { ListPrefix, StoreQuery } from '../cache-key.ts';
 import type { Command } from '../evaluation/command.ts';
+import type { AppliedIndexes } from '../evaluation/applied-indexes.ts';
 import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import type { LogIndex } from '../identifiers.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
@@ -11,6 +12,9 @@ import type { EffectHead } from '../payload/log-payload.ts';
 /** What the leader knows at one evaluation. */
 export interface LeaderState {
   readonly appliedIndex: LogIndex;
+  /** The graph at that index, and its indexes in memory. Absent: functions scan their lists. */
+  readonly applied?: GraphView;
+  readonly indexes?: AppliedIndexes | undefined;
   /** Whether the large deletion of an earlier command may be under way. */
   readonly isDeleting: boolean;
   /** How many commands have begun a large deletion at this leader. */
@@ -27,9 +31,10 @@ export interface LeaderState {
 
 type WantedPage = Pick<Extract<StoreQuery, { kind: 'page' }>, 'from' | 'type' | 'after' | 'length'>;
 
-/** What a paused check waits for: its next turn, the progress of other deletions or of a change of the schema, or a page of a long list. */
+/** What a paused check waits for: its next turn; the progress of other deletions, commits or a change of the schema; indexes in memory; or a page of a long list. */
 type Awaited =
-  | { readonly kind: 'turn' | 'deletions' | 'schema' }
+  | { readonly kind: 'turn' | 'deletions' | 'commits' | 'schema' }
+  | { readonly kind: 'indexes'; readonly built: Promise<unknown> }
   | { readonly kind: 'page'; readonly query: StoreQuery; readonly onLoaded: (page: ListPrefix) => void };
 
 /** The state of one command's checks. It outlives the evaluations of that command. */

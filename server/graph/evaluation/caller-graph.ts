@@ -9,9 +9,9 @@ import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { comparePositions } from '../opaque-text.ts';
-import type { Conditions } from '../query/indexed-query.ts';
+import type { Conditions, IndexedList } from '../query/indexed-query.ts';
 import { Ready } from '../ready.ts';
-import { noRule } from '../rules/access-rules.ts';
+import { noRule, type Rule } from '../rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '../rules/actions.ts';
 import { firstVisible } from '../rules/first-visible.ts';
 import { isNever, namedIds, never } from '../rules/logic.ts';
@@ -22,7 +22,7 @@ import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
 
 /** How many entries of a list one read may check. That takes a small part of a function's time. */
-const checkedMax = 2_000;
+export const checkedMax = 2_000;
 /** If hidden entries leave too few, so many more are checked at least. Each further read may need the database. */
 const furtherMin = bound(32, { small: 1 });
 
@@ -84,6 +84,18 @@ export class CallerGraph {
     return { edges: this.#meeting(this.#whole.list(from, type, 1).edges.slice(0, 1), where), complete: true };
   }
 
+  /** Met by the visible entries that meet the conditions in the graph that the caller sees. `guards`: the rules of the properties that are asked about. */
+  withRules({ from, association }: IndexedList, where: Conditions, guards: readonly Rule[]): Conditions {
+    const ofEntries = this.#ofEntries(from, association);
+    if (isNever(ofEntries)) return never;
+    // The rules come first, so that the work for an entry does not depend on its hidden values.
+    return this.#decide(({ conditions }) => [
+      ...ofEntries,
+      ...guards.flatMap((guard) => conditions.ofRule(guard)),
+      ...conditions.asSeen(where),
+    ]);
+  }
+
   /** Met by the entries of a list that the caller may read. */
   #ofEntries(from: EntityId, type: AssociationType): Conditions {
     const { isFromOpen, hasOpenEntries } = this.#rights.listOf(type);
@@ -103,17 +115,8 @@ export class CallerGraph {
       const edges = readEach(named, (to) => this.#whole.association(from, type, to) ?? []).flat();
       return { edges: this.#meeting(edges, where).toSorted(comparePositions), complete: true };
     }
-    const { value } = firstVisible<Association, never>(Math.min(length, checkedMax), {
-      read: (wanted) => {
-        // One more shows whether the list ends there.
-        const { edges } = this.#whole.list(from, type, wanted + 1);
-        return new Ready({ items: edges, isAll: edges.length <= wanted });
-      },
-      visible: (edges) => new Ready(this.#meeting(edges, where)),
-      lengthMax: checkedMax,
-      furtherMin,
-    }).next();
-    if (value.isAll || value.items.length >= length) return { edges: value.items, complete: value.isAll };
+    const head = newestMatches(this.#whole, { from, association: type }, length, (edges) => this.#meeting(edges, where));
+    if (head !== null) return head;
     throw new Refusal(
       'LIMIT_EXCEEDED',
       `the rules would have to be checked for more than ${checkedMax} entries of a list`,
@@ -141,4 +144,24 @@ export class CallerGraph {
     this.#checking = { graph, check };
     return result;
   }
+}
+
+/** At least the newest `length` entries that `matches` keeps, or all of them. Null: too many entries would have to be checked. */
+export function newestMatches(
+  whole: RemainingGraph,
+  { from, association }: IndexedList,
+  length: number,
+  matches: (edges: readonly Association[]) => readonly Association[],
+): ListPrefix | null {
+  const { value } = firstVisible<Association, never>(Math.min(length, checkedMax), {
+    read: (wanted) => {
+      // One more shows whether the list ends there.
+      const { edges } = whole.list(from, association, wanted + 1);
+      return new Ready({ items: edges, isAll: edges.length <= wanted });
+    },
+    visible: (edges) => new Ready(matches(edges)),
+    lengthMax: checkedMax,
+    furtherMin,
+  }).next();
+  return value.isAll || value.items.length >= length ? { edges: value.items, complete: value.isAll } : null;
 }

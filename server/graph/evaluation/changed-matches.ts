@@ -93,6 +93,20 @@ function meets(scan: Scan, entity: Entity, where: Conditions): boolean | undefin
   }
 }
 
+/** The entities that the changes concern, as below. Null: they cannot be found, or are too many. */
+export function concernedBy(
+  query: Pick<Matches, 'type' | 'where'>,
+  changes: readonly EffectHead[],
+  graph: CheckedGraph,
+): ReadonlySet<EntityId> | null {
+  try {
+    return concerned(query, changes, graph);
+  } catch (error) {
+    if (isOutdated(error)) return null;
+    throw error;
+  }
+}
+
 /** The entities of a type that may meet the conditions otherwise than before the changes. `countsValues`: a change of the entity itself matters. */
 function concerned(
   { type, where }: Pick<Matches, 'type' | 'where'>,
@@ -119,7 +133,7 @@ function concerned(
   return ids;
 }
 
-function changedEdges(
+export function changedEdges(
   type: AssociationType,
   changes: readonly EffectHead[],
 ): readonly Pick<Association, 'from' | 'to'>[] {

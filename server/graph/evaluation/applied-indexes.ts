@@ -1,0 +1,100 @@
+/**
+ * Lets the indexes in memory answer for a list in the middle of a command. They know only the applied graph. So the entries that later changes
+ * concern are taken out of their answer, and must be decided one by one.
+ */
+import { idsIn, type StoreResult } from '../cache-key.ts';
+import type { CheckProgress } from '../deletion/check-progress.ts';
+import type { DeletionScope } from '../deletion/doomed.ts';
+import type { Association } from '../entity.ts';
+import { createdIn, type EntityId } from '../identifiers.ts';
+import type { EffectHead } from '../payload/log-payload.ts';
+import type { IndexedCountQuery, IndexedList, IndexedQuery } from '../query/indexed-query.ts';
+import { thresholds } from '../query/thresholds.ts';
+import type { StoredSchema } from '../stored-schema.ts';
+import { changedEdges, concernedBy } from './changed-matches.ts';
+import type { CheckedGraph } from './checked-graph.ts';
+
+/** The indexes in the leader's memory. */
+export interface AppliedIndexes {
+  storedSchema(): StoredSchema | null;
+  /**
+   * Null: no index answers now. Throws KeysMissing. `rows`: the length of the list. `isNeeded`: the list is too long for a scan, so the
+   * command pauses while a missing index is built.
+   */
+  answer(
+    query: IndexedQuery | IndexedCountQuery,
+    asking: { readonly progress: CheckProgress; readonly rows: number; readonly isNeeded: boolean },
+  ): StoreResult | null;
+}
+
+type ListQuery = Pick<IndexedQuery, 'type' | 'where'> & { readonly within: IndexedList };
+
+export interface UnchangedEntries {
+  /** The entries of the list to which the answers do not apply. */
+  readonly changed: readonly Association[];
+  /** Of all other entries. Null: no index answers. */
+  count(): number | null;
+  first(order: IndexedQuery['order'], length: number): readonly EntityId[] | null;
+}
+
+/** The most entries of a list that changes may concern. */
+const changedMax = 1_000;
+
+/** Null: the indexes cannot help. Throws KeysMissing. */
+export function unchangedEntries(
+  { draft, progress }: DeletionScope,
+  graph: CheckedGraph,
+  query: ListQuery,
+  need: { readonly rows: number; readonly isNeeded: boolean },
+): UnchangedEntries | null {
+  const { leader } = progress;
+  if (leader?.indexes === undefined || draft.deletions.length > 0) return null;
+  const { appliedIndex, indexes } = leader;
+  const own = changedEntries(query, draft.effectsOfCommand(Infinity) ?? undefined, graph);
+  if (own === null) return null;
+  // An index still has the entities that a large deletion dooms.
+  const ofOthers = draft.isDeleting ? null : changedEntries(query, leader.changesAfter(appliedIndex), graph);
+  if (ofOthers === null) return need.isNeeded ? progress.pause({ kind: 'commits' }) : null;
+  const changed = new Map([...own, ...ofOthers]);
+  const outdated = [...changed.keys()].filter((id) => createdIn(id) <= appliedIndex);
+  const ask = (asked: IndexedQuery | IndexedCountQuery) => indexes.answer(asked, { ...need, progress });
+  const countOf = (where: ListQuery['where']): number | null => {
+    const result = ask({ kind: 'count-indexed', ...query, where });
+    return result?.kind === 'number' ? result.value : null;
+  };
+  return {
+    changed: [...changed.values()].filter((edge) => edge !== null),
+    count: () => {
+      let count = countOf(query.where);
+      for (let start = 0; count !== null && start < outdated.length; start += thresholds.few) {
+        const fewer = countOf([{ kind: 'ids', ids: outdated.slice(start, start + thresholds.few) }, ...query.where]);
+        count = fewer === null ? null : count - fewer;
+      }
+      return count;
+    },
+    first: (order, length) => {
+      const result = ask({ kind: 'indexed', ...query, order, after: null, length: length + outdated.length });
+      const ids = result && idsIn(result).filter((id) => !changed.has(id));
+      return ids && ids.slice(0, length);
+    },
+  };
+}
+
+/** The entities that may have joined or left the answer, or moved in it, each with its present edge. Null: they are not known, or too many. */
+function changedEntries(
+  query: ListQuery,
+  changes: readonly EffectHead[] | undefined,
+  graph: CheckedGraph,
+): ReadonlyMap<EntityId, Association | null> | null {
+  const { from, association } = query.within;
+  const concerned = changes && concernedBy(query, changes, graph);
+  if (!concerned) return null;
+  const relisted = new Set(changedEdges(association, changes).flatMap((edge) => (edge.from === from ? edge.to : [])));
+  const changed = new Map<EntityId, Association | null>();
+  for (const id of relisted.union(concerned)) {
+    const edge = graph.association(from, association, id) ?? null;
+    if (edge !== null || relisted.has(id)) changed.set(id, edge);
+  }
+  graph.needAll();
+  return changed.size > changedMax ? null : changed;
+}

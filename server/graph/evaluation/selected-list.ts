@@ -1,0 +1,197 @@
+/** A list with conditions and orders, as a function reads it: with the changes so far, and otherwise as a query would. */
+import { accumulatorIn, withAccumulator } from '../computed/accumulator.ts';
+import { declaredAssociation, isOneOf, type Computation } from '../declarations.ts';
+import { RemainingGraph, remainingView } from '../deletion/remaining-graph.ts';
+import type { Association, Entity } from '../entity.ts';
+import type { EntityId } from '../identifiers.ts';
+import { comparePositions } from '../opaque-text.ts';
+import { compareInDirection } from '../query/directions.ts';
+import { hasAscendingIds, type Conditions, type IndexedList, type IndexOrder } from '../query/indexed-query.ts';
+import { listOrder } from '../query/property-indexes.ts';
+import { indexedValue } from '../query/scan.ts';
+import { thresholds } from '../query/thresholds.ts';
+import { isNever, namedIds } from '../rules/logic.ts';
+import { rightsOf } from '../rules/read-rights.ts';
+import { unchangedEntries, type UnchangedEntries } from './applied-indexes.ts';
+import { checkedMax, newestMatches, type CallerGraph } from './caller-graph.ts';
+import { CheckedGraph, type Budget } from './checked-graph.ts';
+import type { GraphDraft } from './graph-draft.ts';
+import { GraphOverlay } from './graph-overlay.ts';
+import { readEach } from './graph-view.ts';
+import { Refusal } from './refusal.ts';
+
+/** What a function asks of a list. */
+export interface Selection {
+  readonly within: IndexedList;
+  readonly where: Conditions;
+  /** Without any, the newest entry comes first. */
+  readonly orders: readonly IndexOrder[];
+  /** Those of the computed properties that it names. */
+  readonly computations: ReadonlySet<Computation>;
+}
+
+/** The state in which a list is read. */
+interface Sight {
+  /** The graph now, or earlier in the command. */
+  readonly whole: RemainingGraph;
+  /** It has every row that the command has changed. */
+  readonly draft: GraphDraft;
+  /** Null: no rules apply. */
+  readonly caller: CallerGraph | null;
+}
+
+const budget: Budget = {
+  readsMax: 50_000,
+  exceeded: () => new Refusal('LIMIT_EXCEEDED', `the conditions of a list need more than ${budget.readsMax} look-ups`),
+};
+
+/** For one read. Everything throws KeysMissing if it lacks a value, and Refusal past a bound. */
+export class SelectedList {
+  readonly #whole: RemainingGraph;
+  readonly #draft: GraphDraft;
+  readonly #graph: CheckedGraph;
+  readonly #type: string;
+  readonly #within: IndexedList;
+  /** With the rules. */
+  readonly #where: Conditions;
+  readonly #orders: readonly IndexOrder[];
+  /** It names a property that may be hidden. Whether an index can answer depends on the values, so none is asked. */
+  readonly #isGuarded: boolean;
+
+  constructor({ whole, draft, caller }: Sight, { within, where, orders, computations }: Selection) {
+    const { declarations } = draft;
+    const type = declaredAssociation(declarations, within.association).toType;
+    const query = { kind: 'indexed', type, within, where, order: orders, after: null, length: 0 } as const;
+    const guards = caller === null ? [] : rightsOf(declarations).guardsOf(query);
+    const view = remainingView(whole);
+    const isLagging = view !== whole.draft.view && computations.size > 0;
+    const graph = isLagging ? new GraphOverlay(new RemainingComputations(whole, computations)) : view;
+    this.#whole = whole;
+    this.#draft = draft;
+    this.#graph = new CheckedGraph(graph, declarations, budget, draft);
+    this.#type = type;
+    this.#within = within;
+    this.#where = caller?.withRules(within, where, guards) ?? where;
+    this.#orders = orders;
+    this.#isGuarded = guards.length > 0;
+  }
+
+  count(): number {
+    const named = this.#named();
+    if (named !== null) return this.#matches(named).length;
+    const unchanged = this.#unchanged(true);
+    const count = unchanged?.count() ?? null;
+    if (unchanged === null || count === null) return this.#matches(this.#all()).length;
+    return count + this.#matches(unchanged.changed).length;
+  }
+
+  first(length: number): readonly EntityId[] {
+    if (length === 0) return [];
+    const named = this.#named();
+    const matches = named === null ? this.#atLeastFirst(length) : this.#matches(named);
+    return this.#sorted(matches).slice(0, length);
+  }
+
+  #atLeastFirst(length: number): readonly Association[] {
+    if (this.#orders.length > 0) return this.#byIndex(length, true) ?? this.#matches(this.#all());
+    const inHead = () => newestMatches(this.#whole, this.#within, length, (edges) => this.#matches(edges))?.edges;
+    return this.#byIndex(length, false) ?? inHead() ?? this.#byIndex(length, true) ?? refuseLong();
+  }
+
+  /** Null: no index answers. `mayWait`: nothing but a scan of the whole list would be left. */
+  #byIndex(length: number, mayWait: boolean): readonly Association[] | null {
+    const [order = listOrder, ...others] = this.#orders;
+    const unchanged = this.#unchanged(mayWait);
+    const ids = unchanged?.first(others.length === 0 ? order : this.#orders, length);
+    return unchanged && ids ? [...this.#edgesTo(ids), ...this.#matches(unchanged.changed)] : null;
+  }
+
+  #unchanged(mayWait: boolean): UnchangedEntries | null {
+    const rows = this.#length();
+    if (rows <= thresholds.shortList || this.#isGuarded) return null;
+    const query = { type: this.#type, within: this.#within, where: this.#where };
+    const scope = { draft: this.#draft, progress: this.#whole.progress };
+    return unchangedEntries(scope, this.#graph, query, { rows, isNeeded: mayWait && rows > checkedMax });
+  }
+
+  /** The only entries that can match. Null: the conditions do not name them. */
+  #named(): readonly Association[] | null {
+    const ids = isNever(this.#where) ? [] : namedIds(this.#where);
+    return ids && this.#edgesTo([...new Set(ids)]);
+  }
+
+  #edgesTo(ids: readonly EntityId[]): readonly Association[] {
+    const { from, association } = this.#within;
+    return readEach(ids, (to) => this.#whole.association(from, association, to) ?? []).flat();
+  }
+
+  #length(): number {
+    return this.#whole.count(this.#within.from, this.#within.association);
+  }
+
+  #all(): readonly Association[] {
+    const length = this.#length();
+    if (length > checkedMax) refuseLong();
+    return length === 0 ? [] : this.#whole.list(this.#within.from, this.#within.association, length).edges;
+  }
+
+  #matches(edges: readonly Association[]): readonly Association[] {
+    const graph = this.#graph;
+    const matches = readEach(edges, (edge) => {
+      const entity = graph.entity(edge.to);
+      // An association without an inverse outlives its end.
+      if (!entity || !isOneOf(this.#type, entity.type)) return [];
+      return graph.scan.meets({ entity, edge }, this.#where) === true ? edge : [];
+    }).flat();
+    graph.needAll();
+    return matches;
+  }
+
+  /** Entities with the same values are sorted by id, in the direction of the last order. */
+  #sorted(edges: readonly Association[]): readonly EntityId[] {
+    const [graph, orders] = [this.#graph, this.#orders];
+    if (orders.length === 0) return edges.toSorted(comparePositions).map(({ to }) => to);
+    const rows = readEach(edges, (edge) => {
+      const entity = graph.entity(edge.to);
+      if (!entity) return [];
+      return { id: edge.to, values: orders.map((order) => indexedValue(graph.declarations, { entity, edge }, order)) };
+    }).flat();
+    graph.needAll();
+    const sign = hasAscendingIds({ order: orders }) ? 1 : -1;
+    rows.sort((left, right) => {
+      for (const [nth, direction] of orders.entries()) {
+        const order = compareInDirection(direction, left.values[nth] ?? '', right.values[nth] ?? '');
+        if (order !== 0) return order;
+      }
+      return sign * (left.id - right.id);
+    });
+    return rows.map(({ id }) => id);
+  }
+}
+
+/** During a large deletion, entities have the values of these computations that will be left. */
+class RemainingComputations extends RemainingGraph {
+  readonly #computations: ReadonlySet<Computation>;
+
+  constructor(whole: RemainingGraph, computations: ReadonlySet<Computation>) {
+    super(whole);
+    this.#computations = computations;
+  }
+
+  override entity(id: EntityId): Entity | null {
+    let entity = super.entity(id);
+    const declared = entity && this.draft.declarations.entities.get(entity.type)?.properties;
+    for (const { computed } of declared?.values() ?? []) {
+      const left = computed && this.#computations.has(computed) && this.withComputed(id, computed);
+      if (entity && left) entity = withAccumulator(entity, computed, accumulatorIn(computed, left.properties)) ?? entity;
+    }
+    return entity;
+  }
+}
+
+function refuseLong(): never {
+  throw new Refusal(
+    'LIMIT_EXCEEDED',
+    `no index in memory answers this where and orderBy, and more than ${checkedMax} entries of the list would have to be checked`,
+  );
+}
