@@ -54,7 +54,13 @@ export class RuleWhere {
     const idOf = (): never => {
       throw invalid('ids differ from one graph to the next: name the entity by a property, or the client by isMe');
     };
-    const context = { declarations: this.#declarations, fieldOf: fieldsIn(schema), idOf, isPaired: () => true, isComputed: () => true };
+    const context = {
+      declarations: this.#declarations,
+      fieldOf: fieldsIn(schema),
+      idOf,
+      isPaired: () => true,
+      isComputed: () => true,
+    };
     const conditions = conditionsOf(filterableIn(context, { type, association: null }), where, sortForm, {
       isStrict: true,
       isRule: true,

@@ -154,7 +154,10 @@ test('a condition or an order tells nothing of a hidden value', async () => {
   const read = `const { notes } = graph.club(club);
     [notes.where({ pin: { eq: 7 } }), notes.where({ not: { pin: { eq: 8 } } }), notes.orderBy({ pin: 'ASC' })]
       .map((list) => list.count + ':' + numbers(list).join(''))`;
-  expect([await bob(read), await operator(read)]).toEqual([['1:2', '1:2', '1:2'], ['2:21', '2:21', '2:12']]);
+  expect([await bob(read), await operator(read)]).toEqual([
+    ['1:2', '1:2', '1:2'],
+    ['2:21', '2:21', '2:12'],
+  ]);
   const authors = `graph.club(club).members.where({ id: { in: [ada, eve, ada] } }).count`;
   expect(await bob(authors)).toBe(1);
 });
@@ -183,12 +186,18 @@ const bad = `graph.club(club).notes.where({ mood: { eq: 'BAD' } })`;
 test('an index answers for a long list, together with the changes that it does not know yet', async () => {
   const { bob, operator } = await longList();
   const sorted = `${bad}.orderBy({ number: 'ASC' })`;
-  expect(await bob(`[${bad}.count, numbers(${sorted}, 2), numbers(${bad}, 2)]`)).toEqual([25, [100, 200], [2_500, 2_400]]);
+  expect(await bob(`[${bad}.count, numbers(${sorted}, 2), numbers(${bad}, 2)]`)).toEqual([
+    25,
+    [100, 200],
+    [2_500, 2_400],
+  ]);
   const changed = `graph.deleteNote({ id: note(100) }); graph.updateNote({ id: note(200), number: 9000 });
     for (let number = 250; number < 320; number++) graph.updateNote({ id: note(number), mood: number === 300 ? 'GOOD' : 'BAD' });
     graph.createNote({ club, number: 0, mood: 'BAD' }); [${bad}.count, numbers(${sorted}, 3)]`;
   expect(await operator(changed)).toEqual([93, [0, 250, 251]]);
-  expect(await operator(`numbers(graph.club(club).notes.orderBy({ number: 'DESC' }), 250).slice(-2)`)).toEqual([2_255, 2_254]);
+  expect(await operator(`numbers(graph.club(club).notes.orderBy({ number: 'DESC' }), 250).slice(-2)`)).toEqual([
+    2_255, 2_254,
+  ]);
   // These meet in batches and entries in flight. Each takes another note.
   const take = `const [{ id, number }] = ${sorted}.first(1); graph.updateNote({ id, mood: 'GOOD' }); number + ':' + ${bad}.count`;
   const taken = await Promise.all(Array.from({ length: 40 }, () => operator(take)));
@@ -199,5 +208,10 @@ test('an index answers for a long list, together with the changes that it does n
 test('without an index, a long list is refused unless its head has the answer', async () => {
   const { bob } = await longList({ INSTAFACE_MEMORY_INDEXES: '0' });
   const reads = `[() => numbers(${bad}, 2), () => numbers(${bad}, 25), () => ${bad}.count, () => numbers(${bad}.orderBy({ day: 'ASC' }))]`;
-  expect(await bob(`${reads}.map(codeOf)`)).toEqual([[2_500, 2_400], 'LIMIT_EXCEEDED', 'LIMIT_EXCEEDED', 'LIMIT_EXCEEDED']);
+  expect(await bob(`${reads}.map(codeOf)`)).toEqual([
+    [2_500, 2_400],
+    'LIMIT_EXCEEDED',
+    'LIMIT_EXCEEDED',
+    'LIMIT_EXCEEDED',
+  ]);
 });

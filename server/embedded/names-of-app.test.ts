@@ -46,7 +46,7 @@ const functions = `
     const { id, createdAt, updatedAt, ...values } = graph.updateList({ ...list, title: [list.__typename, ...names].join() });
     // @ts-expect-error A spread has no associations.
     if (values.records !== undefined) throw new Error('a list was copied');
-    if (list.records.where({ id: { eq: list.records.first(1)[0] ?? null } }).orderBy({ createdAt: 'ASC' }).count > 0) throw new Error('found');
+    if (list.records.where({ id: { eq: list.records.first(1)[0] ?? null }, constructor: undefined }).orderBy({ createdAt: 'ASC' }).count > 0) throw new Error('found');
     // @ts-expect-error It has no index.
     void (() => list.records.orderBy({ title: 'ASC' }));
     const record = graph.createRecord({ title: 'Blue', constructor: undefined });

@@ -117,7 +117,10 @@ class ListInputs {
       const field = fields.find((each) => each.name.value === name);
       if (field === undefined) {
         const names = fields.map((each) => each.name.value).join(', ');
-        throw new GraphError('BAD_INPUT', `${path} has no field ${JSON.stringify(name.slice(0, 100))}; there are ${names}`);
+        throw new GraphError(
+          'BAD_INPUT',
+          `${path} has no field ${JSON.stringify(name.slice(0, 100))}; there are ${names}`,
+        );
       }
       const read = this.#value(member, field.type, `${path}.${name}`, depth + 1);
       // The filter of a property with the name `isMe` is an object.

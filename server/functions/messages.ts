@@ -90,7 +90,12 @@ export type GraphRequest =
   | (ListName & { readonly kind: 'ends'; readonly length: number; readonly offset: number })
   | (ListName & { readonly kind: 'count' })
   /** The same for a list with conditions or orders. */
-  | (ListName & { readonly kind: 'matches'; readonly given: GivenSelection; readonly length: number; readonly offset: number })
+  | (ListName & {
+      readonly kind: 'matches';
+      readonly given: GivenSelection;
+      readonly length: number;
+      readonly offset: number;
+    })
   | (ListName & { readonly kind: 'count-matches'; readonly given: GivenSelection })
   | (ListName & { readonly kind: 'edge'; readonly to: string })
   | { readonly kind: 'computed'; readonly id: string; readonly name: string; readonly isBefore: boolean }

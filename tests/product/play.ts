@@ -14,6 +14,7 @@ import type { Setup } from './site/site.ts';
 import { clientSessionSteps } from './steps/client-sessions.ts';
 import { deletedDataSteps } from './steps/deleted-data.ts';
 import { creationTimeSteps, fileSteps } from './steps/files.ts';
+import { questionSteps } from './steps/function-questions.ts';
 import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, guardSteps, visitorSteps } from './steps/functions.ts';
 import { keySteps } from './steps/keys.ts';
@@ -53,6 +54,7 @@ const closingSteps = {
   ...strictWriteSteps,
   ...undeclaredPropertySteps,
   ...keySteps,
+  ...questionSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -170,7 +172,13 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   const closing = closingNames[position - stepsOfRun - 1];
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
   const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
-  const notDrawn = { ...onlyAtEnd, ...undeclaredPropertySteps, ...keySteps, ...(!draws.hasRoles && roleSteps) };
+  const notDrawn = {
+    ...onlyAtEnd,
+    ...undeclaredPropertySteps,
+    ...keySteps,
+    ...(!draws.hasRoles && roleSteps),
+    ...(!draws.hasQuestions && questionSteps),
+  };
   const names = [...steps.keys()].filter((name) => !(name in notDrawn));
   return draws.pickByWeight(names, weights);
 }

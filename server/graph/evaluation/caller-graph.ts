@@ -115,7 +115,9 @@ export class CallerGraph {
       const edges = readEach(named, (to) => this.#whole.association(from, type, to) ?? []).flat();
       return { edges: this.#meeting(edges, where).toSorted(comparePositions), complete: true };
     }
-    const head = newestMatches(this.#whole, { from, association: type }, length, (edges) => this.#meeting(edges, where));
+    const head = newestMatches(this.#whole, { from, association: type }, length, (edges) =>
+      this.#meeting(edges, where),
+    );
     if (head !== null) return head;
     throw new Refusal(
       'LIMIT_EXCEEDED',

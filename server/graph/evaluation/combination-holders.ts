@@ -4,6 +4,7 @@ import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity, Properties } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import { changedBy } from './combination-keys.ts';
+import type { Command } from './command.ts';
 import { readEach } from './graph-view.ts';
 
 /** A value for each part of a combination. `ends`: in the order of its associations. */
@@ -12,12 +13,16 @@ export interface CombinedParts {
   readonly ends: readonly EntityId[];
 }
 
+const anyCall: Command = { operations: [{ kind: 'call', name: '', input: {} }] };
+
 /**
  * The entities that have a unique combination in the middle of a command. The keys change only at its end, so each entity that it has changed is
  * compared too, and there may be several. Throws KeysMissing.
  */
 export function holdersOf(graph: RemainingGraph, combination: Combination, parts: CombinedParts): readonly Entity[] {
-  const { draft } = graph;
+  const { draft, progress } = graph;
+  // A call waits while keys are being built. The command of a trigger may not have waited.
+  if (progress.leader?.isReadyFor?.(anyCall, draft.view) === false) progress.pause({ kind: 'schema' });
   const declaration = draft.declarations.entities.get(combination.type);
   const values = combinedValues(combination, declaration, parts.properties);
   const candidates = new Set([draft.unique(combination.space, keyOfValues([...values, ...parts.ends]))]);

@@ -183,7 +183,8 @@ class RemainingComputations extends RemainingGraph {
     const declared = entity && this.draft.declarations.entities.get(entity.type)?.properties;
     for (const { computed } of declared?.values() ?? []) {
       const left = computed && this.#computations.has(computed) && this.withComputed(id, computed);
-      if (entity && left) entity = withAccumulator(entity, computed, accumulatorIn(computed, left.properties)) ?? entity;
+      if (entity && left)
+        entity = withAccumulator(entity, computed, accumulatorIn(computed, left.properties)) ?? entity;
     }
     return entity;
   }

@@ -3,6 +3,7 @@ import { Random } from '#tests/simulation/random.ts';
 
 const combinationsSeedMin = 3_000;
 const rolesSeedMin = 4_000;
+const questionsSeedMin = 5_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -42,6 +43,11 @@ export class Draws extends Random {
   /** Whether rules have memberships, `isMe`, steps with conditions, `signedIn` and long paths. */
   get hasRoles(): boolean {
     return this.#seed >= rolesSeedMin;
+  }
+
+  /** Whether functions ask questions all through a run, and not only at its end. */
+  get hasQuestions(): boolean {
+    return this.#seed >= questionsSeedMin;
   }
 
   newTag(): string {

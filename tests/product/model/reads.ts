@@ -184,6 +184,16 @@ export class View {
     return selected;
   }
 
+  /** A list as a function reads it. Without an order, it has all entities, sorted by their tags. */
+  tagsIn(entity: Entity, field: string, { where, order }: Omit<List, 'select'>): object {
+    const ends = this.ends(entity, field).filter(
+      (end) => this.#passes(end, where) && (order === undefined || this.#reads(end, order.by)),
+    );
+    const orderOf = (end: Entity): number => (order ? rankIn(order, this.#value(end, order.by)) : 0);
+    const sorted = ends.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.tag < b.tag ? -1 : 1));
+    return { count: ends.length, tags: sorted.slice(0, order?.first).map(({ tag }) => tag) };
+  }
+
   /** Null also if the type has no such property. */
   secretOf(entity: Entity): Value {
     return hasSecret(this.#graph.app, entity.type) ? this.#value(entity, 'secret') : null;

@@ -45,6 +45,7 @@ extend type Mutation {
   callForVisitors(calls: JSON!, caller: String): [Entity!]! @visitors
   makeMistake(calls: JSON!, mistake: String!): Boolean
   describe(query: String!, id: ID!, fields: [String!]!, calls: JSON!, asOperator: Boolean!): Boolean @visitors
+  answer(calls: JSON!, questions: JSON!): Boolean @visitors
   orderJobs(jobs: JSON!): Boolean
 }`;
 

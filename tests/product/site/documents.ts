@@ -97,7 +97,7 @@ function leaderboardText(app: App, field: string, order: Order): string {
   return `{ groupCount(by: [${field}]) unordered: groups(by: [${field}], ${whole}) { keys { ${field} { ${end} } } ${shown} } leaders: groups(by: [${field}], first: ${order.first}, orderBy: ${orderBy}) { ${shown} } }`;
 }
 
-function directionOf({ isDescending, isMissingGreatest }: Order): string {
+export function directionOf({ isDescending, isMissingGreatest }: Order): string {
   if (isMissingGreatest === true) return isDescending ? 'DESC_NULLS_FIRST' : 'ASC_NULLS_LAST';
   return isDescending ? 'DESC' : 'ASC';
 }

@@ -93,6 +93,26 @@ export function describe({ query, id, fields, calls, asOperator }, graph) {
   });
 }
 
+/** It refuses with the answers that it gets after its calls. */
+export function answer({ calls, questions }, graph) {
+  call(calls, graph);
+  const answerTo = ({ may, asOperator, query, by, id, list, where, orderBy, first }) => {
+    if (may) return (asOperator ? graph.operator : graph).may(...may);
+    if (by) return graph[query](by)?.tag ?? null;
+    const whole = graph[query](id)[list];
+    const filtered = where ? whole.where(where) : whole;
+    const tagsOf = (entities, length) => entities.first(length).map(({ tag }) => tag);
+    const sorted = orderBy && filtered.orderBy(orderBy).thenBy({ tag: 'ASC' });
+    if (sorted) return { count: sorted.count, tags: tagsOf(sorted, first) };
+    const tags = tagsOf(filtered, 100);
+    const inListOrder = tagsOf(whole, 100).filter((tag) => tags.includes(tag));
+    if (String(inListOrder) !== String(tags) || tagsOf(filtered, 1)[0] !== tags[0])
+      throw new TypeError(`a condition has changed the order of ${list}`);
+    return { count: filtered.count, tags: tags.toSorted() };
+  };
+  throw new Error(JSON.stringify(questions.map((question) => orCode(() => answerTo(question)))));
+}
+
 export function orderJobs({ jobs }, graph) {
   for (const input of jobs) graph.later(job, JSON.parse(shortened(JSON.stringify(input))));
 }

@@ -209,7 +209,7 @@ function shown({ graph }: Run, view: View, change: Change | undefined): object |
   return view.select(graph.entities.get(change?.tag ?? ''), { properties: [], fields: [] });
 }
 
-function callsOf(run: Run, calls: readonly Call[]): unknown {
+export function callsOf(run: Run, calls: readonly Call[]): unknown {
   return withPositions(
     calls.map((call) => ({
       ...typedOperation(run.app, call),
