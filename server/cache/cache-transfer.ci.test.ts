@@ -165,6 +165,12 @@ test('a list that is too large for a page is left to be loaded', () => {
   expect([...receiver.coverage.takeUnloaded()]).toEqual([{ from: 1, type: 'likes', count: 200 }]);
 });
 
+test('a short list arrives without a record for its count', () => {
+  const receiver = cacheWith([count(2, 'likes', 1)]);
+  receiver.transfer.take(allOf(cacheWith([count(1, 'likes', 1), list(1, 'likes', [{}]), list(2, 'likes', [{}])])));
+  expect(Array.from(receiver.cachedValues(), ({ key }) => key.kind)).toEqual(['list', 'list']);
+});
+
 test('a value from ahead of the log is not sent', () => {
   const sender = cacheWith([]);
   sender.fill(...entity(1, 'User', {}), (version + 1) as LogIndex);

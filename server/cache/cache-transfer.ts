@@ -3,7 +3,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changedKey } from '#server/graph/payload/log-payload.ts';
 import type { CacheRecords } from './cache-records.ts';
-import type { Coverage, UnloadedList } from './coverage.ts';
+import { uncountedEdgesMax, type Coverage, type UnloadedList } from './coverage.ts';
 import { PageReader, PageWriter, type RecordPage } from './record-page.ts';
 import { marks, recordBytes } from './record-table.ts';
 import type { Tail } from './tail.ts';
@@ -103,9 +103,20 @@ export class CacheTransfer {
         const value = rollForward(records.valueAt(record), this.#tail.touched(key, page.asOfIndex));
         if (records.put(key, value) < 0) records.drop(record);
       }
+      if (key.kind === 'count' || key.kind === 'list') this.#dropNeedlessCount(key);
       if (key.kind === 'count') coverage.noteList(key.from, key.type);
     }
     records.eviction.makeSpace();
+  }
+
+  /** A cache gathers counts beside short lists while it starts. They would add up from copy to copy. */
+  #dropNeedlessCount({ from, type }: Pick<UnloadedList, 'from' | 'type'>): void {
+    const records = this.#records;
+    const count = records.countRecord(from, type);
+    if (count < 0 || records.countAt(count) > uncountedEdgesMax || records.has(count, marks.tracked | marks.ahead))
+      return;
+    const list = records.listRecord(from, type);
+    if (list >= 0 && records.isComplete(list) && !this.#isAhead(list)) records.drop(count);
   }
 
   #isSent(record: number): boolean {

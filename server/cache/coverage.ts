@@ -1,9 +1,16 @@
+import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import type { CacheRecords } from './cache-records.ts';
 import { marks } from './record-table.ts';
 import { ValuePool } from './value-pool.ts';
+
+/**
+ * A complete list of up to so many edges gets no record for its count. Most lists are that short, so this saves two fifths of the records. A longer one
+ * needs its count in case it outgrows its prefix.
+ */
+export const uncountedEdgesMax = bound(16, { small: 2 });
 
 /** A list that has edges, and is not cached as a whole. */
 export interface UnloadedList {

@@ -14,7 +14,7 @@ import { changedNames } from '#server/graph/query/property-indexes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
 import { CacheTransfer } from './cache-transfer.ts';
-import { Coverage } from './coverage.ts';
+import { Coverage, uncountedEdgesMax } from './coverage.ts';
 import { CachedIndexes } from './indexes/cached-indexes.ts';
 import { IndexChanges } from './indexes/index-changes.ts';
 import { stepsFor } from './indexes/ordered-index.ts';
@@ -41,12 +41,6 @@ const comparingStepsMax = bound(1_000, { small: 2 });
 const indexShareWhenFull = 3 / 5;
 
 const noEdges: ListPrefix = { edges: [], complete: true };
-
-/**
- * A complete list of up to so many edges gets no record for its count. Most lists are that short, so this saves two fifths of the records. A longer one
- * needs its count in case it outgrows its prefix.
- */
-export const uncountedEdgesMax = bound(16, { small: 2 });
 
 /**
  * The part of the graph that a node caches, kept true by the log. Invariant: every cached value equals replay(log up to max(asOfIndex, P)) of

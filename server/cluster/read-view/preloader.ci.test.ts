@@ -4,7 +4,8 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { LinkError } from '#consensus/transport/links.ts';
-import { GraphCache, uncountedEdgesMax } from '#server/cache/graph-cache.ts';
+import { uncountedEdgesMax } from '#server/cache/coverage.ts';
+import { GraphCache } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
