@@ -77,9 +77,10 @@ export class CacheTransfer {
     return { ...writer.finish(), asOfIndex: this.#tail.lastIndex, ids, cursor: { records: record, ids: position } };
   }
 
-  /** Tracks the edges of the long lists of an offer, from the index of the offer on. That must be between the horizon and P. */
-  accept({ asOfIndex, longLists }: TransferOffer): void {
+  /** Prepares for the pages of an offer, whose index is between the horizon and P. The edges of its long lists are tracked from that index on. */
+  accept({ asOfIndex, cursor, longLists }: TransferOffer): void {
     const [records, tail] = [this.#records, this.#tail];
+    records.table.reserve(cursor.records);
     const add = (key: CacheKey, value: CacheValue): unknown => records.recordOf(key) < 0 && records.put(key, value);
     for (const { from, type, count } of longLists) {
       const key = { kind: 'count', from, type } as const;

@@ -16,7 +16,8 @@ test('it finds what a Map would find, through every growth, removal and reuse', 
   const property = fc.property(fc.array(step, { maxLength: 400, size: 'max' }), (steps) => {
     const table = new RecordTable(() => '');
     const model = new Map<string, number>();
-    for (const { kind, add, first, second } of steps) {
+    for (const [nth, { kind, add, first, second }] of steps.entries()) {
+      if (nth === 200) table.reserve(2_000);
       const code = codeOf(recordKinds[kind], 3);
       const isPair = kind === 'association';
       const name = `${kind} ${first} ${isPair ? second : ''}`;

@@ -24,6 +24,8 @@ export const marks = {
 const recordsAtFirst = 64;
 /** This table is there to save memory, so it grows by a fifth instead of doubling. */
 const growth = 1.2;
+/** A table that would grow by less reserves nothing, since that rebuilds all of its index at once. */
+const reservedGrowthMin = 8;
 /** The index has parts that grow one by one. Building all of it again would stop a node with millions of records for half a second. */
 const indexParts = 64;
 const slotsAtFirst = 8;
@@ -151,9 +153,17 @@ export class RecordTable {
     this.#keys[2 * record + 1] = second;
     const hash = this.hash(record);
     const size = this.#count(hash, 1);
-    if (size > this.#indexOf(hash).length * indexLoadMax) this.#rebuildIndex(hash, size);
+    if (size > this.#indexOf(hash).length * indexLoadMax) this.#rebuildIndex(partOf(hash), size);
     this.#insert(record, hash);
     return record;
+  }
+
+  /** Makes room for so many records at once, which takes a fraction of the time that growing does. */
+  reserve(records: number): void {
+    if (records < reservedGrowthMin * this.#states.length) return;
+    this.#grow(records);
+    for (const [part, size] of this.#partSizes.entries())
+      this.#rebuildIndex(part, Math.max(size, records / indexParts));
   }
 
   /** Removes a record from the index. Its number stays taken until it is freed. */
@@ -208,13 +218,13 @@ export class RecordTable {
       return record;
     }
     assert(this.#used < recordNumbers, `${this.#used} records are in use`);
-    if (this.#used === this.#states.length) this.#grow();
+    if (this.#used === this.#states.length) this.#grow(this.#used * growth);
     this.#used += 1;
     return this.#used - 1;
   }
 
-  #grow(): void {
-    const length = Math.ceil(this.#states.length * growth);
+  #grow(records: number): void {
+    const length = Math.ceil(records);
     const states = new Uint32Array(length);
     states.set(this.#states);
     this.#states = states;
@@ -237,9 +247,9 @@ export class RecordTable {
     return (this.#partSizes[part] = (this.#partSizes[part] ?? 0) + change);
   }
 
-  #rebuildIndex(hash: number, size: number): void {
-    const before = this.#indexOf(hash);
-    this.#parts[partOf(hash)] = new Uint32Array(Math.ceil(size / indexLoadAfterGrowth) + 1);
+  #rebuildIndex(part: number, size: number): void {
+    const before = this.#parts[part] ?? [];
+    this.#parts[part] = new Uint32Array(Math.ceil(size / indexLoadAfterGrowth) + 1);
     for (const entry of before) if (entry > 0) this.#insert(entry >>> tagBits, this.hash(entry >>> tagBits));
   }
 

@@ -409,7 +409,7 @@ export class Preloader {
     return result;
   }
 
-  /** The time of a step includes its waits, so the rests grow when this node, the other one or the database is busy. */
+  /** The time of a step at the database includes its waits, so the rests grow when this node, the leader or the database is busy. */
   async #rest(beganMs: number): Promise<void> {
     const { clock, percent } = this.#options;
     const { signal } = this.#over;

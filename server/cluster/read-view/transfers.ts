@@ -108,16 +108,17 @@ export class TransferReceiver {
     const { longLists } = offer;
     transfer.accept(offer);
     const bytesMax = Math.ceil(cache.bytesMax * pageBytes.share);
+    let beganMs = clock.monotonicMs();
     for (let { cursor } = offer; cursor.records + cursor.ids > 0;) {
-      const beganMs = clock.monotonicMs();
-      const page = await this.#ask(node, { source: offer.source, cursor, bytesMax });
+      // The sender makes the next page while this node rests.
+      const [page] = await Promise.all([this.#ask(node, { source: offer.source, cursor, bytesMax }), rest(beganMs)]);
+      beganMs = clock.monotonicMs();
       if (page.kind !== 'page' || !canTake(page)) {
         for (const { from, type } of longLists) coverage.trackEdges(from, type, false);
         return false;
       }
       transfer.take(page);
       ({ cursor } = page);
-      await rest(beganMs);
     }
     for (const { from, type } of longLists) coverage.setEdgesWhole(from, type);
     return true;
