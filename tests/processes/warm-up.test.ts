@@ -53,7 +53,7 @@ test('indexes outlast a rolling restart, except one that the new schema lacks', 
     await node.stop(10_000);
     node.start();
     await cluster.waitUntilReady();
-    const caches = 1 + Number(node.options.env['INSTAFACE_GATEWAY_THREADS']);
+    const caches = 1 + Number(node.options.env?.['INSTAFACE_GATEWAY_THREADS']);
     expect(await metricOf(node.url, 'instaface_cache_whole')).toBe(caches);
     const indexBytes = await metricOf(node.url, 'instaface_cache_index_bytes');
     expect(await ask(node.url, lists)).toMatchObject({
