@@ -1,11 +1,12 @@
 // Goal: a function asks for rights, finds entities by combinations, and filters lists, all with its changes so far.
 // Method: the mutation `run` evaluates the expression that it is given.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { appWith, change, inTime } from './testing/app-with-functions.ts';
 
 const schema = `
 type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
   handle: String!
+  notes: [Note!]! @association(type: "wrote", inverse: "by")
 }
 type Club @entity(key: "slug") @access(read: ["members"], write: ["owner"]) {
   slug: String!
@@ -21,7 +22,7 @@ type Note @entity @unique(fields: ["club", "number"]) @unique(fields: ["author",
   day: DateTime @index
   mood: Mood @index
   text: String @index
-  author: Person @association(type: "by", inverse: "wrote")
+  author: Person @association(type: "by", inverse: "wrote", onDelete: CASCADE)
   club: Club! @association(type: "in", inverse: "holds", onDelete: CASCADE)
   fans: [Person!]! @association(type: "likedby", inverse: "likes")
   fanCount: Int! @computed(count: "fans", includeHidden: true) @index
@@ -172,12 +173,12 @@ test('a wrong condition or order is refused', async () => {
   expect(await operator(mistakes)).toEqual(['BAD_INPUT']);
 });
 
-/** The notes 3 to 2,502 follow the first two. Each hundredth is bad. */
+/** The notes 3 to 2,502 follow the first two. Each hundredth is bad, and Eve has written those up to 400. */
 async function longList(env: Record<string, string> = {}) {
   const club = await chessClub(undefined, env);
   for (let start = 3; start < 2_503; start += 100)
     await club.operator(`for (let number = ${start}; number < ${start + 100}; number++)
-      graph.createNote({ club, number, mood: number % 100 === 0 ? 'BAD' : 'GOOD' })`);
+      graph.createNote({ club, number, mood: number % 100 === 0 ? 'BAD' : 'GOOD', author: number <= 400 ? eve : null })`);
   return club;
 }
 
@@ -203,6 +204,23 @@ test('an index answers for a long list, together with the changes that it does n
   const taken = await Promise.all(Array.from({ length: 40 }, () => operator(take)));
   expect(new Set(taken)).toEqual(new Set(Array.from({ length: 40 }, (_, nth) => `${nth && 249 + nth}:${92 - nth}`)));
   expect(await bob(`codeOf(() => graph.club(club).notes.where({ pin: { eq: 7 } }).count)`)).toBe('LIMIT_EXCEEDED');
+});
+
+test('a long list has lost what a large deletion takes, from its first commit on', async () => {
+  const { operator } = await longList();
+  const read = `[${bad}.count, numbers(${bad}.orderBy({ number: 'ASC' }), 2)]`;
+  const deletion = operator(`graph.deletePerson({ id: eve }); ${read}`);
+  // The first read that misses Eve comes while her notes are still being deleted, or soon after.
+  const later = await vi.waitUntil(() => operator(`eve === null ? ${read} : null`), { timeout: 30_000, interval: 1 });
+  expect(await deletion).toEqual([21, [500, 600]]);
+  expect(later).toEqual([21, [500, 600]]);
+});
+
+test('a condition on a computed property counts a large deletion as ended', async () => {
+  const { operator } = await longList();
+  await operator(`graph.updateNote({ id: note(2), fans: { connect: [eve] } })`);
+  const read = `graph.deletePerson({ id: eve }); graph.person(bob).notes.where({ fanCount: { eq: 0 } }).count`;
+  expect(await operator(read)).toBe(1);
 });
 
 test('without an index, a long list is refused unless its head has the answer', async () => {

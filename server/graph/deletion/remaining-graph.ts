@@ -94,7 +94,7 @@ export class RemainingGraph implements GraphView, DeletionScope {
 
   /** At least `length` of the newest entries that the deletions of this command leave, or all. */
   #headAfterCommand(from: EntityId, type: AssociationType, length: number): ListPrefix {
-    const lost = this.#lostByCommand(from, type);
+    const lost = this.lostByCommand(from, type);
     const count = this.draft.count(from, type);
     if (lost.size === count) return { edges: [], complete: true };
     if (lost.size > pageLength && this.progress.leader !== null)
@@ -115,16 +115,17 @@ export class RemainingGraph implements GraphView, DeletionScope {
   /** The doomed entries of a list. */
   #lost(from: EntityId, type: AssociationType): ReadonlySet<EntityId> {
     if (!this.#mayShrink(type)) return none;
-    if (!this.draft.isDeleting) return this.#lostByCommand(from, type);
+    if (!this.draft.isDeleting) return this.lostByCommand(from, type);
     const count = this.draft.count(from, type);
     if (count <= checkedEntriesMax) return this.#entriesWith(from, type, (id) => isDoomed(this.draft, id));
-    const lost = this.#lostByCommand(from, type);
+    const lost = this.lostByCommand(from, type);
     // A list that will be empty never counts as filled.
     if (lost.size < count && this.list(from, type, 1).edges.length === 0) this.progress.pause({ kind: 'deletions' });
     return lost;
   }
 
-  #lostByCommand(from: EntityId, type: AssociationType): ReadonlySet<EntityId> {
+  /** The entries of a list that the deletions of this command doom. The association must have an inverse. */
+  lostByCommand(from: EntityId, type: AssociationType): ReadonlySet<EntityId> {
     const { draft } = this;
     const declaration = draft.declarations.associations.get(type);
     if (declaration === undefined || !mayDoom(draft, declaration.toType)) return none;

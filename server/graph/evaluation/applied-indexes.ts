@@ -3,16 +3,20 @@
  * concern are taken out of their answer, and must be decided one by one.
  */
 import { idsIn, type StoreResult } from '../cache-key.ts';
+import { declaredAssociation, inverseTypes } from '../declarations.ts';
 import type { CheckProgress } from '../deletion/check-progress.ts';
-import type { DeletionScope } from '../deletion/doomed.ts';
+import { mayDoom } from '../deletion/doomed.ts';
+import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Association } from '../entity.ts';
 import { createdIn, type EntityId } from '../identifiers.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
 import type { IndexedCountQuery, IndexedList, IndexedQuery } from '../query/indexed-query.ts';
 import { thresholds } from '../query/thresholds.ts';
+import { nestedConditions } from '../rules/logic.ts';
 import type { StoredSchema } from '../stored-schema.ts';
 import { changedEdges, concernedBy } from './changed-matches.ts';
 import type { CheckedGraph } from './checked-graph.ts';
+import type { GraphDraft } from './graph-draft.ts';
 
 /** The indexes in the leader's memory. */
 export interface AppliedIndexes {
@@ -40,22 +44,24 @@ export interface UnchangedEntries {
 /** The most entries of a list that changes may concern. */
 const changedMax = 1_000;
 
-/** Null: the indexes cannot help. Throws KeysMissing. */
+/** Null: the indexes cannot help. `graph`: reads `whole`. `draft`: that of the command. Throws KeysMissing. */
 export function unchangedEntries(
-  { draft, progress }: DeletionScope,
-  graph: CheckedGraph,
+  { whole, graph, draft }: { readonly whole: RemainingGraph; readonly graph: CheckedGraph; readonly draft: GraphDraft },
   query: ListQuery,
   need: { readonly rows: number; readonly isNeeded: boolean },
 ): UnchangedEntries | null {
+  const { progress } = whole;
   const { leader } = progress;
-  if (leader?.indexes === undefined || draft.deletions.length > 0) return null;
+  if (leader?.indexes === undefined) return null;
   const { appliedIndex, indexes } = leader;
   const own = changedEntries(query, draft.effectsOfCommand(Infinity) ?? undefined, graph);
-  if (own === null) return null;
-  // An index still has the entities that a large deletion dooms.
+  const lost = lostEntries(query, whole);
+  if (own === null || lost === null) return null;
+  // An index still has the entities that the large deletion of an earlier command dooms.
   const ofOthers = draft.isDeleting ? null : changedEntries(query, leader.changesAfter(appliedIndex), graph);
   if (ofOthers === null) return need.isNeeded ? progress.pause({ kind: 'commits' }) : null;
   const changed = new Map([...own, ...ofOthers]);
+  for (const id of lost) changed.set(id, null);
   const outdated = [...changed.keys()].filter((id) => createdIn(id) <= appliedIndex);
   const ask = (asked: IndexedQuery | IndexedCountQuery) => indexes.answer(asked, { ...need, progress });
   const countOf = (where: ListQuery['where']): number | null => {
@@ -78,6 +84,16 @@ export function unchangedEntries(
       return ids && ids.slice(0, length);
     },
   };
+}
+
+/** The entries that the large deletions of the command take. Null: they are too many, or the deletions may change the answer in other ways. */
+function lostEntries({ type, within, where }: ListQuery, whole: RemainingGraph): ReadonlySet<EntityId> | null {
+  const { draft } = whole;
+  if (nestedConditions(where).some((each) => each.kind === 'associated' && mayDoom(draft, each.type))) return null;
+  if (!mayDoom(draft, type)) return new Set();
+  if (inverseTypes(declaredAssociation(draft.declarations, within.association)).length === 0) return null;
+  const lost = whole.lostByCommand(within.from, within.association);
+  return lost.size > changedMax ? null : lost;
 }
 
 /** The entities that may have joined or left the answer, or moved in it, each with its present edge. Null: they are not known, or too many. */

@@ -55,8 +55,7 @@ export class SelectedList {
   /** With the rules. */
   readonly #where: Conditions;
   readonly #orders: readonly IndexOrder[];
-  /** It names a property that may be hidden. Whether an index can answer depends on the values, so none is asked. */
-  readonly #isGuarded: boolean;
+  readonly #mayUseIndexes: boolean;
 
   constructor({ whole, draft, caller }: Sight, { within, where, orders, computations }: Selection) {
     const { declarations } = draft;
@@ -73,7 +72,8 @@ export class SelectedList {
     this.#within = within;
     this.#where = caller?.withRules(within, where, guards) ?? where;
     this.#orders = orders;
-    this.#isGuarded = guards.length > 0;
+    // Whether an index can answer depends on the values, also on hidden ones. And its computed values lag during a large deletion.
+    this.#mayUseIndexes = guards.length === 0 && !(computations.size > 0 && whole.draft.deletions.length > 0);
   }
 
   count(): number {
@@ -108,10 +108,10 @@ export class SelectedList {
 
   #unchanged(mayWait: boolean): UnchangedEntries | null {
     const rows = this.#length();
-    if (rows <= thresholds.shortList || this.#isGuarded) return null;
+    if (rows <= thresholds.shortList || !this.#mayUseIndexes) return null;
     const query = { type: this.#type, within: this.#within, where: this.#where };
-    const scope = { draft: this.#draft, progress: this.#whole.progress };
-    return unchangedEntries(scope, this.#graph, query, { rows, isNeeded: mayWait && rows > checkedMax });
+    const scope = { whole: this.#whole, graph: this.#graph, draft: this.#draft };
+    return unchangedEntries(scope, query, { rows, isNeeded: mayWait && rows > checkedMax });
   }
 
   /** The only entries that can match. Null: the conditions do not name them. */
