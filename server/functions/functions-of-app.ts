@@ -27,12 +27,13 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionThreadStart } from './function-thread.ts';
-import { answerOf, earlyAnswerOf, entitiesPerMessageMax, sentEntity, type Writes } from './graph-answers.ts';
+import { answerOf, earlyAnswerOf, entitiesPerMessageMax, sentEntity } from './graph-answers.ts';
 import { LateRuns, pauseMs } from './late-runs.ts';
 import { Mailbox, mailboxEnds } from './mailbox.ts';
 import type { Answer, AskedJob, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
 import { ReadAhead, type Step } from './read-ahead.ts';
+import type { Writes } from './request-access.ts';
 import { functionMsMax, TimeLimit } from './time-limit.ts';
 
 const loadMsMax = 20_000;

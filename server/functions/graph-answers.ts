@@ -1,7 +1,6 @@
 /** Answers the requests of a function from the draft of its command, in the thread of the leader. */
 import { storedCommand } from '#server/gateway/context/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
-import type { ReadInput } from '#server/gateway/resolvers/resolver.ts';
 import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
 import { isDoomed } from '#server/graph/deletion/doomed.ts';
@@ -28,9 +27,9 @@ import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { askedCombination } from './asked-combination.ts';
 import { askedList } from './asked-list.ts';
-import type { FunctionInputs } from './function-inputs.ts';
 import { rightsHint } from './given-values.ts';
 import type { Answers, AnswerValue, Asked, ListName, GraphRequest, SentEntity } from './messages.ts';
+import type { Access } from './request-access.ts';
 import { rightToChange, rightToEntity } from './right-answers.ts';
 
 /** How many entities one message holds. The leader checks the time between messages, and an entity may have 16 kB. */
@@ -41,24 +40,6 @@ const endsMax = 10_000;
 const passedEndsMax = 2 * endsMax;
 /** The stored long texts that the functions of one command may read. */
 const loadedTextBytesMax = 16 * 1024 * 1024;
-
-/** How the calls of `graph` that change something become operations. */
-export interface Writes {
-  readonly inputs: FunctionInputs;
-  /** By the names of the mutations. */
-  readonly readers: ReadonlyMap<string, ReadInput>;
-}
-
-/** What a request may see and do. */
-export interface Access {
-  readonly context: FunctionContext;
-  /** Reads its inputs. */
-  readonly schema: Writes;
-  /** Null: it may only read. */
-  readonly writes: Writes | null;
-  /** Null: no rules apply. */
-  readonly caller: CallerRights | null;
-}
 
 /** Throws Refusal, GraphError and KeysMissing. */
 export function answerOf(request: GraphRequest, access: Access): AnswerValue {

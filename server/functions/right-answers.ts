@@ -9,8 +9,8 @@ import { checkEntityProperties } from '#server/graph/evaluation/validate-propert
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { Access } from './graph-answers.ts';
 import type { Asked } from './messages.ts';
+import type { Access } from './request-access.ts';
 
 export function rightToEntity({ right, id: text, person }: Asked<'right'>, access: Access): boolean {
   const { now } = access.context;

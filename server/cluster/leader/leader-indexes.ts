@@ -1,7 +1,6 @@
 import { answerInMemory } from '#server/cache/indexes/memory-answer.ts';
-import type { CheckProgress } from '#server/graph/deletion/check-progress.ts';
+import type { AppliedIndexes, CheckProgress } from '#server/graph/deletion/check-progress.ts';
 import { assert } from '#server/graph/errors.ts';
-import type { AppliedIndexes } from '#server/graph/evaluation/applied-indexes.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { CurrentIndexes } from '../read-view/memory-queries.ts';

@@ -2,12 +2,13 @@
  * A large deletion cannot be undone, so the leader checks all of it before its first commit. That may take seconds, and
  * the leader must not block. So a check pauses, and goes on when its command is evaluated again.
  */
-import type { ListPrefix, StoreQuery } from '../cache-key.ts';
+import type { ListPrefix, StoreQuery, StoreResult } from '../cache-key.ts';
 import type { Command } from '../evaluation/command.ts';
-import type { AppliedIndexes } from '../evaluation/applied-indexes.ts';
 import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import type { LogIndex } from '../identifiers.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
+import type { IndexedCountQuery, IndexedQuery } from '../query/indexed-query.ts';
+import type { StoredSchema } from '../stored-schema.ts';
 
 /** What the leader knows at one evaluation. */
 export interface LeaderState {
@@ -27,6 +28,19 @@ export interface LeaderState {
   readonly changesAfter: (index: LogIndex) => readonly EffectHead[] | undefined;
   /** Whether the checks have used the time of this evaluation, which counts from the first call. */
   readonly isTimeUp: () => boolean;
+}
+
+/** The indexes in the leader's memory. */
+export interface AppliedIndexes {
+  storedSchema(): StoredSchema | null;
+  /**
+   * Null: no index answers now. Throws KeysMissing. `rows`: the length of the list. `isNeeded`: the list is too long for a scan, so the
+   * command pauses while a missing index is built.
+   */
+  answer(
+    query: IndexedQuery | IndexedCountQuery,
+    asking: { readonly progress: CheckProgress; readonly rows: number; readonly isNeeded: boolean },
+  ): StoreResult | null;
 }
 
 type WantedPage = Pick<Extract<StoreQuery, { kind: 'page' }>, 'from' | 'type' | 'after' | 'length'>;

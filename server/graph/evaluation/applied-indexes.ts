@@ -2,9 +2,8 @@
  * Lets the indexes in memory answer for a list in the middle of a command. They know only the applied graph. So the entries that later changes
  * concern are taken out of their answer, and must be decided one by one.
  */
-import { idsIn, type StoreResult } from '../cache-key.ts';
+import { idsIn } from '../cache-key.ts';
 import { declaredAssociation, inverseTypes } from '../declarations.ts';
-import type { CheckProgress } from '../deletion/check-progress.ts';
 import { mayDoom } from '../deletion/doomed.ts';
 import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Association } from '../entity.ts';
@@ -13,23 +12,9 @@ import type { EffectHead } from '../payload/log-payload.ts';
 import type { IndexedCountQuery, IndexedList, IndexedQuery } from '../query/indexed-query.ts';
 import { thresholds } from '../query/thresholds.ts';
 import { nestedConditions } from '../rules/logic.ts';
-import type { StoredSchema } from '../stored-schema.ts';
 import { changedEdges, concernedBy } from './changed-matches.ts';
 import type { CheckedGraph } from './checked-graph.ts';
 import type { GraphDraft } from './graph-draft.ts';
-
-/** The indexes in the leader's memory. */
-export interface AppliedIndexes {
-  storedSchema(): StoredSchema | null;
-  /**
-   * Null: no index answers now. Throws KeysMissing. `rows`: the length of the list. `isNeeded`: the list is too long for a scan, so the
-   * command pauses while a missing index is built.
-   */
-  answer(
-    query: IndexedQuery | IndexedCountQuery,
-    asking: { readonly progress: CheckProgress; readonly rows: number; readonly isNeeded: boolean },
-  ): StoreResult | null;
-}
 
 type ListQuery = Pick<IndexedQuery, 'type' | 'where'> & { readonly within: IndexedList };
 
