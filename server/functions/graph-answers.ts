@@ -7,8 +7,7 @@ import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { CallerRights, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
-import type { CallerGraph } from '#server/graph/evaluation/caller-graph.ts';
-import { holdersOf } from '#server/graph/evaluation/combination-holders.ts';
+import { holdersOf, isFoundBy } from '#server/graph/evaluation/combination-holders.ts';
 import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { SelectedList } from '#server/graph/evaluation/selected-list.ts';
@@ -174,11 +173,9 @@ function entityByCombination({ type: name, values }: Asked<'combination'>, acces
   });
   if (asked === null) return null;
   const { combination, parts } = asked;
-  const isShown = (entity: Entity, graph: CallerGraph): boolean =>
-    graph.sees(entity) &&
-    !graph.hiddenOf(entity).some((hidden) => combination.properties.some((part) => part.name === hidden.name)) &&
-    readEach(combination.associations, (type) => graph.list(entity.id, type, 1).edges.length > 0).every(Boolean);
-  const found = holdersOf(context.now, combination, parts).find((each) => !caller || isShown(each, caller.graph()));
+  const found = holdersOf(context.now, combination, parts).find(
+    (each) => !caller || isFoundBy(caller.graph(), combination, each),
+  );
   return sentIfVisible(found ?? null, access);
 }
 

@@ -1,7 +1,7 @@
 /** What the thread of the functions must know of the schema, to show the graph as objects. */
 import { Kind, valueFromASTUntyped } from 'graphql';
 import type { DocumentNode, FieldDefinitionNode, InputValueDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { allOperations, uniqueProperties } from '#server/declarations/typed/entity-operations.ts';
+import { allOperations, uniqueCombinations, uniqueProperties } from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType, directiveValue } from '#server/declarations/type-nodes.ts';
@@ -98,14 +98,8 @@ export function readName(query: string): string {
 }
 
 export function lookupsOf(entity: ObjectTypeDefinitionNode | undefined): Lookups {
-  const stated = (entity?.directives ?? []).filter(({ name }) => name.value === 'unique');
-  return {
-    keys: entity === undefined ? [] : uniqueProperties(entity),
-    combinations: stated.flatMap((each) => {
-      const fields = directiveValue(each, 'fields');
-      return fields === undefined ? [] : [[valueFromASTUntyped(fields)].flat().map(String)];
-    }),
-  };
+  if (entity === undefined) return { keys: [], combinations: [] };
+  return { keys: uniqueProperties(entity), combinations: uniqueCombinations(entity) };
 }
 
 function edgeOf(type: string, known: KnownDefinitions): FieldOutline['edge'] {

@@ -182,9 +182,23 @@ test('an upsert by a new combination waits for its keys, whichever node it is se
     await changing.cluster.leader(),
     Array.from({ length: 700 }, (_, nth) => `a${nth}`),
   );
-  await changing.restartWith(after);
+  const [last = expect.fail('no node'), ...others] = changing.cluster.ids;
+  await changing.restartWith(after, others);
+  const leader = await waitFor(
+    'a node with the new schema to lead',
+    async () => {
+      const present = await changing.cluster.leader();
+      if (present.nodeId !== last) return present;
+      await present.transferLeadership(changing.cluster.node(others[0] ?? last).nodeId).catch(() => undefined);
+      return null;
+    },
+    boundMs,
+  );
   const properties = { url: 'a0', code: 'new' };
   const put = { kind: 'put-entity', type: 'Photo', properties, combination: combination.space } as const;
+  const first = waitFor('the upsert', () => mutate(leader, [put], 'once').catch(() => null), boundMs);
+  await changing.restartWith(after, [last]);
+  expect(idOf(await first)).toBe(id);
   const answers = await Promise.all(changing.cluster.ids.map((node) => mutate(changing.cluster.node(node), [put])));
   expect(answers.map(idOf)).toEqual([id, id, id]);
 });

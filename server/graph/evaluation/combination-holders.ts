@@ -3,6 +3,7 @@ import type { Combination } from '../declarations.ts';
 import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity, Properties } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
+import type { CallerGraph } from './caller-graph.ts';
 import { changedBy } from './combination-keys.ts';
 import type { Command } from './command.ts';
 import { readEach } from './graph-view.ts';
@@ -37,4 +38,13 @@ export function holdersOf(graph: RemainingGraph, combination: Combination, parts
     const own = combinedValues(combination, declaration, entity.properties);
     return own.every((value, nth) => value === values[nth]) && hasEnds(entity.id) ? entity : [];
   }).flat();
+}
+
+/** Whether the caller may read a holder of the combination, and each of its parts. Throws KeysMissing. */
+export function isFoundBy(caller: CallerGraph, { properties, associations }: Combination, entity: Entity): boolean {
+  return (
+    caller.sees(entity) &&
+    !caller.hiddenOf(entity).some((hidden) => properties.some(({ name }) => name === hidden.name)) &&
+    readEach(associations, (type) => caller.list(entity.id, type, 1).edges.length > 0).every(Boolean)
+  );
 }

@@ -7,7 +7,7 @@ import type { EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf, storedKey } from '../key-text.ts';
 import { rightsOf } from '../rules/read-rights.ts';
 import { CallerGraph } from './caller-graph.ts';
-import { combinationKey } from './combination-keys.ts';
+import { holdersOf, isFoundBy } from './combination-holders.ts';
 import { associationsOf, isCreation } from './command.ts';
 import type { Command, EntityReference, Operation, OperationOf, PropertyChanges } from './command.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
@@ -140,27 +140,18 @@ class Upserts {
   #withCombination(combination: Combination, given: Given): EntityReference | null {
     const key = this.#keyOf(combination, given);
     if (key === null) return null;
-    const holder = this.#newHolder(combination.space, key) ?? this.#visibleHolder(combination, key, given);
+    const holder = this.#newHolder(combination.space, key) ?? this.#visibleHolder(combination, given);
     // An earlier upsert may have found the entity in another way, and changed a part.
     const earlier = holder === null ? undefined : this.#changed.get(nameOf(holder));
     return earlier === undefined || this.#keyOf(combination, merged(given, earlier)) === key ? holder : null;
   }
 
   /** If the entity or a part is hidden, the upsert is a creation. Its CONFLICT is told only to those who may create such an entity. */
-  #visibleHolder(combination: Combination, key: string, { ends }: Given): EntityId | null {
-    const { type, space, properties, associations } = combination;
-    const id = this.#holder(space, [key]);
-    if (id === null || combinationKey(this.#whole.draft, { combination, id }) !== key) return null;
-    const caller = this.#caller;
-    if (caller === null) return id;
-    if (!caller.sees({ id, type })) return null;
-    if (caller.hiddenOf({ id, type }).some((hidden) => properties.some(({ name }) => name === hidden.name)))
-      return null;
-    const seesEnd = (association: string): boolean => {
-      const to = ends.get(association);
-      return typeof to === 'number' && caller.association(id, association, to) !== null;
-    };
-    return readEach(associations, seesEnd).includes(false) ? null : id;
+  #visibleHolder(combination: Combination, { properties, ends }: Given): EntityId | null {
+    const ids = combination.associations.map((type) => ends.get(type));
+    if (!ids.every((id) => typeof id === 'number')) return null;
+    const [holder] = holdersOf(this.#whole, combination, { properties, ends: ids });
+    return holder && (this.#caller === null || isFoundBy(this.#caller, combination, holder)) ? holder.id : null;
   }
 
   #givenAt(position: number): Given {
