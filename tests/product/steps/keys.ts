@@ -7,8 +7,8 @@ import type { Entity, Graph } from '../model/graph.ts';
 import type { Parts } from '../model/reads.ts';
 import { foundByCombination, updateOf } from '../model/upserts.ts';
 import { write } from '../model/writes.ts';
-import type { Run } from '../run.ts';
-import { sendTyped, sendUpsert } from './mutations.ts';
+import type { Client, Run } from '../run.ts';
+import { sendTyped, sendUpsert, type Upsert } from './mutations.ts';
 import { checkLive, readAround, watch } from './reads.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -16,20 +16,9 @@ export const keySteps = {
   'an upsert by a combination': {
     weight: 1,
     async play(run, draws) {
-      for (let nth = 0; nth < 12; nth++) {
-        const { entity, parts } = drawCombined(run, draws);
-        const client = run.drawClient(draws, 0.2);
-        const { actor } = client();
-        const drawn = run.changes(draws, actor).one(run.graph, { act: 'create', type: entity.type });
-        const wanted = withParts(drawn, parts, { keepsValues: draws.chance(0.3) });
-        // A unique property would come first. Some types require one.
-        const { code: _code, slot: _slot, ...values } = wanted.values;
-        const found = foundByCombination(run.graph, actor, wanted);
-        const tag = found?.tag ?? drawn.tag;
-        const given = { ...wanted, values: { ...values, tag }, links: wanted.links.filter(({ to }) => to !== tag) };
-        if (!isCreation(run.graph, { ...given, tag: drawn.tag })) continue;
-        const change = found === undefined ? given : updateOf(run.graph, actor, found, given);
-        if ((await sendUpsert(run, draws, client, { given, change })) && found)
+      for (let nth = 0; nth < 8; nth++) {
+        const upsert = drawAttempt(run, nth % 2 === 0, () => drawByCombination(run, draws));
+        if (upsert && (await sendUpsert(run, draws, upsert.client, upsert)) && upsert.isWanted)
           run.saw('an upsert changes what its combination finds');
       }
     },
@@ -37,21 +26,9 @@ export const keySteps = {
   'an upsert that changes nothing': {
     weight: 1,
     async play(run, draws) {
-      const isFound = (entity: Entity): boolean =>
-        typeOf(run.app, entity.type).key === 'code' || partsOf(run.graph, entity) !== null;
-      const entities = draws.shuffled(run.graph.all().filter(isFound)).slice(0, 8);
-      if (entities.length === 0) throw new NotApplicable();
-      for (const { tag } of entities) {
-        const [client, entity] = [run.drawClient(draws, 0), run.graph.entities.get(tag)];
-        const { actor } = client();
-        const given = entity && drawRepetition(run.graph, draws, entity);
-        if (entity === undefined || given === undefined) continue;
-        const found = 'code' in given.values ? entity : foundByCombination(run.graph, actor, given);
-        const creation = { ...given, tag: draws.newTag() };
-        if (found === undefined || !isCreation(run.graph, creation)) continue;
-        const mayUpdate = run.graph.may(actor, 'update', found);
-        const change = updateOf(run.graph, actor, found, given);
-        if ((await sendUpsert(run, draws, client, { given, change })) && !mayUpdate)
+      for (let nth = 0; nth < 6; nth++) {
+        const upsert = drawAttempt(run, nth % 3 === 0, () => drawVain(run, draws));
+        if (upsert && (await sendUpsert(run, draws, upsert.client, upsert)) && upsert.isWanted)
           run.saw('an upsert without the right to update');
       }
     },
@@ -81,6 +58,51 @@ export const keySteps = {
     },
   },
 } satisfies Steps;
+
+interface Attempt extends Upsert {
+  readonly client: Client;
+  /** It is of the kind that its step is about. */
+  readonly isWanted: boolean;
+}
+
+/** Most random upserts are refused. With `mustSucceed`, it looks for a wanted one that is not. */
+function drawAttempt({ graph }: Run, mustSucceed: boolean, draw: () => Attempt | null): Attempt | null {
+  for (let tries = 0; tries < 40; tries++) {
+    const attempt = draw();
+    if (attempt === null) continue;
+    const { actor, refusal } = attempt.client();
+    if (!mustSucceed) return attempt;
+    if (attempt.isWanted && !refusal && write(graph, actor, [attempt.change]).faults.length === 0) return attempt;
+  }
+  return null;
+}
+
+function drawByCombination(run: Run, draws: Draws): Attempt | null {
+  const { graph } = run;
+  const [{ entity, parts }, client] = [drawCombined(run, draws), run.drawClient(draws)];
+  const { actor } = client();
+  const drawn = run.changes(draws, actor).any(graph, { act: 'create', type: entity.type });
+  const wanted = withParts(drawn, parts, { keepsValues: draws.chance(0.3) });
+  // A unique property would come first.
+  const { code: _code, slot: _slot, ...values } = wanted.values;
+  const found = foundByCombination(graph, actor, wanted);
+  const tag = found?.tag ?? drawn.tag;
+  const given = { ...wanted, values: { ...values, tag }, links: wanted.links.filter(({ to }) => to !== tag) };
+  if (!isCreation(graph, { ...given, tag: drawn.tag })) return null;
+  return { client, given, change: found ? updateOf(graph, actor, found, given) : given, isWanted: found !== undefined };
+}
+
+function drawVain(run: Run, draws: Draws): Attempt | null {
+  const { graph } = run;
+  const isFound = (each: Entity): boolean => typeOf(run.app, each.type).key === 'code' || partsOf(graph, each) !== null;
+  const [entity, client] = [draws.among(graph.all().filter(isFound)), run.drawClient(draws, 0)];
+  if (entity === undefined) throw new NotApplicable();
+  const { actor } = client();
+  const given = drawRepetition(graph, draws, entity);
+  const found = 'code' in given.values ? entity : foundByCombination(graph, actor, given);
+  if (found === undefined || !isCreation(graph, { ...given, tag: draws.newTag() })) return null;
+  return { client, given, change: updateOf(graph, actor, found, given), isWanted: !graph.may(actor, 'update', found) };
+}
 
 function drawCombined({ graph }: Run, draws: Draws): { readonly entity: Entity; readonly parts: Parts } {
   const entity = draws.among(graph.all().filter((each) => partsOf(graph, each) !== null));

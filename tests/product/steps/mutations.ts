@@ -234,7 +234,7 @@ function withoutSetting(change: Change): Change {
 }
 
 /** `given` is what the client sends. `change` is what it turns out to be: a creation, or an update of the entity that has the key. */
-interface Upsert {
+export interface Upsert {
   readonly given: Change;
   readonly change: Change;
 }
