@@ -33,6 +33,7 @@ import { NotApplicable, type Step } from './steps/step.ts';
 import { strictWriteSteps } from './steps/strict-writes.ts';
 import { undeclaredPropertySteps } from './steps/undeclared-properties.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
+import { triggerSteps } from './steps/triggers.ts';
 import { shrink } from './shrink.ts';
 
 /** A run ends with these, in this order. There, the weight of each is its probability. */
@@ -55,6 +56,7 @@ const closingSteps = {
   ...undeclaredPropertySteps,
   ...keySteps,
   ...questionSteps,
+  ...triggerSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -176,6 +178,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...onlyAtEnd,
     ...undeclaredPropertySteps,
     ...keySteps,
+    ...triggerSteps,
     ...(!draws.hasRoles && roleSteps),
     ...(!draws.hasQuestions && questionSteps),
   };

@@ -101,7 +101,7 @@ export interface EntityType {
   readonly combination?: { readonly properties: readonly string[]; readonly fields: readonly string[] } | undefined;
   readonly properties: readonly Property[];
   readonly rules: { readonly [Each in Right | 'write']?: Rule };
-  /** A function of the type refuses the size `refusedSize`, and more than `lengthMax` entities in the list `counted`. */
+  /** A function of the type refuses the size `refusedSize`, and more than `lengthMax` entities in the list `counted`. At some sizes it writes (`triggers.ts`). */
   readonly guard?: { readonly counted: string | undefined } | undefined;
 }
 

@@ -5,6 +5,7 @@ import { isDuplicate } from './combinations.ts';
 import { remove } from './deletions.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
 import { faultsOfRights, repliesToBlocker, unfounded } from './rights.ts';
+import { changesOfTriggers, isRestless } from './triggers.ts';
 
 export interface Outcome {
   /** The graph after the mutation, if there are no faults. */
@@ -23,6 +24,22 @@ interface NamedFault {
 type Fault = string | NamedFault;
 
 export function write(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
+  return withTriggers(before, writeAlone(before, actor, changes));
+}
+
+/** Triggers write as an operator, after the rules have judged the mutation. */
+function withTriggers(before: Graph, outcome: Outcome): Outcome {
+  const { after, faults, named = [] } = outcome;
+  if (after.all().some((entity) => isRestless(after, entity)))
+    return { ...outcome, faults: [...faults, 'LIMIT_EXCEEDED'] };
+  const changes = changesOfTriggers(before, after);
+  if (changes.length === 0) return outcome;
+  const next = write(after, 'operator', changes);
+  next.after.deletedEdges = Math.max(next.after.deletedEdges, after.deletedEdges);
+  return { after: next.after, faults: [...faults, ...next.faults], named: [...named, ...(next.named ?? [])] };
+}
+
+function writeAlone(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
   const after = new Graph(before.app, before.entities);
   const faults = changes.flatMap((change) => [...apply(after, change)]);
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
@@ -51,14 +68,14 @@ export interface Call extends Change {
 
 /** Each call is judged on the graph that the earlier ones have left. Not even `graph.operator` takes the caller around a block. */
 export function writeInFunction(before: Graph, actor: Actor, calls: readonly Call[]): Outcome {
-  const outcome = write(before, 'operator', calls);
+  const outcome = writeAlone(before, 'operator', calls);
   const ofRights = calls.flatMap((call, nth) => {
-    const graph = write(before, 'operator', calls.slice(0, nth)).after;
+    const graph = writeAlone(before, 'operator', calls.slice(0, nth)).after;
     return call.asOperator ? [] : faultsOfCaller(graph, callerIn(graph, before, actor), call);
   });
   const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after: outcome.after, actor });
   const faults = [...outcome.faults, ...ofRights, ...(isBlocked ? ['FORBIDDEN'] : [])];
-  return { ...outcome, faults };
+  return withTriggers(before, { ...outcome, faults });
 }
 
 /** Whose rights a function has, after it has changed `before` into `graph`. A renamed caller stays the same person. */
@@ -72,7 +89,7 @@ export function faultsOfCaller(before: Graph, actor: Actor, change: Change): str
   if (actor === 'operator') return [];
   // Visitors have only the role `read`.
   if (before.app.hasAccounts && actor.handle === null) return ['FORBIDDEN'];
-  return [...faultsOfRights({ before, after: write(before, 'operator', [change]).after, actor }, [change])];
+  return [...faultsOfRights({ before, after: writeAlone(before, 'operator', [change]).after, actor }, [change])];
 }
 
 function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<Fault> {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fieldOf, fieldsOf, typeOf, keptSize, lengthMax, refusedSize, shades } from '../model/app.ts';
 import type { AbstractType, App, Condition, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
 import { filterOf, literal } from './documents.ts';
+import { writingSizes } from '../model/triggers.ts';
 import { builtInType, withNewNames } from './names.ts';
 
 /** Writes the schema and the functions of an app, as its author would. */
@@ -69,7 +70,17 @@ function guardOf({ guard, name }: EntityType): string[] {
     `if (now?.${field} ${test}) throw Object.assign(new Error('refused'), { field: '${field}' });`;
   const ofLength = guard.counted === undefined ? '' : refusal('tally', `> ${lengthMax}`);
   const ofKept = `if (before?.size === ${keptSize} && (now === null${guard.counted === undefined ? '' : ' || now.tally < before.tally'})) throw new Error('kept');`;
-  return [`export function ${name}(now, before) { ${ofKept} ${refusal('size', `=== ${refusedSize}`)} ${ofLength} }`];
+  const { restless, spreading, vanishing, watching } = writingSizes;
+  const listed = guard.counted === undefined ? '[]' : `now.${guard.counted}.first(100).filter((end) => 'size' in end)`;
+  const isShorter =
+    guard.counted === undefined ? 'false' : `now.${guard.counted}.count < before.${guard.counted}.count`;
+  const writes = `const set = (entity, to) => operator['update' + entity.__typename]({ id: entity, size: to });
+  if (now?.size === ${spreading}) for (const entity of [now, ...${listed}]) set(entity, 1);
+  if (now?.size === ${watching} && ${isShorter}) set(now, ${spreading});
+  if (now?.size === ${vanishing}) operator['delete' + now.__typename]({ id: now });
+  if (now?.size === ${restless} || now?.size === ${restless - 1}) set(now, ${2 * restless - 1} - now.size);`;
+  const refusals = `${ofKept} ${refusal('size', `=== ${refusedSize}`)} ${ofLength}`;
+  return [`export function ${name}(now, before, { operator }) {\n  ${refusals}\n  ${writes}\n}`];
 }
 
 /** A declaration with today's names, and with `@was` if `name` is no longer one of them. */
