@@ -282,15 +282,11 @@ export class Triggers {
         inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
     });
     noteDoomed(draft, walk.doomed);
-    const { idle, repeated } = walkedTriggers(walk);
     const cause = this.#deleter;
-    const count = repeated.size;
-    readEach([...repeated], (id) => {
+    readEach([...walkedTriggers(walk).repeated], (id) => {
       if (walk.isEnd(id)) this.#visit(id, { walk, cause, budget: shown.budget });
-      else repeated.delete(id);
+      else stopRepeating(walk, id);
     });
-    // Another command has come in between. The change that a repeated trigger made may now be up to one of the others.
-    if (repeated.size < count) for (const id of idle) walk.visitAgain(id);
     // The triggers have already seen the loss of what an earlier deletion dooms.
     const wasDoomed = (id: EntityId): boolean => !draft.isNew(id) && isDoomed(shown.before.draft, id);
     walk.finish(draft, (id) => this.#visit(id, { walk, cause, budget: {} }), wasDoomed);
@@ -315,7 +311,7 @@ export class Triggers {
     const jobs = turn === null ? [] : this.#jobsOf(turn, budget);
     if (turn === null || this.#history.moment === moment) {
       if (this.#askedChanges > askedChanges) idle.add(id);
-      repeated.delete(id);
+      stopRepeating(walk, id);
       return kept.set(id, jobs.map(keptJob));
     }
     if (++this.#deletionWriters > deletionWritersMax)
@@ -368,6 +364,12 @@ const walkedTriggers = oncePer<DeletionWalk, WalkedTriggers>(() => ({
   repeated: new Set(),
   idle: new Set(),
 }));
+
+/** Another command has come in between. The change that this trigger made may now be up to one of the idle ones. */
+function stopRepeating(walk: DeletionWalk, id: EntityId): void {
+  const { idle, repeated } = walkedTriggers(walk);
+  if (repeated.delete(id)) for (const other of idle) walk.visitAgain(other);
+}
 
 /** The association types that can begin at an entity with a trigger. */
 const triggeringAssociations = oncePer((functions: AppFunctions) =>
