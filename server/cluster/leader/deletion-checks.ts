@@ -15,7 +15,10 @@ export const checkMsMax = 10 * 60_000;
 
 /** The state for one evaluation of a command. */
 export function leaderState(clock: Clock, known: Omit<LeaderState, 'isTimeUp'>): LeaderState {
+  const beganMs = clock.monotonicMs();
   let untilMs: number | null = null;
+  // Each evaluation repeats what comes before the checks, such as triggers that write. If that is much, fewer and longer turns save time.
+  const endOfTurn = (nowMs: number): number => nowMs + Math.min(Math.max(turnMs, nowMs - beganMs), 4 * turnMs);
   // A command may have a thousand walks, which ask for the same changes.
   let last: { readonly index: LogIndex; readonly changes: ReturnType<LeaderState['changesAfter']> } | null = null;
   return {
@@ -24,7 +27,7 @@ export function leaderState(clock: Clock, known: Omit<LeaderState, 'isTimeUp'>):
       if (last?.index !== index) last = { index, changes: known.changesAfter(index) };
       return last.changes;
     },
-    isTimeUp: () => clock.monotonicMs() > (untilMs ??= clock.monotonicMs() + turnMs),
+    isTimeUp: () => clock.monotonicMs() > (untilMs ??= endOfTurn(clock.monotonicMs())),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Changes that make triggers write. */
 import type { Draws } from '../draw/draws.ts';
-import { typeOf } from '../model/app.ts';
+import { typeOf, type App } from '../model/app.ts';
 import { deletionOf, type Change } from '../model/changes.ts';
 import type { Entity } from '../model/graph.ts';
 import { resized, writingSizes } from '../model/triggers.ts';
@@ -30,28 +30,35 @@ export const triggerSteps = {
 /** Those with a list to pass a size on to come first. */
 function drawGuarded({ app, graph }: Run, draws: Draws): Entity | undefined {
   const guarded = graph.all().filter(({ type }) => typeOf(app, type).guard !== undefined);
-  const hasList = (entity: Entity): boolean =>
-    (entity.ends[typeOf(app, entity.type).guard?.counted ?? '']?.length ?? 0) > 0;
-  return draws.among(guarded.filter(hasList)) ?? draws.among(guarded);
+  return draws.among(guarded.filter((entity) => listedCount(app, entity) > 0)) ?? draws.among(guarded);
 }
 
 /** Makes the largest deletion to which the trigger of another entity answers. */
 async function deleteWatched(run: Run, draws: Draws): Promise<void> {
-  const watcher = drawGuarded(run, draws);
-  if (watcher === undefined) return;
-  const isWatching = (graph = run.graph) => graph.entities.get(watcher.tag)?.values['size'] === writingSizes.watching;
+  const { app, graph } = run;
+  const [largest] = graph
+    .all()
+    .map((entity) => ({ change: deletionOf(entity), ...write(graph, 'operator', [deletionOf(entity)]) }))
+    .filter(({ faults }) => faults.length === 0)
+    .flatMap(({ after, change }) =>
+      after
+        .all()
+        .filter((entity) => listedCount(app, entity) < listedCount(app, graph.entities.get(entity.tag) ?? entity))
+        .map((watcher) => ({ after, change, watcher })),
+    )
+    .sort((one, other) => other.after.deletedEdges - one.after.deletedEdges);
+  if (largest === undefined) return;
+  const { after, change, watcher } = largest;
+  const isWatching = () => run.graph.entities.get(watcher.tag)?.values['size'] === writingSizes.watching;
   await sendTyped(run, draws, run.operator, resized(watcher, writingSizes.watching));
   if (!isWatching()) return;
-  const [largest] = run.graph
-    .all()
-    .map((entity) => ({ change: deletionOf(entity), ...write(run.graph, 'operator', [deletionOf(entity)]) }))
-    .filter(({ after, faults }) => faults.length === 0 && after.entities.has(watcher.tag) && !isWatching(after))
-    .sort((one, other) => other.after.deletedEdges - one.after.deletedEdges);
-  if (largest !== undefined) {
-    await send(run, draws, largest.change);
-    if (isGradual(largest.after)) run.saw('a trigger that writes for a large deletion');
-  }
+  await send(run, draws, change);
   if (isWatching()) await sendTyped(run, draws, run.operator, resized(watcher, 1));
+  else if (isGradual(after)) run.saw('a trigger that writes for a large deletion');
+}
+
+function listedCount(app: App, { ends, type }: Entity): number {
+  return ends[typeOf(app, type).guard?.counted ?? '']?.length ?? 0;
 }
 
 /** As a mutation, in a batch or from a function. If a drawn client is refused, an operator sends it too. */
