@@ -1,4 +1,4 @@
-/** What the triggers of guarded types write, as `guardOf` in `site/app-files.ts` has it. No other step draws these sizes. */
+/** What the triggers of guarded types write, as `guardOf` in `tests/product/site/app-files.ts` has it. No other step draws these sizes. */
 import { typeOf } from './app.ts';
 import { deletionOf, type Change } from './changes.ts';
 import type { Entity, Graph } from './graph.ts';
