@@ -33,8 +33,8 @@ export const smallDeletionEdgesMax = bound(200, { small: 3 });
 export const deletionStepEffectsMax = bound(1_000, { small: 64 });
 /** The edges that one check of such a deletion follows, in search of triggers or `RESTRICT`. Each takes memory. */
 export const checkedDeletionEdgesMax = 1_000_000;
-/** The triggers of such a deletion that change something. They all do so in its first commit. */
-export const deletionWritersMax = 1_000;
+/** The triggers of such a deletion that change something. They all do so in its first commit, and share its time. */
+export const deletionWritersMax = 250;
 /** The compressed jobs that the first commit of such a deletion keeps for the later ones. */
 export const keptJobsBytesMax = 2 * 1024 * 1024;
 

@@ -60,9 +60,8 @@ function annAndBob(count: number, next: (lost: number) => number) {
     try {
       return evaluate({ ...entry, command: { operations: [operation] }, functions, progress });
     } catch (error) {
-      if (!(error instanceof KeysMissing)) throw error;
-      if (progress.awaited?.kind === 'page') progress.awaited.onLoaded(graph.replayed.list(ann, 'posted', count + 1));
-      return null;
+      if (error instanceof KeysMissing) return null;
+      throw error;
     }
   };
   /** The outcome of Ann's deletion, and Bob's value after its first commit. */
