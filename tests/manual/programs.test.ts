@@ -196,6 +196,11 @@ describePage('docs/functions.md', (page) => {
     });
   });
 
+  test('the examples of rights and of filtered lists are run', () => {
+    for (const part of ["graph.may('createIssue'", 'const waiting = event.rsvps'])
+      page.runBy('tests/integration/function-examples.test.ts', part);
+  });
+
   test('lists every member of the graph of a function', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', 'type Tool @entity { name: String }');
