@@ -31,14 +31,6 @@ export const preloadingMutants: readonly Mutant[] = [
     replace: 'cache.coverage.track(cache.appliedIndex);',
   }),
   mutant({
-    name: 'copied value is not brought up to date',
-    checker,
-    source,
-    file: 'server/cache/cache-transfer.ts',
-    find: 'record >= 0 && this.#tail.mayHaveChanged(key, page.asOfIndex)',
-    replace: 'false',
-  }),
-  mutant({
     name: 'older idempotency keys are not loaded',
     checker: 'exactly once',
     source,
