@@ -113,7 +113,10 @@ describePage('docs/functions.md', (page) => {
     await machine.run('npx instaface types');
     // A mail service of the test stands for that of the page, and the night comes every second.
     const here = { 'https://mail.example': 'http://127.0.0.1:8025', '0 3 * * *': '* * * * * *' };
-    machine.write('instaface.functions.ts', page.take('export const borrow', here));
+    machine.write(
+      'instaface.functions.ts',
+      `${page.take('export const borrow', here)}\n${page.take('export const Tool')}`,
+    );
     const borrow = 'mutation ($tool: ID!, $days: Int!) { borrow(tool: $tool, days: $days) { borrower { handle } } }';
     const borrowing = `const ada = graph.as('ada');
       await ada.mutate('mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }');
@@ -131,7 +134,8 @@ describePage('docs/functions.md', (page) => {
     await machine.up();
     const asAda = { token: 'as:ada' };
     const borrower = await machine.create('User', { handle: 'ada', name: 'Ada' });
-    const tool = await machine.create('Tool', { name: 'Drill' });
+    const tool = await machine.create('Tool', { name: ' Drill ' });
+    expect(await machine.data('{ tools { nodes { name } } }')).toEqual({ tools: { nodes: [{ name: 'Drill' }] } });
     await machine.create('Loan', { tool, borrower, start: '2001-01-01T00:00:00Z', end: '2001-01-02T00:00:00Z' });
     await expect(machine.data(borrow, { tool, days: -1 }, asAda)).rejects.toThrow('a loan ends after its start');
     expect(await machine.data(borrow, { tool, days: 1 }, asAda)).toEqual({ borrow: { borrower: { handle: 'ada' } } });
