@@ -41,6 +41,10 @@ describePage('docs/queries.md', (page) => {
     };
     for (const [part, data] of Object.entries(answers)) expect(await answer(part)).toMatchObject(data);
 
+    const withPlans = page.take('"plans": true').trim();
+    const post = `curl -s -H 'content-type: application/json' -d '${withPlans}' http://127.0.0.1:4000/graphql`;
+    expect(JSON.parse(await machine.run(post))).toMatchObject({ extensions: { instaface: { plans: [{}] } } });
+
     // The message names a commit, so the log must reach it.
     const { extensions } = await machine.ask('{ users { totalCount } }');
     const message = page.take('"atLeast": "4711"', { 4711: String(extensions?.instaface?.['index']) });
@@ -57,6 +61,26 @@ describePage('docs/queries.md', (page) => {
     await socket.prints('"totalCount":3');
     await machine.create('User', { handle: 'dan', name: 'Dan' });
     await socket.prints('"totalCount":4');
+  });
+
+  test('casts a vote, and changes it', async () => {
+    const machine = await newMachine();
+    machine.write(
+      'instaface.graphql',
+      `type Vote @entity @unique(fields: ["post", "voter"]) {
+        points: Int!
+        post: Status! @association(type: "voteon", inverse: "votes")
+        voter: User! @association(type: "castby", inverse: "casts")
+      }`,
+    );
+    await machine.up();
+    const ada = await machine.create('User', { handle: 'ada', name: 'Ada' });
+    const post = await machine.create('Status', { author: ada, text: 'Hi' });
+    for (const points of ['points: 1', 'points: 2']) {
+      const upsert = page.take('upsertVote(', { 'points: 2': points });
+      await machine.data(`mutation ($post: ID!, $ada: ID!) { ${upsert} { vote { id } } }`, { post, ada });
+    }
+    expect(await machine.data('{ votes { nodes { points } } }')).toEqual({ votes: { nodes: [{ points: 2 }] } });
   });
 
   test('adds up the numbers of an app', async () => {
