@@ -22,11 +22,21 @@ function flood(schedule: typeof inSlice): { readonly done: readonly number[]; re
   return { done, all: Promise.all(tasks) };
 }
 
-test('background work is done at once on an idle thread, and otherwise in the order of the calls', async () => {
+test('background work waits for its turn, and is done in the order of the calls', async () => {
   const { done, all } = flood(inBackground);
-  expect(done).toEqual([0, 1, 2]);
+  expect(done).toEqual([]);
   await all;
   expect(done).toEqual([...Array(100).keys()]);
+});
+
+test('background work takes its next step before the next such work begins, although the slice is over', async () => {
+  const done: string[] = [];
+  const first = inBackground(() => {
+    nowMs += 20;
+    return inSlice(() => done.push('first'));
+  });
+  await Promise.all([first, inBackground(() => done.push('second'))]);
+  expect(done).toEqual(['first', 'second']);
 });
 
 test.each([

@@ -51,9 +51,12 @@ export function inLaterSlice<Value>(work: () => MaybePromise<Value>): Promise<Va
   return queued(waiting, work);
 }
 
-/** As `inSlice`, for work that no request waits for. Requests do not queue behind it, and it goes first in every second slice. */
-export function inBackground<Value>(work: () => MaybePromise<Value>): MaybePromise<Value> {
-  return background.length === 0 && waiting.length === 0 && !isSliceOver() ? work() : queued(background, work);
+/**
+ * For work that no request waits for. Requests do not queue behind it, and it goes first in every second slice. It always waits for its turn. Begun at
+ * once, its next step could wait in the other queue, and the next live query would then repeat its run instead of sharing it.
+ */
+export function inBackground<Value>(work: () => MaybePromise<Value>): Promise<Value> {
+  return queued(background, work);
 }
 
 function queued<Value>(queue: (() => void)[], work: () => MaybePromise<Value>): Promise<Value> {
