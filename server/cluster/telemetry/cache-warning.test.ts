@@ -22,7 +22,9 @@ test('the sizes in the manual, to which the warning refers, are those of the cod
     const [gibibytes = 0, cores = 0, ...stated] = row.replaceAll(',', '').match(/\d+/g)?.map(Number) ?? [];
     const { cacheBytesMax, gatewayThreads } = planMemory({ cores, memoryBytes: gibibytes * 2 ** 30 }, {}, Infinity);
     const graphBytes = cacheParts(cacheBytesMax).values * filledShare;
-    const people = Number((graphBytes / personBytes).toPrecision(2));
+    // Two digits, rounded down, so that so many people do fit.
+    const unit = 10 ** (Math.floor(Math.log10(graphBytes / personBytes)) - 1);
+    const people = Math.floor(graphBytes / personBytes / unit) * unit;
     expect(stated).toEqual([gatewayThreads, cacheBytesMax / mebibyte, Math.floor(graphBytes / mebibyte), people]);
   }
 });
