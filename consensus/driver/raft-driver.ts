@@ -214,7 +214,7 @@ interface PendingTransfer {
   readonly end: (failure: string | null) => void;
 }
 
-/** Null: the other node leads. Undefined: the transfer is still in progress. Otherwise why it failed. */
+/** Why the transfer has failed. Null if the other node leads, and undefined while the transfer is in progress. */
 function outcomeOfTransfer({ leader, role, transferringTo }: RaftStatus, to: NodeId): string | null | undefined {
   if (leader === to) return null;
   // The core gives up after an election timeout, or at once if another transfer replaces this one.

@@ -219,7 +219,7 @@ class EntityTexts {
     return this.#layouts[values.nextNumber() - 1]?.type ?? values.nextString();
   }
 
-  /** Null: the type has too many layouts, or the names are too long. */
+  /** The layout that entities with these property names share. Null if the type has too many layouts, or the names are too long. */
   #layoutOf(type: EntityType, names: readonly string[]): Layout | null {
     const others = this.#ofTypes.get(type) ?? [];
     const known = others.find((other) => areSame(other.names, names));

@@ -53,7 +53,7 @@ interface TailBounds {
  * garbage collector would have to traverse them. Invariant: it holds every entry in (horizon, lastIndex], without a gap.
  */
 export class Tail {
-  /** Null: an entry without a payload. */
+  /** The payload of each entry, or null for an entry without one. */
   #data: (Uint8Array | null)[] = [];
   #terms: Term[] = [];
   /** The position of the first entry that is held. The positions before it are null; they are cut off from time to time, not at every trim. */
@@ -66,7 +66,7 @@ export class Tail {
   #head: { readonly data: Uint8Array; readonly head: PayloadHead } | null = null;
   /** Subscribers ask about the same entry for each of its effects. */
   #lastStep: { readonly step: LogIndex; readonly begunAt: LogIndex | null } | null = null;
-  /** Null: unknown since the oldest entry was removed, or there is none. */
+  /** The time of the oldest entry. Null if there is none, or if it is unknown since the oldest entry was removed. */
   #oldestTime: TimeMs | null = null;
   /** From the last expiry: mutations recorded before this time are forgotten. */
   #expiredBefore: TimeMs = Number.NEGATIVE_INFINITY;
@@ -161,7 +161,7 @@ export class Tail {
     return this.#effects(touchOfKey(key), { after, upTo }, (effect) => changesValueOf(effect, key));
   }
 
-  /** False: no entry after this index concerns the key. It decodes nothing, so it is much faster than `touched`. */
+  /** Whether an entry after this index may concern the key. It decodes nothing, so it is much faster than `touched`. */
   mayHaveChanged(key: CacheKey, after: LogIndex): boolean {
     return this.#touched.has(touchOfKey(key), after);
   }

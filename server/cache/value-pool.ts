@@ -18,7 +18,7 @@ export class ValuePool<Value> {
     return value;
   }
 
-  /** Undefined: the position is free. */
+  /** The value at a position. Undefined if the position is free. */
   at(position: number): Value | undefined {
     return this.#values[position];
   }

@@ -520,7 +520,7 @@ function usableFrom(known: string, address: string): string | null {
   return `${to.scheme}://${host}${to.rest}`.replace(/\/+$/, '');
 }
 
-/** Null: it is no HTTP address. The `URL` of React Native does not give the parts of an address. */
+/** The parts of an HTTP address, or null for any other text. The `URL` of React Native does not give them. */
 function httpAddressParts(
   address: string,
 ): { readonly scheme: string; readonly host: string; readonly rest: string } | null {

@@ -43,7 +43,7 @@ function isField(selection: { readonly kind: string }): selection is FieldNode {
   return selection.kind === 'Field';
 }
 
-/** Undefined: the document is not valid. */
+/** The operation that the request chooses from its document. Undefined if the document is not valid. */
 function operationOf({ query, operationName }: SentDocument) {
   try {
     const operations = parse(query, { noLocation: true }).definitions.filter((each) => 'operation' in each);

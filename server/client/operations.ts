@@ -73,7 +73,7 @@ export class GraphError extends Error {
   readonly reason: string | undefined;
   /** The position of the operation of a `batch` that has failed, if the error names one. */
   readonly operation: number | undefined;
-  /** False: no node has given a final answer in time. A mutation may still take effect, once at most. */
+  /** Whether a node has decided the outcome. False if no node has given a final answer in time. A mutation may still take effect, once at most. */
   readonly isFinal: boolean;
   readonly errors: readonly GraphResultError[];
   /** The rest of the answer, with null in place of what has failed. Null if the operation has failed as a whole. */

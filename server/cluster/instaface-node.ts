@@ -50,7 +50,7 @@ const threadStarts: WarmUpProgress = { text: 'a gateway thread is starting', isS
 /** A read view in another thread. */
 interface Thread {
   readonly readView: ReadViewCalls;
-  /** Null: its cache is warm. */
+  /** How far the thread has warmed up. Null if its cache is warm. */
   progress: WarmUpProgress | null;
 }
 

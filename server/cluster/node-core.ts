@@ -53,30 +53,30 @@ export interface InstafaceNodeOptions {
   /** Its applied index is the one before the first entry of the log. */
   readonly cache: GraphCache;
   readonly declarations: Declarations;
-  /** Absent: the app of this node is not compared with those of the others. */
+  /** The digests by which this node's app is compared with those of the others. Without them, nothing is compared. */
   readonly appDigests?: AppDigests | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null | undefined;
   /** The last lines that they have logged here. The list changes. */
   readonly functionLines?: readonly FunctionLine[] | undefined;
-  /** Absent: there are none. */
+  /** The modules that take part in the cluster's work. Default: none. */
   readonly modules?: readonly ClusterModule[];
   readonly log: Log;
   readonly clock: Clock;
   readonly version: string;
   /** Identifies this process among all processes that this node has had. Its events carry it. */
   readonly incarnation: string;
-  /** Null: nothing is measured. */
+  /** Where the node reports its metrics. Null if nothing is measured. */
   readonly metrics: Metrics | null;
   /** How many gateway threads will serve the clients. Default: none, so the node's own read view does. */
   readonly threadCount?: number | undefined;
-  /** Absent: it is not measured. */
+  /** Reports what the node uses of its machine. Absent if it is not measured. */
   readonly usage?: (() => UsageReport) | undefined;
   /** Where the last backup is noted. Absent: only in memory. */
   readonly backupNoteFile?: BackupNoteFile | undefined;
   /** The newest entries that the archive has without a gap. Absent or null: there is no archive. */
   readonly archived?: () => IndexRange | null;
-  /** Null: nothing is traced. */
+  /** Where the node reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
   /** This node's answer to a node that has an empty data folder and asks how to begin. */
   readonly bootstrapResponse: () => BootstrapResponse;

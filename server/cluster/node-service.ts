@@ -46,7 +46,7 @@ export interface MutationAnswer {
 
 export interface MutationRequest {
   readonly command: Command;
-  /** Null: the node makes a UUIDv7. */
+  /** The key by which a retry takes effect once. If it is null, the node makes a UUIDv7. */
   readonly idempotencyKey: string | null;
   /** The client that the key belongs to. Without it, all clients share their keys. */
   readonly client?: string | null;
@@ -472,9 +472,9 @@ export interface EventPosition {
 }
 
 export interface ClusterEventsOptions {
-  /** Null: events from now on. Otherwise events after these positions, and all remembered events of sources that are not named. */
+  /** The events after these positions are sent, and all remembered events of sources that are not named. If it is null, events are sent from now on. */
   readonly after: readonly EventPosition[] | null;
-  /** Null: all. */
+  /** The kinds of events to send, or null for all. */
   readonly kinds: ReadonlySet<ClusterEventKind> | null;
   readonly signal: AbortSignal;
 }
@@ -487,6 +487,6 @@ export type FeedEvent =
 /** The digests of the files of an app, as a node read them at its start. Unlike `schemaDigest`, they include names, indexes and mutations. */
 export interface AppDigests {
   readonly schema: string;
-  /** Null: there are none. */
+  /** The digest of the app's functions. Null if there are none. */
   readonly functions: string | null;
 }

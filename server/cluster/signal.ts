@@ -29,7 +29,7 @@ interface Caller<Topic, News> {
   topics: readonly (Topic | null)[];
   /** The topics under which it is no longer noted, because they had news. Null: it waits only once. */
   readonly spent: Set<Topic | null> | null;
-  /** Null: it is between two waits. */
+  /** The caller's present wait. Null if it is between two waits. */
   waiter: Waiter<News> | null;
 }
 

@@ -25,7 +25,7 @@ interface DatabaseCommand extends PictureStoreFlags {
   readonly database?: string | undefined;
   /** Where nodes of the cluster may answer. */
   readonly urls: readonly string[];
-  /** False: large pictures are left out. */
+  /** Whether large pictures are included. */
   readonly pictures?: boolean;
 }
 

@@ -114,7 +114,7 @@ export async function findSplitDatabase(
   const where = `${id} (${writeAddress(address)}) is on another machine`;
   const isChosen = new ConfigSource(input).text('database') !== null;
   return {
-    /** Null: the operator named the file, which may be on a disk that all machines share. */
+    /** What is wrong with the file. Null if the operator named it, since it may be on a disk that all machines share. */
     problem: isChosen
       ? null
       : `--database (DATABASE_URL) is missing, and ${where}: each machine would write a database file of its own, and none would hold the ` +

@@ -6,7 +6,7 @@ import { workingFolderOf } from './program-folder.ts';
 
 const allowed = 'a folder, or s3://BUCKET/PREFIX?region=REGION&endpoint=URL, of which only the bucket is needed';
 
-/** Null: none is named. */
+/** The store that the settings name. Null if none is named. */
 export function readPictureStore(source: ConfigSource): PictureStoreAddress | null {
   const given = source.text('pictureStore');
   if (given === null) return null;

@@ -50,7 +50,7 @@ interface RulesOptions {
   readonly builtIn: ReadonlySet<string>;
 }
 
-/** Undefined: there are no rules. */
+/** The rules that the schema states. Undefined if there are no rules. */
 export function readRules(typeDefs: DocumentNode, options: RulesOptions): AccessRules | undefined {
   const objects = new Map(
     typeDefs.definitions.flatMap((definition) =>

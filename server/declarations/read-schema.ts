@@ -36,7 +36,7 @@ export interface SchemaOptions {
   /** Further types as a string, instead of `path`. */
   readonly text?: string | null;
   readonly modules?: readonly SchemaModule[];
-  /** True: with the jobs of functions. */
+  /** Whether the schema includes the jobs of functions. */
   readonly functions?: boolean;
   /** Errors name files relative to this folder. */
   readonly workingFolder?: string;

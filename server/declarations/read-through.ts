@@ -48,7 +48,7 @@ class ThroughReader {
     this.#errors = errors;
   }
 
-  /** Null: the field has no `@through`, or is needed to read its own paths. */
+  /** The paths of a field. Null if the field has no `@through`, or is needed to read its own paths. */
   field(type: string, node: FieldDefinitionNode): ThroughField | null {
     const key = `${type}.${node.name.value}`;
     const directive = directiveOf(node, 'through');

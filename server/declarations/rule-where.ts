@@ -24,7 +24,7 @@ export class RuleWhere {
   readonly #typeDefs: DocumentNode;
   readonly #declarations: Pick<Declarations, 'entities' | 'associations'>;
   readonly #subject: SubjectProperty | null;
-  /** Undefined: no rule has needed it. Null: it has errors, which others report. */
+  /** The schema against which conditions are checked. Undefined until a rule needs it, and null if it has errors, which others report. */
   #schema: GraphQLSchema | null | undefined;
 
   /** `declarations`: with the stored names. */

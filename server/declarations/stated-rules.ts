@@ -12,7 +12,7 @@ export interface StatedClause {
 
 /** A rule before its inherited grants are expanded. */
 export interface StatedRule {
-  /** Null: none is stated, not even an empty list. */
+  /** The stated grants. Null if none is stated, not even an empty list. */
   readonly grants: readonly StatedClause[] | null;
   readonly denials: readonly Clause[];
 }

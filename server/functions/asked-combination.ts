@@ -13,7 +13,7 @@ import { toStoredNames } from '#server/graph/schema-names.ts';
 import { checkedLeaf, isObject } from './function-inputs.ts';
 import { lookupsOf } from './outline.ts';
 
-/** Null: a part has no value, so no entity has the combination. Throws GraphError BAD_INPUT. */
+/** The combination that a function looks up. Null if a part has no value, so no entity has the combination. Throws GraphError BAD_INPUT. */
 export function askedCombination(
   type: string,
   json: string,

@@ -72,7 +72,7 @@ export function askedList(
   };
 }
 
-/** Null: the caller has no entity. */
+/** The id of the caller's entity, or null if it has none. */
 function idOfCaller({ draft, sender }: FunctionContext): string | null {
   const subject = draft.declarations.rules?.subject;
   const id = subject && subjectEntity(draft, subject, sender().actor ?? null);

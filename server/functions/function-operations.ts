@@ -38,7 +38,7 @@ export type ExecuteOperation = (operation: SentByJob, known: Receipts, call?: Ru
 
 interface Gateway {
   readonly engine: OperationEngine;
-  /** Absent: the graph has no port, so no caller has a token. */
+  /** Checks the tokens of callers. Absent if the graph has no port, since no caller has a token then. */
   readonly access?: CallerCheck;
 }
 

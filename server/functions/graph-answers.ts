@@ -127,7 +127,7 @@ export function sentEntity(entity: Entity, declarations: Declarations, caller: C
   return { ...whole, properties: Object.fromEntries(shown), hidden };
 }
 
-/** Null: there is none, or the caller may not read it. */
+/** The entity as it is sent to the function. Null if there is none, or the caller may not read it. */
 function sentIfVisible(entity: Entity | null, { context, caller }: Access): SentEntity | null {
   const sent = entity && sentEntity(entity, context.draft.declarations, caller);
   return sent?.hidden === 'all' ? null : sent;
@@ -227,7 +227,7 @@ function matchesOf(request: Asked<'matches'>, access: Access): Answers['matches'
   return { entities: found.map((entity) => ({ ...entity, isBefore })), next: end < ids.length ? end : null };
 }
 
-/** Null: the inputs ask for nothing, so it is the list itself. */
+/** The entries that the request selects. Null if the inputs ask for nothing, so that it is the list itself. */
 function selectedList(request: Asked<'matches' | 'count-matches'>, access: Access): SelectedList | null {
   const { caller, context, schema } = access;
   const selection = askedList(request, request.given, { context, known: schema.inputs.known });

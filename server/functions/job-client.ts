@@ -7,7 +7,7 @@ import { refusalDetails, type RefusalDetails } from '#server/graph/errors.ts';
 export interface JobError {
   readonly message: string;
   readonly stack?: string;
-  /** Absent: the error is a bug, and only for the log. */
+  /** The code for the client. Absent if the error is a bug, and only for the log. */
   readonly code?: string;
   readonly details?: RefusalDetails;
   /** The operation does not fit the schema. The function gets the code, but its caller is not to blame. */
@@ -17,7 +17,7 @@ export interface JobError {
 export interface SentByJob {
   readonly query: string;
   readonly variables: Properties;
-  /** Null: the node makes one. */
+  /** The key by which a retry takes effect once. If it is null, the node makes one. */
   readonly idempotencyKey: string | null;
   /** Default: it has the rights of an operator. */
   readonly isOfCaller?: boolean;

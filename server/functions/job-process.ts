@@ -28,7 +28,7 @@ export interface JobCall {
 }
 
 export interface JobEnd {
-  /** Null: it is done. */
+  /** Why the job has failed. Null if it is done. */
   readonly error: JobError | null;
   /** For a caller: JSON, or the response of a route. */
   readonly result?: string | SentResponse | undefined;

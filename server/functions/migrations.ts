@@ -22,7 +22,7 @@ const isPage = is.fields({
   /** That of the start. */
   key: is.string,
   pageLength: is.count,
-  /** Empty: the migration is complete. */
+  /** The entities of this page. Empty if the migration is complete. */
   ids: is.listOf(is.string),
   /** How many of the ids the function gets now, if an operator has shortened the pages since they were listed. */
   cutAt: is.optional(is.count),
@@ -43,7 +43,7 @@ interface Listed {
   readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
 }
 
-/** Null: the job is no migration. */
+/** The page of entities that a job migrates. Null if the job is no migration. */
 export function pageOf({ input, schedule }: Pick<Job, 'input' | 'schedule'>): Page | null {
   return schedule?.startsWith(migrationPrefix) && isPage(input) ? input : null;
 }

@@ -14,8 +14,8 @@ export interface Access {
   readonly context: FunctionContext;
   /** Reads its inputs, also if it may change nothing. */
   readonly schema: Writes;
-  /** Null: it may only read. */
+  /** Takes the function's changes. Null if it may only read. */
   readonly writes: Writes | null;
-  /** Null: no rules apply. */
+  /** The rights of the caller. Null if no rules apply. */
   readonly caller: CallerRights | null;
 }

@@ -44,7 +44,7 @@ function validateTrial(operations: readonly Operation[], declarations: Declarati
   checkEntityProperties({ properties: first.properties, declaration, create: false, path: 'input' });
 }
 
-/** Null: there is no such person. */
+/** The person whose right is asked for, as the sender of a command. Null if there is no such person. */
 function senderOf(person: Asked<'right'>['person'], { caller, context }: Access): Sender | null {
   if (person === undefined) return context.sender();
   // The answer would tell of what the caller cannot see, such as who is banned.

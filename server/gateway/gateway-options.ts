@@ -42,12 +42,12 @@ export interface GatewayOptions {
   readonly log: Log;
   readonly metrics: GatewayMetrics;
   readonly counters: GatewayCounters;
-  /** Null: nothing is traced. */
+  /** Where the gateway reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
   readonly webFiles: StaticFiles;
-  /** Absent: the gateway has no port, or nobody takes deliveries. */
+  /** Delivers what a module sends out, such as a mailed link. Absent if the gateway has no port, or nobody takes deliveries. */
   readonly deliver?: ModuleHost['deliver'];
-  /** Absent: the app has no functions. */
+  /** The app's async fields and routes. Absent if the app has no functions. */
   readonly asyncFunctions?: AsyncFunctions | undefined;
   readonly routes?: readonly FunctionRoute[];
   /** Set if other threads of the node serve clients too. */

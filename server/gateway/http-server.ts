@@ -182,7 +182,7 @@ class Gateway {
     refuse(exchange, { status: 500, code: 'INTERNAL_SERVER_ERROR', message: unexpectedMessage, details: { errorId } });
   }
 
-  /** Null: the request is refused. */
+  /** Passes a request to its route. Null if the request is refused. */
   #route(exchange: Exchange): Promise<void> | null {
     const { request, response } = exchange;
     if (this.#isClosing) response.setHeader('connection', 'close');

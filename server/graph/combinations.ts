@@ -54,7 +54,7 @@ export function spaceName(declarations: Declarations, space: string): string {
   return `${declarations.entities.get(type)?.renamed ?? type}(${fields.join(', ')})`;
 }
 
-/** Null: a part is missing. `ends`: where each association of the combination leads. */
+/** The key of a unique combination. Null if a part is missing. `ends`: where each association of the combination leads. */
 export function combinedKey(
   combination: Combination,
   declaration: EntityDeclaration | undefined,

@@ -40,7 +40,7 @@ export interface PropertyDeclaration {
   readonly required: boolean;
   /** Stored in place of a missing value, and read for entities that have none (`@default`). */
   readonly defaultValue: JsonValue | undefined;
-  /** Absent: its kind alone decides which values it may have. */
+  /** The property's `@constraint`. Absent if its kind alone decides which values it may have. */
   readonly constraint?: PropertyConstraint;
   /** Entities are found and sorted by it (`@index`). Absent: they are not. */
   readonly isIndexed?: boolean;
@@ -100,7 +100,7 @@ export interface EntityDeclaration {
   readonly keyBefore?: string | null;
   /** Further properties that are unique within the type (`@unique`). Absent: none. */
   readonly unique?: readonly string[];
-  /** Absent: none. */
+  /** The unique combinations, if there are any. */
   readonly combinations?: readonly Combination[];
   readonly properties: ReadonlyMap<string, PropertyDeclaration>;
 }
@@ -154,7 +154,7 @@ type DeletionRule = 'CASCADE' | 'RESTRICT';
 export interface Declarations {
   readonly entities: ReadonlyMap<EntityType, EntityDeclaration>;
   readonly associations: ReadonlyMap<AssociationType, AssociationDeclaration>;
-  /** Absent: everybody may do everything. */
+  /** The rules of the schema. Without them, everybody may do everything. */
   readonly rules?: AccessRules;
   /** The fields with `@through`. Absent: none. */
   readonly through?: ThroughFields;

@@ -24,7 +24,7 @@ export type Dependency = number & { readonly __brand: 'Dependency' };
 
 export type OnDependency = (dependency: Dependency) => void;
 
-/** Null: they are not known. */
+/** Takes the dependencies of a read, or null if they are not known. */
 export type OnDependencies = (dependencies: readonly Dependency[] | null) => void;
 
 /** Seeds of the hashes, so that dependencies of different kinds differ. */

@@ -30,7 +30,7 @@ export function checkJson(value: unknown, path: string, depth = 1): asserts valu
   }
 }
 
-/** True: `checkJson` has nothing to refuse. */
+/** Whether `checkJson` has nothing to refuse. */
 function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === 'string') return value.length <= stringCharactersMax && value.isWellFormed();
   if (typeof value !== 'object' || value === null)

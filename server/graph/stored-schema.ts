@@ -38,7 +38,7 @@ export type StoredAssociation = {
   /** All types that entities at this end have had (`joinTypes`). */
   readonly fromType: string;
   readonly toType: string;
-  /** False: it is a list, or has been one. */
+  /** Whether it is a single association, and has never been a list. */
   readonly single: boolean;
   /** Every inverse that it has had, in the order of their first declaration; null: none. Invariant: not empty, no duplicates. */
   readonly inverses: readonly (AssociationType | null)[];

@@ -11,7 +11,7 @@ export interface ThroughField {
   readonly paths: readonly ThroughPath[];
   /** The ends of these paths are left out. */
   readonly except: readonly ThroughPath[];
-  /** True: an end is listed once for each association that leads to it in a last step. */
+  /** Whether an end is listed once for each association that leads to it in a last step. */
   readonly repeats: boolean;
   /** How many entries of each list are followed. */
   readonly width: number;

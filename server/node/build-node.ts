@@ -44,16 +44,16 @@ import { seekLeader } from './seek-leader.ts';
 
 export interface BuildNodeOptions {
   readonly declarations: Declarations;
-  /** Absent: the app of this node is not compared with those of the others. */
+  /** The digests by which this node's app is compared with those of the others. Without them, nothing is compared. */
   readonly appDigests?: AppDigests | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null;
   readonly functionLines?: InstafaceNodeOptions['functionLines'];
   readonly threadCount?: number;
   readonly log: Log;
-  /** Null: nothing is measured. */
+  /** Where the node reports its metrics. Null if nothing is measured. */
   readonly metrics: Metrics | null;
-  /** Null: nothing is traced. */
+  /** Where the node reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
   readonly version: string;
   /** What an operator should know of parts that are not built here. */

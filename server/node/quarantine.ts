@@ -21,7 +21,7 @@ export interface QuarantineOptions<Node> extends NodeAddress {
   readonly log: Log;
   /** Ends the wait; the promise then rejects. */
   readonly signal: AbortSignal;
-  /** Null: the quarantine is over. */
+  /** Called when a quarantine begins, and with null when it is over. */
   readonly onQuarantine: (quarantine: Quarantine | null) => void;
   /** The time between two checks of the folder. */
   readonly pollMs?: number;

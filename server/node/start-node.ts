@@ -42,9 +42,9 @@ interface StartNodeOptions extends Pick<
   readonly metrics: Metrics;
   /** The lock on the data folder; null for a node in memory. */
   readonly lock: FolderLock | null;
-  /** Null: addresses come only from the configuration and from the other nodes. */
+  /** Where the nodes publish their addresses. Null if addresses come only from the configuration and from the other nodes. */
   readonly directory: OpenedConfig['directory'];
-  /** False: the node opens no port for clients. */
+  /** Whether the node opens a port for clients. */
   readonly isServed: boolean;
   /** Shows a line in the terminal of `up`. */
   readonly say?: (line: string) => void;

@@ -18,7 +18,7 @@ interface MetricsOptions {
   readonly node: string;
   readonly cluster: string;
   readonly version: string;
-  /** False: without the metrics of the process, which belongs to another program. Default: true. */
+  /** Whether to include the metrics of the process, which may belong to another program. Default: true. */
   readonly ofProcess?: boolean;
 }
 
@@ -328,18 +328,18 @@ export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {
 /** Functions that read the stats of the node's parts. They are called only when `/metrics` is requested, and cost nothing until then. */
 export interface MetricSources {
   readonly cache: () => StatsOf<typeof ofCache>;
-  /** Null: it is not known. Gateway threads do not report it, since their caches are equally large. */
+  /** How full the cache is. Null if it is not known. Gateway threads do not report it, since their caches are equally large. */
   readonly cacheFill: () => number | null;
   readonly log: () => StatsOf<Omit<typeof ofLog, 'repairing'>, number | boolean> & { readonly repairing?: boolean };
   readonly links: () => readonly { readonly to: string; readonly open: boolean; readonly roundTripMs: number | null }[];
   /** `available`: null unless this node leads. */
   readonly database: () => StatsOf<typeof ofDatabase, number | boolean | null>;
-  /** Null: there is no certificate. */
+  /** The state of the node's certificate. Null if there is no certificate. */
   readonly certificate: () => StatsOf<typeof ofCertificate, number | null>;
-  /** Null: the node keeps nothing on a disk. */
+  /** The state of the node's disk. Null if the node keeps nothing on a disk. */
   readonly disk: () => DiskStats | null;
   readonly backup: () => StatsOf<typeof ofBackup, number | boolean | null>;
-  /** Null: the node keeps no archive. */
+  /** The state of the node's archive. Null if the node keeps no archive. */
   readonly archive: () => StatsOf<typeof ofArchive, number | boolean | null> | null;
 }
 

@@ -47,12 +47,12 @@ export function openBackupRows(backup: string) {
       const row = keys.get(type, key);
       return row === undefined ? null : (Number(row['id']) as EntityId);
     },
-    /** Null: that was the last key of the type. */
+    /** The next key of the type. Null if that was the last key of the type. */
     keyAfter(type: string, key: string): string | null {
       const next = nextKeys.get(type, key)?.['next'];
       return typeof next === 'string' ? next : null;
     },
-    /** Null: there is no such entity, not even one that is being deleted. */
+    /** The type of an entity. Null if there is no such entity, not even one that is being deleted. */
     typeOf(id: EntityId): string | null {
       const row = types.get(id);
       return row === undefined ? null : String(row['type']);

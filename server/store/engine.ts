@@ -89,7 +89,7 @@ export interface Engine {
   claimed?(guard: Guard): Promise<void>;
   /** Ends the sessions or processes whose locks block us. Call it only when it is certain that we own the database. */
   endRivals?(): Promise<void>;
-  /** Null: `first` did not match exactly one row, and nothing was changed. Otherwise how many rows each of the `last` changed. */
+  /** Writes a transaction, and returns how many rows each of the `last` changed. Null if `first` did not match exactly one row, so that nothing was changed. */
   write(transaction: WriteTransaction): Promise<readonly number[] | null>;
   /** Runs everything in order, in one snapshot. Returns the rows of each of the joined selects. `isLong`: other reads must not wait for it. */
   read(

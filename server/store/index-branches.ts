@@ -98,7 +98,7 @@ export interface FewEntities {
   readonly count: number;
 }
 
-/** Null: there are many. */
+/** The few entities from which the query can start. Null if there are many. */
 export function fewEntities(query: AnyIndexedQuery, counts: readonly number[]): FewEntities | null {
   const chosen = fewest(query, counts);
   return chosen !== null && isFew(chosen) ? { ids: idsOf(chosen), count: chosen.count } : null;

@@ -39,7 +39,7 @@ export function isShortRanking(search: Search, [entities = 0, ...counts]: readon
   return few !== null || Math.max(Math.min(...ofWords), search.among === null ? 0 : entities) <= shortRowsMax;
 }
 
-/** Null: the text has no words. */
+/** The statement that ranks a search. Null if the text has no words. */
 export function rankBranch(
   on: SqlTarget,
   query: Search & Pick<RankQuery, 'after' | 'length'>,

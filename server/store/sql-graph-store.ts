@@ -322,7 +322,7 @@ export class SqlGraphStore implements GraphStore {
     this.#tablesEnsured = true;
   }
 
-  /** True: written. False: it is not known whether the entries were written, or the compare-and-set did not match the row. */
+  /** Returns whether the entries were written. False if that is not known, or if the compare-and-set did not match the row. */
   async #write(write: Materialization, guard: Guard): Promise<boolean> {
     const { db, flavour } = this.#engine;
     const changes = rowChangesOf(write.entries);

@@ -26,7 +26,7 @@ interface Plan {
   /** The numbers of the cases of each app. */
   readonly numbers: readonly number[];
   readonly otherTenants: number;
-  /** Null: all cases run, and only cliffs are printed. */
+  /** The cases to run. If it is null, all run, and only cliffs are printed. */
   readonly chosen: RegExp | null;
 }
 

@@ -27,15 +27,15 @@ export interface FaultRunOptions {
   readonly nodes: number;
   readonly totalMs: number;
   readonly everyMs: number;
-  /** Null: the nodes use loopback. */
+  /** The network between the nodes. Null if the nodes use loopback. */
   readonly net: PrivateNet | null;
-  /** Null: the nodes use the machine's disk. */
+  /** The small disks of the nodes. Null if the nodes use the machine's disk. */
   readonly disks: SmallDisks | null;
   /** Permanent disk faults of every node, to test the checkers. */
   readonly diskFaults: readonly string[];
   /** Only these kinds of faults. */
   readonly kinds: readonly FaultKind[];
-  /** Null: no measurements. */
+  /** The measurements of a long run, if any are taken. */
   readonly soak: Soak | null;
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;

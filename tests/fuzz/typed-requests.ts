@@ -40,7 +40,7 @@ export function fuzzTypedRequests({
 }: {
   readonly seed: number;
   readonly count: number;
-  /** Null: SQLite. */
+  /** The database, or null for SQLite. */
   readonly databaseUrl?: string | null;
 }): Promise<TypedFuzz> {
   const env = {

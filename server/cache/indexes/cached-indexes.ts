@@ -58,7 +58,7 @@ export class CachedIndexes {
     return this.#allowedBytes();
   }
 
-  /** Undefined: it is not held, is not built yet, or lacks a column. */
+  /** The index with this definition. Undefined if it is not held, is not built yet, or lacks a column. */
   find(definition: IndexDefinition): OrderedIndex | undefined {
     const index = this.named(definition);
     if (index === undefined) return undefined;

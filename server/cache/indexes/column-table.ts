@@ -84,7 +84,7 @@ export class Column {
     return this.cells[this.codes[slot] ?? 0] ?? '';
   }
 
-  /** Undefined: no slot has the cell. */
+  /** The number that stands for the cell in this column. Undefined if no slot has the cell. */
   codeOf(cell: Cell): number | undefined {
     return this.#codeOfCell.get(cell);
   }

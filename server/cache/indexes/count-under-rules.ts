@@ -110,7 +110,7 @@ interface Exceptions {
   readonly named: readonly EntityId[];
 }
 
-/** Null: there is no way back, it is too long, or values are missing. */
+/** The entities that the conditions admit, found by following them backwards. Null if there is no way back, it is too long, or values are missing. */
 function exceptionsOf(read: IndexRead, where: Conditions, lengthMax: number): Exceptions | null {
   const naming = leafConditions(where).filter(namesIds);
   const single = naming.filter(isAssociated).filter(({ newest }) => newest === 1);

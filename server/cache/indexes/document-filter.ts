@@ -97,7 +97,7 @@ export class DocumentFilter {
     return bySlot;
   }
 
-  /** Null: they cannot be found from the named entities, or are too many. */
+  /** The entities that meet the conditions. Null if they cannot be found from the named entities, or are too many. */
   #allMeeting(where: Conditions): readonly EntityId[] | null {
     const starts = startsOf(this.#read, this.#edgesLeft);
     const start = starts.of(this.#type, where, hasWayBack);

@@ -24,7 +24,7 @@ const searchedRowsMax = 20_000;
 const headFactor = 4;
 
 type ValueOf = (key: CacheKey) => CacheValue | undefined;
-/** Null: the entity has no rows. Undefined: its values are not known. */
+/** The indexed values of an entity. Null if it has no rows, and undefined if its values are not known. */
 type Values = IndexedValues | null | undefined;
 
 interface Change {
@@ -139,7 +139,7 @@ export class IndexChanges {
     }
   }
 
-  /** Null: the entity is gone or of another type, so it has no rows. */
+  /** The entity that the index lists under this id. Null if the entity is gone or of another type, so it has no rows. */
   #entityIn({ definition: { shape } }: OrderedIndex, id: EntityId, valueOf: ValueOf): Entity | null | undefined {
     const found = this.#steps > stepsMax ? undefined : valueOf({ kind: 'entity', id });
     if (found?.kind !== 'entity') return undefined;

@@ -76,7 +76,7 @@ export class IndexRead implements ScannedGraph {
   readonly ofRanges: Dependency[] = [];
   readonly missingKeys: CacheKey[] = [];
   readonly missingIndexes: IndexDefinition[] = [];
-  /** Null: loading what is missing may help. */
+  /** Why the database must answer. Null if loading what is missing may help. */
   reason: Reason | null = null;
   /** What the planner has chosen. */
   source: SourceName = 'edges';

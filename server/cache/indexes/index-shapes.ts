@@ -20,7 +20,7 @@ export type ColumnName =
   | { readonly property: string; readonly isOfAssociation: boolean }
   | { readonly association: AssociationType };
 
-/** Undefined: `graph` lacks an association. */
+/** Reads the value of a column for one row. Undefined if `graph` lacks an association. */
 type CellReader<Value = Cell> = (
   entity: Entity,
   edge: Association | null,
@@ -78,7 +78,7 @@ export interface Holders {
   readonly association: AssociationType;
 }
 
-/** Undefined: the schema declares no such index. */
+/** The column of an indexed property. Undefined if the schema declares no such index. */
 export function columnOf(
   { declarations, type, association }: Holders,
   { property, isOfAssociation = false }: Pick<IndexOrder, 'property' | 'isOfAssociation'>,

@@ -62,11 +62,11 @@ export class InvertedIndex {
   readonly #lists = new Map<string, number>();
   readonly #sortedWords = new SortedRows();
   readonly #documents = new Map<EntityId, DocumentWithTexts>();
-  /** Null: the document is gone. */
+  /** The document in each slot, or null where it is gone. */
   readonly #bySlot: (Document | null)[] = [];
   /** By the number of a text, the slot of its document, or `gone`. */
   readonly #owners: number[] = [];
-  /** Null: documents have come or gone since they were sorted. */
+  /** The documents, newest first. Null if documents have come or gone since they were sorted. */
   #newestFirst: readonly Document[] | null = null;
   #longTexts = 0;
   #allPostings = 0;

@@ -21,7 +21,7 @@ import { rankedPositions } from './rank-query.ts';
 import { foundPositions } from './word-query.ts';
 
 export interface MemoryAnswer {
-  /** Undefined: `read` says what is missing, or why the database must answer. */
+  /** The result from memory. If it is undefined, `read` says what is missing, or why the database must answer. */
   readonly result: StoreResult | undefined;
   readonly read: IndexRead;
   /** Of all plans that were tried. */

@@ -263,7 +263,7 @@ class Planner implements SourceContext {
     return this.#from('edges', [this.#ofEntries(edges.map((edge) => ({ id: edge.to, edge })))]);
   }
 
-  /** Null: the list is long, or its count is not cached. */
+  /** All edges of a short list. Null if the list is long, or its count is not cached. */
   #edgesIfShort(list: IndexedList): readonly Association[] | null {
     const { read } = this;
     if ((read.cachedCount(list) ?? Infinity) > read.limits.shortList) return null;

@@ -33,7 +33,7 @@ export class PublicTotal {
     return this.#decisions > 2 * (this.#arePublic.size + this.undecided.size);
   }
 
-  /** Undefined: it is not in the list, or is undecided. */
+  /** Whether everybody may read the entity. Undefined if it is not in the list, or is undecided. */
   isPublic(id: EntityId): boolean | undefined {
     return this.#arePublic.get(id);
   }

@@ -73,7 +73,7 @@ export class SortedRanges {
     return rows.sort(compareRows);
   }
 
-  /** Undefined as the index: it is missing. */
+  /** The rows of each range in the index, which is undefined if it is missing. */
   ofIndex(index: OrderedIndex | undefined, groups = this.groups): readonly RowsOfRange[] {
     const read = this.#read;
     if (index === undefined || !read.charge(2 * groups.length)) return [];

@@ -38,7 +38,7 @@ export class Starts {
     this.#firstIds = firstIds;
   }
 
-  /** Null: no condition names few enough. `isUseful`: whether a condition may be the start. */
+  /** The few entities from which the query can start. Null if no condition names few enough. `isUseful`: whether a condition may be the start. */
   of(type: string, where: Conditions, isUseful?: (condition: Condition) => boolean): Start | null {
     const named = where.find((condition) => condition.kind === 'ids');
     if (named !== undefined) return { lists: [], ids: named.ids, met: named };
@@ -105,7 +105,7 @@ export class Starts {
     return { lists, ids: [], ...(countsAllEdges && where.length === condition.where.length && { met: condition }) };
   }
 
-  /** Null: they are too many. */
+  /** The entities of the type that lead to the start. Null if they are too many. */
   #owners(type: string, where: Conditions, start: Start): readonly EntityId[] | null {
     const [size, rest] = [this.sizeOf(start), restOf(where, start)];
     if (size <= this.#lengthMax) return this.meeting(start, rest);

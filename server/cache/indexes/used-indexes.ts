@@ -30,7 +30,10 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
   return [...byShape.values()];
 }
 
-/** Undefined: the recipe comes from a node with another schema, and this one does not declare what it needs. */
+/**
+ * The shape of the index that a recipe describes. Undefined if the recipe comes from a node with another schema, and this one does not declare what
+ * it needs.
+ */
 export function shapeOf(declarations: IndexDeclarations, recipe: ShapeRecipe): IndexShape | undefined {
   const { type } = recipe;
   if (recipe.kind === 'public') return publicShape(declarations, type, recipe);

@@ -17,7 +17,7 @@ export class WordRead {
   readonly words: InvertedIndex;
   readonly #read: IndexRead;
 
-  /** Undefined: `read` says why the index cannot be used. */
+  /** Begins a read of the type's words. If it returns undefined, `read` says why the index cannot be used. */
   static of(read: IndexRead, searched: SearchedType): WordRead | undefined {
     const index = read.indexOfType(documentsShape(searched));
     return index && new WordRead(read, index);

@@ -34,7 +34,7 @@ export class WordRows {
   readonly #read: IndexRead;
   readonly #index: OrderedIndex;
 
-  /** Undefined: `read` says why the index cannot be used. */
+  /** The rows of the type's words. If it returns undefined, `read` says why the index cannot be used. */
   static of(read: IndexRead, searched: SearchedType): WordRows | undefined {
     const index = read.indexOfType(wordsShape(searched));
     return index && new WordRows(read, index);

@@ -61,7 +61,7 @@ export class BackgroundWork {
   readonly #entries: OwnEntries[] = [];
   /** Those of them that may have something to append. */
   readonly #due = new Set<OwnEntries>();
-  /** Null: this node does not lead. */
+  /** Aborted when this node stops leading. Null if this node does not lead. */
   #leading: AbortController | null = null;
   #cancelLater: () => void = () => undefined;
   readonly #pauses = new LogPauses();

@@ -24,7 +24,7 @@ export interface BatchOptions extends EntryHead {
   readonly declarations: Declarations;
   readonly commandsMax: number;
   readonly bytesMax: number;
-  /** Null: the app has none. */
+  /** The app's functions, if it has any. */
   readonly functions?: AppFunctions | null;
   /** Default: everything in the log is applied. */
   readonly end?: LogEnd;

@@ -27,7 +27,7 @@ interface LargeDeletionsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock
   readonly fills: Pick<Fills, 'load'>;
   readonly storeReads: Pick<StoreReads, 'read'>;
   readonly keys: KeyMemory;
-  /** Null: the app has none. */
+  /** The app's functions, if it has any. */
   readonly functions?: AppFunctions | null;
   readonly background: BackgroundWork;
 }

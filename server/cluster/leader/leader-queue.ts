@@ -315,7 +315,7 @@ export class LeaderQueue {
     return added;
   }
 
-  /** Null: it has failed, and the commands are answered. */
+  /** The payload of the batch. Null if it has failed, and the commands are answered. */
   #encode(batch: Batch, commands: readonly PendingCommand[]): Uint8Array | null {
     try {
       return batch.encode();

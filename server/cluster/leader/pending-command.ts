@@ -128,7 +128,7 @@ export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clo
   readonly keys: Pick<KeyMemory, 'now'>;
   readonly deduplicator: Deduplicator;
   readonly fills: Pick<Fills, 'load' | 'query'>;
-  /** Null: the app has none. */
+  /** The app's functions, if it has any. */
   readonly functions?: AppFunctions | null;
   /** Whether the command is still under way, and this node has led in the same term since it began. */
   readonly isCurrent: (pending: PendingCommand) => boolean;

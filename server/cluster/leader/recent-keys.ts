@@ -70,7 +70,7 @@ export class RecentKeys {
     if (this.#before === 'unknown') this.#before = 'known';
   }
 
-  /** False: the key was not added, as far back as `oldestTime`. */
+  /** Whether the key may have been added, as far back as `oldestTime`. */
   mayHold(key: string): boolean {
     const hashes = hashesOf(key);
     return isIn(this.#generation, hashes) || isIn(this.#previous, hashes) || isIn(this.#older, hashes);

@@ -13,7 +13,7 @@ export const isTransferRequest = is.variants('about', {
     format: is.count,
     /** The answer must be true at this index or a later one. */
     min: isIndex,
-    /** Null: asks for an offer. */
+    /** The page that is asked for, or null to ask for an offer. */
     page: is.orNull(is.fields({ source: is.string, cursor: isCursor, bytesMax: is.count })),
   },
 });

@@ -247,7 +247,7 @@ export class IndexBuilds {
     return missing;
   }
 
-  /** Undefined as a value: it was evicted. */
+  /** Adds an entity to the rows of a build. A value is undefined if it was evicted. */
   #gather(
     rows: RowsByKey,
     id: EntityId,

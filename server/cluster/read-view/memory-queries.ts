@@ -96,7 +96,7 @@ export class MemoryQueries {
     return this.#resultOf(query, answer, past, note);
   }
 
-  /** Null: it is not left to the database. */
+  /** Why the database answers the query. Null if it is not left to the database. */
   reasonFor(query: StoreQuery): Reason | null {
     if (this.#isOff) return reasons.off;
     const reason = this.#reasons.size === 0 ? null : this.#reasons.get(queryJson(query));
@@ -136,7 +136,7 @@ export class MemoryQueries {
     this.#steps = 0;
   }
 
-  /** Null: the query is left to the database. */
+  /** Tries to answer the query from memory. Null if it is left to the database. */
   #attempt(query: StoreQuery): MemoryAnswer | null {
     if (this.reasonFor(query) !== null) return null;
     const answer = this.#steps > stepsMax ? null : answerInMemory(this.#graph, query);

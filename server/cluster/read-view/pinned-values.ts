@@ -26,9 +26,9 @@ interface Pinned {
  */
 export class PinnedValues implements GraphView {
   readonly #cache: GraphCache;
-  /** Null: nothing was loaded. That is so in nearly all operations. */
+  /** The values that this operation has loaded. Null if there are none, as in nearly all operations. */
   #pinned: Map<string, Pinned> | null = null;
-  /** Null: the applied index. */
+  /** The log index at which the values are read, or null for the applied index. */
   #index: LogIndex | null = null;
   /** Of all values that were loaded, also of those that were replaced. */
   #bytes = 0;

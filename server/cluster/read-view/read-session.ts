@@ -199,9 +199,9 @@ type RunState = 'at-start' | 'at-results' | 'left' | 'left-past';
 export class NodeReadSession implements ReadSession {
   readonly #options: ReadSessionOptions;
   readonly #pinned: PinnedValues;
-  /** Null: the database was not asked. */
+  /** The results that the database has given. Null if the database was not asked. */
   #results: Map<string, PinnedResult> | null = null;
-  /** Null: the operation has no query. */
+  /** Answers queries from the indexes in memory. Null if the operation has no query. */
   #memoryQueries: MemoryQueries | null = null;
   #floor: LogIndex;
   /** Results must be true at this index or later: with an older one, the answer could not be completed. */

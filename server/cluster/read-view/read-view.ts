@@ -89,7 +89,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   readonly #feed: ChangeFeed;
   readonly #touchWatch: TouchWatch;
   readonly #builds: IndexBuilds;
-  /** Null: preloading is turned off, or has not begun. */
+  /** Fills the cache after the start. Null if preloading is turned off, or has not begun. */
   #preloader: Preloader | null = null;
   #warmUp: WarmUp | null = null;
 
@@ -198,7 +198,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     return this.#preloader?.mayBecomeWhole ?? false;
   }
 
-  /** Null: the cache is warm, or preloading is turned off. */
+  /** How far the cache has warmed up. Null if the cache is warm, or preloading is turned off. */
   get warmUpProgress(): WarmUpProgress | null {
     return this.#warmUp?.progress ?? null;
   }

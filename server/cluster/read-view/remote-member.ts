@@ -28,12 +28,12 @@ export interface MemberCalls extends OperatorCalls {
   request(to: NodeId, channel: Channel, payload: Payload, timeoutMs: number): Promise<Payload>;
   /** The indexes that the read view builds after preloading. */
   wantedIndexes(): Promise<readonly UsedIndexes[]>;
-  /** Null: the cache of the read view is warm. */
+  /** Reports how far the cache of the read view has warmed up, or null once it is warm. */
   onWarmUp(progress: WarmUpProgress | null): Promise<void>;
   /** Whether the member sends its view as soon as it changes. */
   watch(isWatched: boolean): Promise<void>;
   openEvents(options: Omit<ClusterEventsOptions, 'signal'>): Promise<number>;
-  /** Null: the stream has ended. */
+  /** The next event of a stream. Null if the stream has ended. */
   nextEvent(stream: number): Promise<FeedEvent | null>;
   closeEvents(stream: number): Promise<void>;
 }

@@ -68,7 +68,7 @@ export class SchemaWatch {
   #isRecorded = false;
   #isChanging = false;
   #declarations: Declarations;
-  /** Null: to be derived from the record again. */
+  /** The types of the stored schema. Null until they are derived from the record again. */
   #types: StoredTypes | null = null;
   /** Types that have entities with the same key, of which one has changed: its key may now be free for another one. */
   readonly #touched = new Set<EntityType>();
@@ -101,7 +101,7 @@ export class SchemaWatch {
     return this.#options.declarations;
   }
 
-  /** Null: not known yet. */
+  /** The stored schema, or null until it is known. */
   get stored(): StoredSchema | null {
     return this.#stored;
   }

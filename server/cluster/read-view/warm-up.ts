@@ -25,7 +25,7 @@ const filledShare = 0.9;
 /** Makes a cache _warm_: waits until it is preloaded, and then builds the indexes that other nodes use. */
 export class WarmUp {
   readonly #options: WarmUpOptions;
-  /** Null: the graph is still being loaded. */
+  /** How many indexes are built. Null if the graph is still being loaded. */
   #indexes: { built: number; readonly wanted: number } | null = null;
   #isWarm = false;
   #isStopped = false;
@@ -35,7 +35,7 @@ export class WarmUp {
     void this.#run();
   }
 
-  /** Null: the cache is warm. */
+  /** How far the warm-up is. Null if the cache is warm. */
   get progress(): WarmUpProgress | null {
     if (this.#isWarm) return null;
     const { cache, preloader } = this.#options;

@@ -21,7 +21,7 @@ export interface SupervisorOptions {
 
 interface Supervised {
   readonly node: NodeProcess;
-  /** False: the node was added later, and the start does not wait for it. */
+  /** Whether the node belongs to the start, which waits for it. Other nodes were added later. */
   readonly isPlanned: boolean;
   pauseMs: number;
   startedAt: number;

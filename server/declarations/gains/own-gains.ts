@@ -144,7 +144,10 @@ function belongsToEnd({ declarations }: Way, { association }: Edge): boolean {
   return declaredInverse(declarations, association)?.single === true;
 }
 
-/** False: the fact is about the caller, about an entity that does not exist yet, or reported at the right that is inherited. */
+/**
+ * Whether the fact belongs to this right. False if the fact is about the caller, about an entity that does not exist yet, or reported at the right
+ * that is inherited.
+ */
 function isAboutRight({ holder, change }: Attempt, { right, at }: Right, clause: Clause): boolean {
   const trail = [holder];
   for (const { via } of trail) if (via) trail.push(via.from);

@@ -23,7 +23,7 @@ export interface Value {
   readonly property: PropertyDeclaration;
   readonly condition: IndexCondition;
   readonly isMet: boolean;
-  /** Absent: the change leaves the property alone. */
+  /** Whether the property has this value before or after the change. Absent if the change leaves the property alone. */
   readonly time?: Time;
 }
 
@@ -90,7 +90,7 @@ export function reversed(declarations: Declarations, { from, association, to }: 
   return { from: to, association: declaredAssociation(declarations, association.inverse), to: from };
 }
 
-/** Undefined: the condition is about a property of an association. Sketches take those as met. */
+/** The property that a condition is about. Undefined for a property of an association: sketches take those conditions as met. */
 export function propertyOf(sketch: Sketch, { type }: Thing, { property, isOfAssociation = false }: IndexCondition) {
   return declaredIndex(sketch.declarations, { type, property, isOfAssociation })?.property;
 }

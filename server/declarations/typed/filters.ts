@@ -82,7 +82,7 @@ export function argumentsText({ filter, order }: { readonly filter: string | nul
 interface Filtered {
   /** The type of the entities, for descriptions. */
   readonly type: string;
-  /** Undefined: the list has entities of several types. */
+  /** The type of the entries. Undefined if the list has entities of several types. */
   readonly entity: ObjectTypeDefinitionNode | undefined;
   readonly ofAssociations: readonly FieldDefinitionNode[];
   readonly inputs: Inputs;

@@ -57,7 +57,7 @@ export class KnownDefinitions {
     return this.#find(name)?.kind === Kind.ENUM_TYPE_DEFINITION;
   }
 
-  /** Undefined: it is no enum. */
+  /** The values of an enum. Undefined if it is no enum. */
   valuesOf(name: string): readonly string[] | undefined {
     const definition = this.#find(name);
     if (definition?.kind !== Kind.ENUM_TYPE_DEFINITION) return undefined;

@@ -78,7 +78,7 @@ export class TimesSeen {
     return this.#isWhole && this.#min >= years.min && this.#max < years.max ? 'years' : 'steps';
   }
 
-  /** Null: the column does not show one unit that fits the number. */
+  /** The time that a number since 1970 stands for. Null if the column does not show one unit that fits the number. */
   #since1970(value: number): string | null {
     const [unit, other] = this.#units.keys();
     if (unit === undefined || other !== undefined || isYear(value) || Math.abs(value) >= secondsMax * unit) return null;

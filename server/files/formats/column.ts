@@ -250,7 +250,7 @@ export class Column {
     return this.#missing.has('NULL') || this.#missing.has(String.raw`\N`) ? true : null;
   }
 
-  /** Undefined: the value is missing. */
+  /** The property value of a cell. Undefined if the value is missing. */
   valueOf(value: unknown, habits: Habits): PropertyValue | undefined {
     const { kind, isDeclared = false, writing } = this.form;
     if (value === null || value === undefined || value === '') return undefined;

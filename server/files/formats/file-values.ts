@@ -14,7 +14,7 @@ const columnsMax = 10_000;
  */
 export class FileValues {
   readonly #columns = new Map<string, Column>();
-  /** Null: a reading may still change them. */
+  /** How the file writes its values. Null if a reading may still change them. */
   #habits: Habits | null = null;
 
   /** The same column at every reading. `of`: edges and nodes may have properties of the same name. */

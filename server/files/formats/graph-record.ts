@@ -17,7 +17,7 @@ interface Origin {
 
 /** What a record has besides names. The two lists have the same order. */
 export interface Fields {
-  /** Null: the value is left out, or was read as a name. */
+  /** The column of each value. Null where the value is left out, or was read as a name. */
   readonly columns: readonly (Column | null)[];
   /** Texts as they stand in the file. Formats that tell the kind of a value, such as JSON, also have other values. */
   readonly values: readonly unknown[];

@@ -8,7 +8,7 @@ export interface SeedProperty {
   readonly name: string;
   readonly kind: ItemKind;
   readonly isList: boolean;
-  /** Null: there is none. */
+  /** The value of `@default`. Null if there is none. */
   readonly defaultValue: unknown;
 }
 

@@ -87,7 +87,7 @@ export interface LineBatch {
 }
 
 export class BatchRefused extends GraphError {
-  /** Undefined: the cluster has not named it. */
+  /** The line that was refused. Undefined if the cluster has not named it. */
   readonly line: LineOperation | undefined;
 
   constructor({ code }: GraphError, message: string, line: LineOperation | undefined) {

@@ -35,7 +35,7 @@ export interface ImportKinds {
   readonly from: NamedKind;
   /** The same object as `from`, if both ends have one type. */
   readonly to: NamedKind;
-  /** Null: only entities are imported. */
+  /** The association type to import. Null if only entities are imported. */
   readonly association: string | null;
   readonly isSymmetric: boolean;
   /** The declared properties of `from`, with the kind of their values. */

@@ -272,7 +272,7 @@ export class CopiedEntities extends EntityWriter {
   /** What the notes of this import say at its beginning. */
   readonly #begun: Begun;
 
-  /** Null: it has been called, or an interrupted import goes on. */
+  /** Checks that the file fits the cluster. Null if it has been called, or an interrupted import goes on. */
   #checkFit: (() => Promise<void>) | null;
 
   /** `checkFit`: throws if the file does not fit into the graph. */

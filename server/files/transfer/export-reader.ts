@@ -36,9 +36,9 @@ interface StoredTypes {
     readonly fromType: string;
     readonly inverse: string | null;
     readonly isList: boolean;
-    /** Null: only `undeclared` shows all of these associations. */
+    /** The field that declares these associations. Null if only `undeclared` shows all of these associations. */
     readonly declaredAs: string | null;
-    /** Absent: it was not asked for. */
+    /** Whether the graph has any of these. Absent if it was not asked for. */
     readonly isUsed?: boolean;
   }[];
 }

@@ -19,7 +19,7 @@ export interface GraphImport {
   readonly options: EdgeImportOptions;
   readonly target: ImportTarget;
   readonly notes: DiskMap;
-  /** Null: the file is an export, which names its types itself. */
+  /** The types that the command names. Null if the file is an export, which names its types itself. */
   readonly kinds: ImportKinds | null;
 }
 

@@ -27,7 +27,7 @@ export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {
 /** What an import sends. Every format is read as a list of these. */
 export type SentRecord = EntityRecord | AssociationRecord;
 
-/** Null: nothing is sent for this record, for example because it repeats another one. */
+/** What an import makes of one record. Null if nothing is sent for this record, for example because it repeats another one. */
 export type ImportRecord = SentRecord | UnreadRecord | null;
 
 /** What the first reading of a file finds: the result that an import would have. */
@@ -56,7 +56,7 @@ export interface ExportContent {
 
 export interface CheckedGraph {
   readonly found: DryRun;
-  /** Null: another program wrote the file. */
+  /** What the export holds. Null if another program wrote the file. */
   readonly ofExport: ExportContent | null;
   /** The fields of the associations that columns of entities hold. */
   readonly foreignKeys: readonly string[];

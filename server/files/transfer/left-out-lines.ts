@@ -18,7 +18,7 @@ export class LeftOutLines {
   readonly #notes: DiskMap;
   /** The lines that were added last. A line may be refused twice, once for a person and once for their friendship, but is written once. */
   readonly #latest = new Set<number>();
-  /** Null: the notes have not been asked yet. */
+  /** Whether the file of these lines was begun earlier. Null until the notes have been asked. */
   #isBegun: boolean | null = null;
   #count = 0;
 

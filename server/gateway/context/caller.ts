@@ -8,7 +8,7 @@ import type { Actor } from '../rules/actors.ts';
 export interface Caller {
   /** Under this key its calls are counted. */
   readonly client: string;
-  /** Null: it has no valid token, and may execute nothing. */
+  /** The caller's role. Null if it has no valid token, and may execute nothing. */
   readonly role: ClientRole | null;
   readonly owner: string | null;
   readonly subject: string | null;
@@ -25,7 +25,7 @@ export interface Caller {
 }
 
 export interface SentToken {
-  /** Undefined: the request had none. */
+  /** The token of the request. Undefined if the request had none. */
   readonly token: string | undefined;
 }
 

@@ -103,7 +103,7 @@ export function planned<Value>(
 /** The plans of the last run of one operation. */
 export class ListPlans {
   readonly #places: ReadonlyMap<FieldNode, FieldPlace>;
-  /** Null: no run is being noted. */
+  /** Tells which field is being resolved. Null if no run is being noted. */
   #fieldAtWork: (() => FieldNode | undefined) | null = null;
   /** Bounded by the fields of the document. Null: the plan is left out. */
   #sums = new Map<FieldPlace, Map<Wanted, PlanSum | null>>();

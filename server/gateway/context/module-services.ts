@@ -53,7 +53,7 @@ export type Route =
 export interface SessionCheck {
   /** Added to the acknowledgement of each WebSocket. */
   readonly greeting: object;
-  /** Null: the token is not one of a current session. Fails if that cannot be checked. */
+  /** The client that a token stands for. Null if the token is not one of a current session. Fails if that cannot be checked. */
   clientOf(token: string): MaybePromise<KnownClient | null>;
   /** Rejects with UNAUTHENTICATED if the last commit of the cluster has ended the session. */
   confirm(session: Session): Promise<unknown>;

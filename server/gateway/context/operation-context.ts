@@ -53,7 +53,7 @@ export interface RequestDetails {
   readonly access?: CallerCheck;
   /** The subject of its token. Null: it has none. */
   readonly subject?: string | null;
-  /** Undefined: it has not signed in. */
+  /** The client's session. Undefined if it has not signed in. */
   readonly session?: Session | undefined;
   /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */
   readonly actor?: Actor | undefined;
@@ -100,7 +100,7 @@ export class OperationContext {
   readonly declarations: Declarations;
   /** The graph as the client sees it. Only `readAs` and `followRules` change it. */
   reader: GraphReader;
-  /** Null: the request does not ask for the plans of its lists. */
+  /** Collects the plans of lists, if the request asks for them. */
   readonly plans: ListPlans | null;
   readonly #options: ContextOptions;
   readonly #settled: Map<string, Settled>;
@@ -127,7 +127,7 @@ export class OperationContext {
     this.#settled = settled;
   }
 
-  /** False: the rules have changed since the present run began. */
+  /** Whether the rules are still those with which the present run began. */
   get hasPresentRules(): boolean {
     return this.#inForce === (this.#options.rules?.now() ?? this.declarations);
   }
@@ -180,7 +180,7 @@ export class OperationContext {
     );
   }
 
-  /** False: rules hide some entities from the client. */
+  /** Whether the client may read every entity. */
   get seesAll(): boolean {
     return this.reader === this.#options.reader;
   }
@@ -253,7 +253,7 @@ export class OperationContext {
     if (refusal) reader.fail(refusal);
   }
 
-  /** Null: nobody signs in here. */
+  /** Checks the sessions of accounts. Null if nobody signs in here. */
   get sessions(): SessionCheck | null {
     return sessionsOf(this.#outsideGraph.moduleServices);
   }
@@ -298,7 +298,7 @@ export class OperationContext {
     if (timeMs !== undefined) this.#outdatedAtMs = Math.min(timeMs, this.#outdatedAtMs ?? timeMs);
   }
 
-  /** Undefined: the answer does not depend on the time. */
+  /** When the answer becomes outdated. Undefined if the answer does not depend on the time. */
   get outdatedAtMs(): number | undefined {
     return this.#outdatedAtMs;
   }
@@ -328,7 +328,7 @@ export class OperationContext {
     return this.#options.service;
   }
 
-  /** Null: this node has not read the record yet. */
+  /** The schema that the graph has stored. Null if this node has not read the record yet. */
   storedSchema(): StoredSchema | null {
     return this.#options.service.storedSchema();
   }

@@ -42,9 +42,9 @@ interface RunOptions {
  */
 export class Reader {
   readonly #session: ReadSession | null;
-  /** Null: no fill has failed. */
+  /** The errors of failed fills, by key. Null if no fill has failed. */
   #failures: Map<string, unknown> | null = null;
-  /** Null: everything was in memory so far. */
+  /** Batches the cache misses. Null if everything was in memory so far. */
   #loader: DataLoader<Need, true, string> | null = null;
   #failure: GraphError | null = null;
   /** The failure ends only the present run. */
@@ -60,15 +60,15 @@ export class Reader {
   #lookups = 0;
   #hasLooked = false;
   #run = 0;
-  /** Null: dependencies are not recorded (`noteDependencies`). */
+  /** What the answer depends on. Null if dependencies are not recorded (`noteDependencies`). */
   #dependencies: ReadDependencies | null = null;
   #reuse: Reuse = reuses.unlimited;
-  /** Null: no part of the answer is being read. */
+  /** The part that is being read. Null if no part of the answer is being read. */
   #part: Part | null = null;
-  /** Null: no resolver has needed it. */
+  /** Divides long work into slices. Null if no resolver has needed it. */
   #work: LongWork | null = null;
   #prepared: Map<object, Map<unknown, unknown>> | null = null;
-  /** Null: no deletion is under way. Undefined: this run has not asked yet. */
+  /** Reads the graph without what a large deletion will remove. Null if none is under way, and undefined until this run asks. */
   #remaining: MaybePromise<RemainingReader | null> | undefined;
 
   /** `session`: null if the operation does not read the graph. */
@@ -329,7 +329,7 @@ export class Reader {
     return this.#session?.holdsAll(type) === true;
   }
 
-  /** Undefined: no index in memory has the result now. The database is not asked. See `ReadSession`. */
+  /** The result from an index in memory, or undefined if none has it now. The database is not asked. See `ReadSession`. */
   queryIfIndexed(query: StoreQuery, missRows: number): StoreResult | undefined {
     if (this.#failure !== null) throw this.#failure;
     this.#hasLooked = true;
@@ -500,7 +500,7 @@ const dependenciesMax = 32_768;
 
 export interface ReadPart<Value> {
   readonly value: Value;
-  /** Null: it must not be cached. */
+  /** What the part depends on. Null if it must not be cached. */
   readonly dependencies: ReadonlySet<Dependency> | null;
 }
 
@@ -525,7 +525,7 @@ class ReadDependencies {
     this.#isLost = true;
   }
 
-  /** Null: they are not known. */
+  /** Adds dependencies. Null means that they are not known. */
   addAll(dependencies: Iterable<Dependency> | null): void {
     if (dependencies === null) this.giveUp();
     else if (!this.#isLost) for (const dependency of dependencies) this.#dependencies.add(dependency);
@@ -541,7 +541,7 @@ class ReadDependencies {
     if (!isWithinList) this.#dependencies.add(dependencyOnKey(key));
   }
 
-  /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */
+  /** What the answer depends on. Null if the answer may change without an entry touching its dependencies, or there are too many dependencies. */
   get all(): ReadonlySet<Dependency> | null {
     return this.#isLost || this.#dependencies.size > dependenciesMax ? null : this.#dependencies;
   }

@@ -16,7 +16,7 @@ export class RunMemo<Key, Value> {
     this.#reader = reader;
   }
 
-  /** Undefined: it was not computed in this run. */
+  /** The remembered value of a key. Undefined if it was not computed in this run. */
   known(key: Key): MaybePromise<Value> | undefined {
     return this.#ofRun()?.get(key);
   }

@@ -30,7 +30,7 @@ export function executableSchema(options: {
   readonly modules?: readonly GatewayModule[];
   /** Default: those of the engine and the modules. */
   readonly resolvers?: ResolverMap;
-  /** True: the app has functions, which answer the mutations that it declares. */
+  /** Whether the app has functions, which answer the mutations that it declares. */
   readonly functions?: boolean;
 }): GraphQLSchema {
   const { typeDefs, declarations, modules = [], resolvers = resolversOf(typeDefs, modules) } = options;

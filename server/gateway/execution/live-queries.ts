@@ -127,7 +127,7 @@ class LiveQuery implements LiveProgress {
     return this.#pause(this.#madeAtMs + restMs - performance.now());
   }
 
-  /** Null: the client has this answer already, or a failure is likely to pass. */
+  /** The next answer to send. Null if the client has this answer already, or a failure is likely to pass. */
   async #answer(): Promise<ExecutionResult | null> {
     this.#madeAtMs = performance.now();
     this.#read = { reuse: reuses.untracked, dependencies: null, trueSince: 0 as LogIndex };

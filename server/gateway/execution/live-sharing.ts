@@ -70,7 +70,10 @@ export class LiveSharing {
     };
   }
 
-  /** Null: the verdicts may have changed. Or nobody else has them, so that the response would only displace others from the cache. */
+  /**
+   * The key under which the response is shared. Null if the verdicts may have changed, or if nobody else has them: the response would only displace
+   * others from the cache.
+   */
   #keyOfView(session: ReadSession | null): ResponseCacheKey | null {
     const view = this.#view;
     if (view === null || session === null || this.#isPersonal || !this.#isShared(view.key)) return null;

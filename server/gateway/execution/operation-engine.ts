@@ -196,7 +196,7 @@ export class OperationEngine {
     return stream;
   }
 
-  /** Null: the query is answered once. */
+  /** The stream of a live query. Null if the query is answered once. */
   #live(request: OperationRequest): ResultStream<ExecutionResult> | RequestErrorResult | null {
     const { service, config, counters } = this.#options;
     try {

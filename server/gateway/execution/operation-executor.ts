@@ -41,7 +41,7 @@ interface Begun {
 
 interface Execution extends Begun {
   readonly session: ReadSession | null;
-  /** Null: the response will not be cached. */
+  /** The key of the response in the cache. Null if the response will not be cached. */
   readonly cacheKey: ResponseCacheKey | null;
   readonly reader: Reader;
   readonly context: OperationContext;
@@ -49,7 +49,7 @@ interface Execution extends Begun {
   readonly parts: AnswerParts | null;
   readonly shared: SharedAnswer | null;
   runs: number;
-  /** Null: everything was in memory so far. */
+  /** The fields that wait for a fill. Null if everything was in memory so far. */
   misses: FieldMisses | null;
 }
 

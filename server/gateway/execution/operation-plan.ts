@@ -63,7 +63,7 @@ export interface WhatWasRead {
   readonly reuse: Reuse;
   /** When the answer changes without a commit, by the wall clock. Undefined: never. */
   readonly outdatedAtMs?: number | undefined;
-  /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */
+  /** What the answer depends on. Null if the answer may change without an entry touching its dependencies, or there are too many dependencies. */
   readonly dependencies: readonly Dependency[] | null;
   readonly trueSince: LogIndex;
 }

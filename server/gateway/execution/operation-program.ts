@@ -164,7 +164,7 @@ export class StartedProgram {
   readonly #selected: Selected;
   readonly #source: unknown;
   readonly #parts: RunParts;
-  /** Null: none is under way. One that ends early leaves postponed fields, for which no fill may wait. */
+  /** The present run, if there is one. A run that ends early leaves postponed fields, for which no fill may wait. */
   #run: ProgramRun | null = null;
 
   constructor(selected: Selected, source: unknown, parts: RunParts) {
@@ -202,7 +202,7 @@ export class StartedProgram {
     );
   }
 
-  /** Null: a field has failed that must not be null. */
+  /** The data of the answer. Null if a field has failed that must not be null. */
   #answer(run: ProgramRun): ProgramResult['data'] {
     try {
       return answerOf(this.#selected, this.#source, run);

@@ -72,7 +72,7 @@ export interface RunParts {
   readonly variables: Inputs;
   /** Arguments with variables are evaluated once for all objects on which a field is read. */
   readonly args: ({ readonly values: Inputs; readonly info: FieldInfo } | undefined)[];
-  /** Null: the answer is not sent as JSON, or reads no graph. */
+  /** The cached parts of answers. Null if the answer is not sent as JSON, or reads no graph. */
   readonly parts: CachedParts | null;
 }
 
@@ -208,7 +208,7 @@ export class ProgramRun {
     return postponed;
   }
 
-  /** False: it has failed, and must not be null. */
+  /** Completes a postponed field. Returns false if it has failed, and must not be null. */
   #complete({ place, read }: Postponed): boolean {
     const { slot, holder, key } = place;
     try {
@@ -249,7 +249,7 @@ export class ProgramRun {
     return this.#completeAll(data).then((completed) => this.#whole(completed));
   }
 
-  /** Null: a root field has failed that must not be null. */
+  /** Completes the postponed fields, and returns the data. Null if a root field has failed that must not be null. */
   async #completeAll(data: NonNullable<ProgramResult['data']>): Promise<ProgramResult['data']> {
     const failed: Postponed[] = [];
     const completeSome = (): void => {

@@ -89,7 +89,7 @@ function hasExpired({ outdatedAtMs }: CachedText): boolean {
 
 /** In its data, each character stands for one byte of the UTF-8 text, so it can be sent without encoding it again. */
 export interface CachedResponse extends CachedText {
-  /** False: the query reads only the schema (introspection), so it needs no read session. */
+  /** Whether the query reads the graph. Introspection does not, so it needs no read session. */
   readonly readsGraph: boolean;
   readonly consistency: Consistency;
   /** The estimated cost of the operation, which answers report. */
@@ -150,7 +150,7 @@ const largestShare = 1 / 64;
  */
 export class ResponseCache {
   readonly benefitOf = oncePer((_operation: CompiledOperation) => new CacheBenefit(responsesPerHit));
-  /** Null: there is no memory for any. */
+  /** The cached responses and parts. Null if there is no memory for any. */
   readonly #entries: LRUCache<string | number, CachedResponse | CachedPart> | null;
   readonly #seen = new SeenRequests();
   /** The memory that it may take now. */

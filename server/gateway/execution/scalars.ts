@@ -70,7 +70,7 @@ function isDateTime(text: string): boolean {
   return day !== undefined && Number(day) <= new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
 }
 
-/** Undefined: no module has a scalar of this name. */
+/** The scalar that a module declares. Undefined if no module has a scalar of this name. */
 export function referenceScalar(name: string, ofModules: ReadonlyMap<string, ReferenceScalar>): Scalar | undefined {
   const reference = ofModules.get(name);
   if (reference === undefined) return undefined;

@@ -31,7 +31,7 @@ export class SharedAnswer {
   readonly #benefit: CacheBenefit;
   #isWanted = false;
 
-  /** Null: the answer is not shared. */
+  /** The answer that this request shares with other callers. Null if the answer is not shared. */
   static of(request: OperationRequest, parts: AnswerParts): SharedAnswer | null {
     const { operation, role, settled, variableValues } = request;
     // The pieces of a deferred answer share what was settled, such as random numbers.

@@ -34,7 +34,7 @@ export interface Held {
 /** Identifies clients and their roles by their tokens. If no tokens are configured, everyone who reaches the port may do everything. */
 export class Access implements CallerCheck {
   readonly #log: Log;
-  /** Null: nobody signs in here. */
+  /** Checks the sessions of accounts. Null if nobody signs in here. */
   readonly sessions: SessionCheck | null;
   readonly #held = new Set<Held>();
   readonly #verifiedMax: number;

@@ -80,7 +80,7 @@ function originsOf(url: URL): readonly string[] {
   return ['127.0.0.1', 'localhost'].map((name) => Object.assign(new URL(url), { hostname: name }).origin);
 }
 
-/** Null: the header is missing or is not a valid host. */
+/** The name in a `Host` header. Null if the header is missing or is not a valid host. */
 const nameOf = memoized((host) => {
   if (host === undefined || !URL.canParse(`http://${host}`)) return null;
   return new URL(`http://${host}`).hostname;

@@ -149,7 +149,7 @@ test('connections end if the new role does not allow a subscription that is open
   await expect(readUntil('later', staysToo)).resolves.toBe(true);
 });
 
-/** False: the stream has ended without this text. */
+/** Reads until the text arrives. Returns false if the stream ends without it. */
 async function readUntil(text: string, reader: ReadableStreamDefaultReader<Uint8Array> | undefined): Promise<boolean> {
   const part = await reader?.read();
   if (part === undefined || part.done) return false;

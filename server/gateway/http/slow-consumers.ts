@@ -25,7 +25,7 @@ interface Halt {
  * it needs: after a disconnection it would only ask for the same large answer again.
  */
 export class SlowConsumers {
-  /** Null: the consumer is not behind. */
+  /** Each consumer with its halt, which is null unless it is behind. */
   readonly #halts = new Map<Consumer, Halt | null>();
   readonly #nowMs: () => number;
   #timer: NodeJS.Timeout | null = null;

@@ -30,7 +30,7 @@ export class IndexedEntries {
   readonly #query: Omit<IndexedQuery, 'within' | 'after' | 'length'>;
   #left = thresholds.pathEntries;
 
-  /** Null: indexes would not help, or would find other entries than the walk. */
+  /** The entries of the list, found through indexes. Null if indexes would not help, or would find other entries than the walk. */
   static *of(walk: Walk, reader: Reader, wanted: Wanted): Waiting<IndexedEntries | null> {
     const { itemType, repeats, width } = walk.field;
     const where = wanted.where.filter((each) => each.kind === 'value' && each.operator === '=');

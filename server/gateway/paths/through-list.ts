@@ -77,7 +77,7 @@ interface IndexedProgress {
   readonly indexed: IndexedEntries;
   /** The last entry that was read. It may be hidden. */
   last: Sorted<Position> | null;
-  /** Null: the indexes have not failed. */
+  /** The lists that take over from the indexes. Null if the indexes have not failed. */
   lists: Source | null;
 }
 
@@ -101,7 +101,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #args: ConnectionArguments;
   readonly #where: Conditions = [];
   readonly #orders: readonly IndexOrder[] = [];
-  /** Null: no condition or order is about the entities. */
+  /** The conditions and the order that are about the entities, if there are any. */
   readonly #asked: Filterable | null = null;
   /** The search from the start of the list, which its page and its counts share. Null: there is none, or it is in use. */
   #fromStart: Search | null = null;
@@ -246,7 +246,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     return (yield* this.#fromIndexes(after)) ?? (yield* this.#fromLists(after));
   }
 
-  /** Null: the lists must be read. They also take over if the indexes fail later. */
+  /** The entries from indexes. Null if the lists must be read. They also take over if the indexes fail later. */
   *#fromIndexes(after: Sorted<Position> | null): Waiting<Source | null> {
     if (this.#asked === null || this.#orders.some(edgeFieldOf)) return null;
     const { since = null, until = null } = this.#args;

@@ -150,7 +150,7 @@ function groupingOf(by: readonly string[]): readonly string[] {
   return names;
 }
 
-/** Undefined: the largest groups come first, which a leader of any version can answer. */
+/** The order of the groups. Undefined if the largest groups come first, which a leader of any version can answer. */
 function orderOf(orderBy: GroupArguments['orderBy']): GroupOrder | undefined {
   const given = [[null, orderBy?.count] as const, ...Object.entries(orderBy?.sum ?? {})].flatMap(([sumOf, direction]) =>
     direction ? { sumOf, ...directions[direction] } : [],

@@ -25,7 +25,7 @@ export interface Edge extends ListPosition {
 
 interface ConnectionOptions<Item> {
   readonly page: () => MaybePromise<Page<Item>>;
-  /** Null: too many to be counted. */
+  /** Counts the entries, or returns null if they are too many. */
   readonly count?: (() => MaybePromise<number | null>) | undefined;
   readonly countBefore?: (cursor: string | null, max: number) => MaybePromise<number | null>;
   readonly cursor?: ((edge: Item) => string) | undefined;

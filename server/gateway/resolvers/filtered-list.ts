@@ -67,7 +67,7 @@ export function filteredAssociations(
 class FilteredList implements TwoWayList<Edge, IndexCursor> {
   readonly #context: OperationContext;
   readonly #plan: ListPlan;
-  /** Null: it lists a whole type. */
+  /** The list of associations that it filters. Null if it lists a whole type. */
   readonly #within: IndexedList | null;
 
   constructor(context: OperationContext, plan: ListPlan, within: IndexedList | null) {

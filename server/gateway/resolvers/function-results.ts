@@ -110,7 +110,7 @@ class ResultReader {
       );
   }
 
-  /** Undefined: it is not of this type. */
+  /** The value as a scalar or enum of the type. Undefined if it is not of this type. */
   #leaf(value: unknown, type: string): unknown {
     const values = enumValuesIn(this.#schema.known).get(type);
     if (values !== undefined) return values.find((each) => each === value);

@@ -19,7 +19,7 @@ export interface TwoWayList<Item, Position> {
   forwards(length: number, after: Position | null): MaybePromise<Page<Item>>;
   /** The same for the reversed list: the nearest entry comes first, and the next page is the one nearer to the start. */
   backwards(length: number, before: Position | null): MaybePromise<Page<Item>>;
-  /** Null: too many to be counted. */
+  /** Counts the entries, or returns null if they are too many. */
   count?(): MaybePromise<number | null>;
   /** Default: its time and id. */
   readonly cursor?: (edge: Item) => string;
@@ -34,7 +34,7 @@ export class Paging<Item, Position> {
   readonly cursor: TwoWayList<Item, Position>['cursor'];
   readonly #list: TwoWayList<Item, Position>;
   readonly #first: number;
-  /** Null: the page is not cut from its end. */
+  /** The argument `last`. Null if the page is not cut from its end. */
   readonly #last: number | null;
   readonly #start: Position | null;
   readonly #end: Position | null;

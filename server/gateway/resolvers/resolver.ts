@@ -26,7 +26,7 @@ export type Resolver = {
 export interface FieldTraits {
   /** The role that a root field needs. Default: `write` for a mutation, otherwise `read`. */
   readonly role?: ClientRole;
-  /** False: the root field needs no read session, so it is answered whatever has failed. */
+  /** Whether the root field needs a read session. One that does not is answered whatever has failed. */
   readonly readsGraph?: boolean;
   /** For a mutation of the graph: turns its input into operations. The functions of an app call it too. */
   readonly readInput?: ReadInput;

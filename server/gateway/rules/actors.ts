@@ -25,7 +25,7 @@ export class Actors {
     this.#hidesAny = rightsOf(declarations).hidesAny;
   }
 
-  /** Undefined: no rules bind the client, and it may do everything that its role allows. */
+  /** The actor by which rules judge a client. Undefined if no rules bind it, so that it may do everything that its role allows. */
   of(client: {
     readonly role: ClientRole;
     readonly subject: string | null;

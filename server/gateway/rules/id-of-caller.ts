@@ -5,7 +5,7 @@ import type { Reader } from '../context/reader.ts';
 import type { Actor } from './actors.ts';
 import { ScannedReader } from './scanned-reader.ts';
 
-/** Null: the client has no entity. */
+/** The id of the client's entity, or null if it has none. */
 export function idOfCaller(
   client: Pick<Actor, 'person' | 'subject'>,
   unfiltered: Reader,

@@ -21,7 +21,7 @@ import { ReadAuthorizer, type AuthorizerOptions } from './read-authorizer.ts';
 
 export class OwnRights {
   readonly #declarations: Declarations;
-  /** Null: no rules bind the client. */
+  /** What restricts the client. Null if no rules bind the client. */
   readonly #restriction: {
     readonly rules: AccessRules;
     readonly actor: Actor;

@@ -26,7 +26,7 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly declarations: Declarations;
   readonly actor: Actor;
   readonly history: SchemaHistory;
-  /** Undefined: the request does not ask for the plans of its lists. */
+  /** Collects the plans of lists, if the request asks for them. */
   readonly plans?: ListPlans;
 }
 

@@ -22,7 +22,7 @@ export type UnfilteredReader = GraphReader &
 /** The part of it by which rules are decided. */
 export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed' | 'isDeleting'>;
 
-/** Null as a result: it depends on `lostProperties`. */
+/** The result of each search. It is null if it depends on `lostProperties`. */
 type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;
 
 interface KnownInRun {

@@ -33,7 +33,7 @@ export class VisibleEntities {
     this.#readable = new RunMemo(reader);
   }
 
-  /** Undefined: it has not been decided yet. */
+  /** Whether the client may read the entity. Undefined if it has not been decided yet. */
   known(id: EntityId, types: string): MaybePromise<boolean> | undefined {
     return this.#allowed.known(id) === types || this.#decisions.known(id);
   }

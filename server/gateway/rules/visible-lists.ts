@@ -164,7 +164,7 @@ export class VisibleLists {
     return yield* waitFor(this.#graph.withRules(query));
   }
 
-  /** Null: the head has too few visible entities. */
+  /** Takes the page from the head of the list. Null if the head has too few visible entities. */
   *#fromHead(query: IndexedQuery | FindQuery, special: PageQuery | undefined, left: Restriction) {
     const wanted = query.length;
     const lengthMax = Math.max(wanted, Math.min(limits.headFactor * wanted, limits.longList));

@@ -72,7 +72,7 @@ export class VisibleQueries {
     return yield* this.#ask(asked, where, [...others, ...conditions.ofRule(rule)], left.hidesOthers);
   }
 
-  /** Undefined: no index in memory has the count now. `length`: of the list, with its hidden entries. */
+  /** Counts with the public total, or returns undefined if no index in memory has it now. `length` includes the hidden entries of the list. */
   *byPublicTotal(query: IndexedCountQuery, left: Restriction, length: number): Waiting<StoreResult | undefined> {
     const { conditions, rule, others } = yield* this.#forClient(query, left);
     const where = yield* waitFor(this.#narrowed(query, [...others, ...conditions.ofRule(rule)]));

@@ -104,7 +104,7 @@ export class AnswerComparison {
     this.#fresh = new OperationExecutor({ ...options, ...more, responseCache: new ResponseCache(0) });
   }
 
-  /** Null: the answers are equal, or belong to different log indexes. Otherwise says how they differ. */
+  /** How the answers differ. Null if they are equal, or belong to different log indexes. */
   async difference(
     text: string,
     variableValues: Readonly<Record<string, unknown>>,

@@ -32,7 +32,7 @@ export class NaivePaths {
   /** Whether a list was longer than the width. */
   hasCut = false;
   readonly #graph: NaiveGraph;
-  /** Null: the paths are those of `except`, which see everything and have no width. */
+  /** Whether the client may read an entity. Null if the paths are those of `except`, which see everything and have no width. */
   readonly #isVisible: ((name: string) => boolean) | null;
 
   constructor(graph: NaiveGraph, isVisible: ((name: string) => boolean) | null) {

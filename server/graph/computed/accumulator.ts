@@ -38,7 +38,7 @@ export function withoutAccumulators(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !isAccumulator(name)));
 }
 
-/** Undefined: the list has no values. */
+/** The value of a computed property. Undefined if the list has no values. */
 export function computedValue(computation: Computation, properties: Properties): number | undefined {
   const [count, sum] = accumulatorIn(computation, properties);
   if (count === 0) return undefined;

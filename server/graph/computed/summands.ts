@@ -5,7 +5,7 @@ import type { Association, Entity } from '../entity.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
 import { valueIn } from '../schema-names.ts';
 
-/** Null: it has none. Throws KeysMissing; `keysOfSummand` names the keys. */
+/** What an edge adds to a sum. Null if it has none. Throws KeysMissing; `keysOfSummand` names the keys. */
 export function summandOf(graph: GraphDraft, summation: Summation, edge: Association): number | null {
   const { members } = summation;
   if (members === null) return numberIn(summation, edge);

@@ -55,7 +55,7 @@ type Awaited =
 export class CheckProgress {
   /** Replaced before each evaluation. Null: there is no leader, so the checks never pause. */
   leader: LeaderState | null = null;
-  /** Null: the last evaluation has not paused. */
+  /** What the check waits for. Null if the last evaluation has not paused. */
   awaited: Awaited | null = null;
   /** How many lists and entities the checks have dealt with. */
   done = 0;

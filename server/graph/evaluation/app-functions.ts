@@ -61,7 +61,7 @@ export interface FunctionContext {
   readonly budget: object;
   /** From now on, computed properties in the draft include what `carryOut` has changed. Otherwise they follow at the end of the command. */
   readonly followComputed: () => void;
-  /** Null: the function of a mutation has all rights, as triggers always do. */
+  /** The rights of the caller. Null if the function has all rights, as triggers always do. */
   readonly caller: CallerRights | null;
 }
 
@@ -79,9 +79,9 @@ export function bindsFunctions({ rules }: Declarations, { actor }: Command): boo
 }
 
 export interface EntityChange {
-  /** Null: it is deleted. */
+  /** The entity after the change. Null if it is deleted. */
   readonly now: Entity | null;
-  /** Null: it is new. */
+  /** The entity before the change. Null if it is new. */
   readonly before: Entity | null;
   /** It is being imported and its associations follow, or the trigger of such an entity has led to it. So its trigger may fail, and asks for no jobs. */
   readonly isIncomplete: boolean;

@@ -29,7 +29,10 @@ export interface UnchangedEntries {
 /** The most entries of a list that changes may concern. */
 const changedMax = 1_000;
 
-/** Null: the indexes cannot help. `graph`: reads `whole`. `draft`: that of the command. Throws KeysMissing. */
+/**
+ * The entries that the command has not changed, from an index. Null if the indexes cannot help. `graph` reads `whole`, and `draft` is that of the
+ * command. Throws KeysMissing.
+ */
 export function unchangedEntries(
   { whole, graph, draft }: { readonly whole: RemainingGraph; readonly graph: CheckedGraph; readonly draft: GraphDraft },
   query: ListQuery,

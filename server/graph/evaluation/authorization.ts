@@ -179,7 +179,7 @@ export class CommandAuthorization {
     if (this.#refusal !== null) throw this.#refusal;
   }
 
-  /** Undefined: the entity does not exist for the subject. */
+  /** The type of a referenced entity. Undefined if the entity does not exist for the subject. */
   #typeOf(reference: EntityReference): string | undefined {
     if (typeof reference === 'number') return this.#see(reference)?.type;
     const operation = this.#operations[reference.created];
@@ -423,7 +423,7 @@ export class CommandAuthorization {
     return this.#rules.types.get(type)?.[right] ?? noRule;
   }
 
-  /** Undefined: not known yet. */
+  /** Whether the subject has the right at the entity, or undefined if that is not known yet. */
   #may(act: EntityRight, entity: Entity): boolean | undefined {
     const rule = this.#ruleOf(act, entity);
     const may = act === 'read' ? this.#check.allows(rule, entity.id) : this.#allows(rule, entity.id);

@@ -84,7 +84,7 @@ export function changedBy(
   return associations.includes(edge.type) ? edge.from : null;
 }
 
-/** Null: a part is missing, or the entity is deleted or of another type. Throws KeysMissing. */
+/** The entity's key in a unique combination. Null if a part is missing, or the entity is deleted or of another type. Throws KeysMissing. */
 export function combinationKey(graph: GraphDraft, { combination, id }: CombinedEntity): string | null {
   const entity = graph.entity(id);
   if (entity?.type !== combination.type || entity.deletingKey !== null) return null;

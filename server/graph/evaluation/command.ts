@@ -56,7 +56,7 @@ export type Operation =
       readonly from: EntityReference;
       readonly type: AssociationType;
       readonly to: EntityReference;
-      /** Null: the time of the commit. */
+      /** The time of the association, or null for the time of the commit. */
       readonly time: TimeMs | null;
       readonly properties: PropertyChanges;
       /** The client gave no properties, so an existing association keeps its own. It is not a part of the command's hash. */
@@ -72,7 +72,7 @@ export type Operation =
       readonly kind: 'set-association';
       readonly from: EntityReference;
       readonly type: AssociationType;
-      /** Null: the association is removed. */
+      /** The new end, or null to remove the association. */
       readonly to: EntityReference | null;
       /** Added to its own if it leads there already. */
       readonly properties: PropertyChanges;

@@ -17,7 +17,7 @@ export interface DryRun {
   /** With the changes, as far as they could be made. */
   readonly draft: GraphDraft;
   readonly results: readonly OperationResult[];
-  /** Null: no rules bind the command. */
+  /** What the rules have decided. Null if no rules bind the command. */
   readonly authorization: CommandAuthorization | null;
   readonly decisions: Decisions;
   /** What the client would get. Null: the rules allow the command. */

@@ -146,7 +146,7 @@ function withReads(reach: Reach, where: Conditions, type = ''): Reach {
   return reach;
 }
 
-/** False for most commands: a new task changes `Project.tasks`, which the rule `project.team` does not read. */
+/** Whether a rule reads what the command has changed. Few do: a new task changes `Project.tasks`, which the rule `project.team` does not read. */
 function reachesChange(
   reaches: readonly Reach[],
   edges: readonly PendingEdge[],

@@ -69,7 +69,7 @@ class Upserts {
   readonly present = new Map<number, PresentEntity>();
   readonly #operations: readonly Operation[];
   readonly #whole: RemainingGraph;
-  /** Null: no rules bind the client. */
+  /** The graph as the client may read it. Null if no rules bind the client. */
   readonly #caller: CallerGraph | null;
   readonly #declarations: Declarations;
   /** The positions of the operations that give new entities their keys, by space and key. */

@@ -36,7 +36,7 @@ interface Sight {
   readonly whole: RemainingGraph;
   /** It has every row that the command has changed. */
   readonly draft: GraphDraft;
-  /** Null: no rules apply. */
+  /** The graph as the caller may read it. Null if no rules apply. */
   readonly caller: CallerGraph | null;
 }
 
@@ -98,7 +98,7 @@ export class SelectedList {
     return this.#byIndex(length, false) ?? inHead() ?? this.#byIndex(length, true) ?? refuseLong();
   }
 
-  /** Null: no index answers. `mayWait`: nothing but a scan of the whole list would be left. */
+  /** The entries from an index, or null if none answers. `mayWait` is set if nothing but a scan of the whole list would be left. */
   #byIndex(length: number, mayWait: boolean): readonly Association[] | null {
     const [order = listOrder, ...others] = this.#orders;
     const unchanged = this.#unchanged(mayWait);

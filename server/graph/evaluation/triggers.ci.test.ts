@@ -43,7 +43,7 @@ function annAndBob(count: number, next: (lost: number) => number) {
   const progress = new CheckProgress();
   const committed = new Map<LogIndex, readonly Effect[]>();
   const commit = (operation: Operation) => committed.set(graph.index, graph.run(operation).effects);
-  /** Null: it has paused. */
+  /** Evaluates the operation once. Null if it has paused. */
   const attempt = (operation: Operation, leader: Partial<LeaderState> = {}): Evaluation | null => {
     const index = (graph.index + 1) as LogIndex;
     let [checks, ids] = [0, 0];

@@ -234,7 +234,7 @@ export class Triggers {
     });
   }
 
-  /** Null: no trigger sees it. */
+  /** The next run of a trigger for the entity. Null if no trigger sees it. */
   #turnOf(id: EntityId, now: Entity | null, cause: Run | null): Turn | null {
     const { functions, shown } = this.#options;
     const seen = this.#seen.get(id);

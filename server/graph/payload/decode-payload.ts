@@ -345,7 +345,7 @@ function readOrOwn(reader: PackedReader, own: number): number {
 export class LoggedEntry implements AppliedEntry {
   readonly index: LogIndex;
   readonly term: Term;
-  /** Null: the entry has no payload. */
+  /** The encoded payload. Null if the entry has no payload. */
   readonly data: Uint8Array | null;
   #payload: LogPayload | null = null;
 

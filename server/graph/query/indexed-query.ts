@@ -136,7 +136,7 @@ export interface GroupsQuery extends Asked {
   readonly by: readonly (string | GroupedAssociation)[];
   /** The key of the index whose values are added up and compared. Null: the entities are only counted. */
   readonly of: string | null;
-  /** Absent: the largest groups come first. Ties are sorted by their ascending values. */
+  /** The order of the groups. Default: the largest first. Ties are sorted by their ascending values. */
   readonly order?: GroupOrder;
   /** The most groups. */
   readonly length: number;

@@ -75,7 +75,7 @@ export function encodeRankCursor({ score, id, sample: { entities, words, having 
   return encodeIndexCursor({ value: [score, entities, words, ...having].join(' '), id, order });
 }
 
-/** Null: it is a cursor of another order. `wordCount`: of the query. */
+/** The position in a cursor, or null if it is a cursor of another order. `wordCount` is that of the query. */
 export function decodeRankCursor(text: string, wordCount: number): RankPosition | null {
   const cursor = decodeIndexCursor(text);
   if (cursor.order !== order) return null;

@@ -52,7 +52,7 @@ export function narrowedType(
 
 interface Scope {
   readonly type: string;
-  /** Empty: the entities are in no list. */
+  /** The association type of the list. Empty if the entities are in no list. */
   readonly association: AssociationType;
   readonly isOfAssociated: boolean;
 }

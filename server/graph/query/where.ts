@@ -29,7 +29,7 @@ export type OrderBy = Readonly<Record<string, SortDirection | null>>;
 
 /** The value of `isMe`, once the gateway knows the caller. */
 export class IsCaller {
-  /** Empty: the client has no entity. */
+  /** The id of the client's entity. Empty if the client has no entity. */
   readonly ids: readonly string[];
   readonly isWanted: boolean;
 

@@ -100,7 +100,7 @@ export interface FindPosition {
 interface Find {
   readonly type: EntityType;
   readonly text: string;
-  /** False: the stages `words` and `beginnings`. True: the stage `near`. */
+  /** Whether this is the stage `near`, or the stages `words` and `beginnings`. */
   readonly isNear: boolean;
   /** The stage `parts`, too. Posts have no parts. */
   readonly hasParts?: boolean;

@@ -8,7 +8,7 @@ import { nestedConditions } from './logic.ts';
 export interface AccessRules {
   /** The schema has `@strict`. */
   readonly isStrict?: boolean;
-  /** Null: clients are nobody, and no rule has a path. */
+  /** The property that names the client. Null if clients are nobody, and no rule has a path. */
   readonly subject: SubjectProperty | null;
   /** Types that are not here have no rules. */
   readonly types: ReadonlyMap<EntityType, Rules<EntityRight>>;
@@ -47,7 +47,7 @@ export interface AssociationRules extends Rules<AssociationRight> {
 
 /** Who has one right: the clients for whom a grant holds, and no denial. */
 export interface Rule {
-  /** Empty: nobody. Null: everybody, but for changes, the subject must have an entity. */
+  /** Who has the right. An empty list means nobody. Null means everybody, but for changes, the subject must have an entity. */
   readonly grants: readonly Clause[] | null;
   readonly denials: readonly Clause[];
   /** `grants` is null because of these grants to everybody. Only explanations need them. */

@@ -94,7 +94,7 @@ export class ListRestrictions {
     this.#history = history;
   }
 
-  /** Null: the caller may read no entry. */
+  /** What the rules leave of the list. Null if the caller may read no entry. */
   *of({ type, within, where: stated, guards, grouped }: AskedList): Asking<Restriction | null> {
     // For a visitor, `isMe` becomes an empty list of ids.
     if (stated.some((each) => each.kind === 'ids' && each.ids.length === 0)) return null;

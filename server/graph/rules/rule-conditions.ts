@@ -55,12 +55,12 @@ export class RuleConditions {
     return anyOf(clauses.map((clause) => this.ofClause(clause)));
   }
 
-  /** False: the rule gives the client its right at no entity. That decides the rule of an action. */
+  /** Whether the rule may give the client its right at any entity. That decides the rule of an action. */
   allowsSomewhere(rule: Rule): boolean {
     return !isNever(this.ofRule(rule));
   }
 
-  /** False: the clause is about other callers. */
+  /** Whether the clause is about this client. */
   concernsClient({ caller }: Clause): boolean {
     return caller === undefined || this.callers.has(caller.key);
   }

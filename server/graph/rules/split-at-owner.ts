@@ -11,7 +11,7 @@ interface SplitRule {
   readonly atOwner: readonly Rule[];
   /** The same outcomes of `atOwner` give the same object, which is therefore compiled once. */
   readonly ofListed: (outcomes: readonly boolean[]) => Rule;
-  /** Null: it depends on the owner. */
+  /** The rule as it holds for every owner. Null if it depends on the owner. */
   readonly ofAnyOwner: Rule | null;
 }
 

@@ -29,7 +29,7 @@ export class BotControl {
     this.#nowMs = nowMs;
   }
 
-  /** Null: no bot has reported lately. */
+  /** The bot's last report. Null if no bot has reported lately. */
   bot(): ReportedBot | null {
     const reported = this.#reported;
     if (reported === null || this.#nowMs() - reported.receivedAtMs > silentMs) return null;

@@ -52,7 +52,7 @@ export function* explainChange(
 /** For the right to an entity, both are that entity. */
 type Ends = Readonly<Record<'from' | 'to', Entity>>;
 
-/** Null: one of them does not exist. */
+/** The two ends of the association that the right is about. Null if one of them does not exist. */
 function endsOf(needed: NeededRight, { draft, results }: DryRun): Ends | null {
   const entityOf = (reference: EntityReference): Entity | null => {
     const id = typeof reference === 'number' ? reference : results[reference.created]?.id;

@@ -8,7 +8,7 @@ export interface Verdict {
 
 export interface ExplainedRight extends Verdict {
   readonly right: string;
-  /** Absent: the right is not to a property. */
+  /** The property that the right is to. Absent if the right is not to a property. */
   readonly property?: string;
   /** The right with its object, such as `read Club "chess"`. */
   readonly what: string;

@@ -4,7 +4,7 @@ import { ArchiveWriter } from '#consensus/storage/archive-writer.ts';
 import type { Config } from '#server/config/config.ts';
 import type { Log } from '#server/observability/logger.ts';
 
-/** Null: this node keeps no archive. */
+/** Opens the writer of the archive. Null if this node keeps no archive. */
 export async function openArchive(
   { archive, dataFolder, nodeId }: Config,
   cluster: string,

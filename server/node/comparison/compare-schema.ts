@@ -123,7 +123,7 @@ class AssociationProperties {
   readonly #declarations: Declarations;
   readonly #graph: StoredGraph;
   readonly #comparisons = new Map<AssociationType, TypeComparison>();
-  /** Null: the schema is not strict. */
+  /** Collects the undeclared properties. Null if the schema is not strict. */
   readonly #undeclared: UndeclaredProperties | null;
 
   constructor(declarations: Declarations, graph: StoredGraph, undeclared: UndeclaredProperties | null) {

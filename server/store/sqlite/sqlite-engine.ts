@@ -180,7 +180,7 @@ interface ThreadOptions {
 export class SqliteThread {
   readonly #options: ThreadOptions;
   #worker: Worker | null = null;
-  /** Null: the thread has not opened the file. */
+  /** Resolves when the file is open. Null if the thread has not opened the file. */
   #opened: Promise<unknown> | null = null;
   #lastId = 0;
   /** `birpc` would keep the calls in a plain Map, and with it the rows of past answers: see `BriefMap`. */

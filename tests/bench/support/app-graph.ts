@@ -14,7 +14,7 @@ interface AppOptions {
   /** The SDL. It must have a `Person` with a `login` and a `name`. */
   readonly types: string;
   readonly nodes: number;
-  /** Null: SQLite. */
+  /** The database, or null for SQLite. */
   readonly databaseUrl: string | null;
   readonly env?: Readonly<Record<string, string>>;
 }

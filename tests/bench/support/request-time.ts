@@ -12,7 +12,7 @@ const requestTimeoutMs = 120_000;
 
 export interface TimedRequest {
   readonly url: string;
-  /** Null: an operator sends it. */
+  /** Who sends the request. Null if an operator sends it. */
   readonly login: string | null;
   readonly query: string;
   readonly variables?: Readonly<Record<string, unknown>>;

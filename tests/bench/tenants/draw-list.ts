@@ -19,7 +19,7 @@ export interface List {
   readonly field: string;
   /** The type of its entries. */
   readonly type: string;
-  /** Null: the entries are tenants, people or memberships, which have no filter bar. */
+  /** The level of the entries. Null if the entries are tenants, people or memberships, which have no filter bar. */
   readonly level: Level | null;
   readonly kind: 'plain' | 'through' | 'search' | 'many';
   /** The fields around it, from the outside. */

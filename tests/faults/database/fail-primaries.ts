@@ -154,7 +154,7 @@ function serverInUse({ servers }: ServerGroup): Promise<GroupServer> {
 
 /** Waits until the database has all that is committed now, and returns that index. */
 async function caughtUp(cluster: TestCluster): Promise<number> {
-  /** Null: the leader has ended, or has not answered in time. */
+  /** A number from the leader's health report. Null if the leader has ended, or has not answered in time. */
   const ofLeader = async (name: string): Promise<number | null> => {
     const value = (await (await cluster.leader()).health(1_000))?.[name];
     return typeof value === 'number' ? value : null;

@@ -103,7 +103,7 @@ interface Size {
   readonly isPlain: boolean;
 }
 
-/** Undefined: a schema may refuse the statement. `heirs`: the statements that inherit it. */
+/** The size of a statement. Undefined if a schema may refuse the statement. `heirs`: the statements that inherit it. */
 function sizeOf(app: App, statement: Statement, heirs: readonly Statement[] = []): Size | undefined {
   const { paths, where, caller, isDenial, inherits } = statement;
   if (heirs.includes(statement)) return undefined;

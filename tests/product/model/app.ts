@@ -31,7 +31,7 @@ export interface Inheritance {
   readonly type: string;
 }
 
-/** Undefined: the schema states nothing. */
+/** The statements about one right. Undefined if the schema states nothing. */
 export type Rule = readonly Statement[] | undefined;
 
 export interface Property {
@@ -114,7 +114,7 @@ export interface AbstractType {
 export interface App {
   readonly isSocial: boolean;
   readonly hasAccounts: boolean;
-  /** False: there is no `@subject`, and everybody is an operator. */
+  /** Whether the app has a `@subject`. Without one, everybody is an operator. */
   readonly hasRules: boolean;
   /** The schema has `@strict`. */
   readonly isStrict: boolean;

@@ -6,7 +6,7 @@ export interface Sight<Entity> {
   /** The person who acts. */
   readonly me?: Entity | undefined;
   ends(entity: Entity, field: string): readonly Entity[];
-  /** Undefined: it is not known. */
+  /** The value of a property. Undefined if it is not known. */
   value(entity: Entity, property: string): Value | undefined;
 }
 

@@ -41,7 +41,7 @@ export function withInherited(app: App, rule: Rule = []): readonly Statement[] {
   return rule.flatMap((each) => [each, ...withInherited(app, each.inherits && inheritedBy(app, each.inherits))]);
 }
 
-/** False: the statement has no path, or inherits none. */
+/** Whether the statement has a path, or inherits one. */
 export function namesSomebody(app: App, { paths, inherits }: Statement): boolean {
   if (inherits === undefined) return paths.length > 0;
   return typesAtEnd(app, inherits).some((type) => grantsSomebody(app, ruleOf(app, type, inherits.right)));

@@ -5,7 +5,7 @@ import { sum, type Entity, type Graph } from './graph.ts';
 /** The ways on which a path reaches an entity by one last association. */
 export interface Arrival {
   readonly end: Entity;
-  /** Null: the path is `self`. */
+  /** The last step of the path. Null if the path is `self`. */
   readonly by: { readonly from: Entity; readonly field: string } | null;
   readonly path: string;
   readonly pathCount: number;

@@ -250,7 +250,7 @@ async function readInFunction(run: Run, draws: Draws, who: Who): Promise<void> {
   if (!isDeepStrictEqual(expected, fieldsAsSeen(graph, 'operator', entity))) run.saw('a read that rules restrict');
 }
 
-/** Null: the entity is hidden. */
+/** The values of the entity's fields, as the actor sees them. Null if the entity is hidden. */
 function fieldsAsSeen(graph: Graph, actor: Actor, entity: Entity): unknown[] | null {
   const [{ app }, view] = [graph, new View(graph, actor)];
   if (!view.sees(entity)) return null;

@@ -111,7 +111,7 @@ function drawCombined({ graph }: Run, draws: Draws): { readonly entity: Entity; 
   return { entity, parts };
 }
 
-/** Null: its type has no combination, or it lacks a part. */
+/** The parts of the entity's combination. Null if its type has no combination, or it lacks a part. */
 function partsOf(graph: Graph, entity: Entity): Parts | null {
   const { combination } = typeOf(graph.app, entity.type);
   if (combination === undefined) return null;

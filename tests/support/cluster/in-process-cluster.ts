@@ -30,7 +30,7 @@ export interface ClusterOptions {
   readonly wrapStore?: (store: GraphStore, node: string) => GraphStore;
   /** Whether a node can reach the database. By default it depends on the kind of database; SQLite has no such check. */
   readonly probeDatabase?: (node: string) => Promise<void>;
-  /** False: `start` does not wait for a leader that is ready. */
+  /** Whether `start` waits for a leader that is ready. */
   readonly isReadySoon?: boolean;
   /** The schema with which a node is started, read at each start. Default: that of the project. */
   readonly declarations?: (node: string) => Declarations;

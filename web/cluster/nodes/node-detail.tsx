@@ -7,7 +7,7 @@ import { LinkSwitch } from './switches.tsx';
 
 export interface NodeDetailProps {
   readonly reading: NodeReading | null;
-  /** False: no node is selected, and the leader is shown instead if there is space. */
+  /** Whether the reader has selected the node. If none is selected, the leader is shown if there is space. */
   readonly isChosen: boolean;
   readonly links: ReadonlyMap<string, LinkReading>;
   /** Messages a second, by direction. */

@@ -23,7 +23,7 @@ interface NodeRingProps {
   readonly selected: string | null;
   /** The messages that are drawn. */
   readonly traffic: Traffic;
-  /** False: the ring stands beside another page, and links lead to that of the cluster. */
+  /** Whether the ring is on the page of the cluster. Beside another page, its links lead there. */
   readonly isOnClusterPage: boolean;
 }
 
@@ -124,7 +124,7 @@ interface RingNodeProps {
   /** How many other nodes reach it. */
   readonly hears: number;
   readonly isSelected: boolean;
-  /** False: a link leads to that page, and Back returns. */
+  /** Whether the ring is on the page of the cluster. If not, a link leads to that page, and Back returns. */
   readonly isOnClusterPage: boolean;
 }
 

@@ -107,12 +107,12 @@ export interface EditedProperty {
 export interface PropertyEditorProps {
   /** Id of the entity that has the property. */
   readonly entity: string;
-  /** Null: a new property, whose name can be edited too. */
+  /** The name of the property. Null for a new one, whose name can be edited too. */
   readonly name: string | null;
   readonly value: unknown;
   /** Why the value was refused; null if it was not. */
   readonly problem: string | null;
-  /** True: the reader chooses the kind of value. False: it is always text. */
+  /** Whether the reader chooses the kind of value. If not, it is always text. */
   readonly isTyped: boolean;
   readonly mayRemove: boolean;
   readonly onSave: (edited: EditedProperty) => void;

@@ -7,7 +7,7 @@ import { isPicture, Picture } from '../../parts/picture.tsx';
 import { Time } from '../../parts/time.tsx';
 
 interface AvatarProps {
-  /** Null: a deleted user, who has no colour. */
+  /** The person, or null for a deleted user, who has no colour. */
   readonly of: (Pick<PersonLineFragment, 'id' | 'name'> & Partial<PersonLineFragment>) | null;
   readonly size?: 'small' | 'large';
 }

@@ -6,7 +6,7 @@ interface CropDialogProps {
   readonly picture: ImageBitmap;
   /** Of the result, in pixels. */
   readonly side: number;
-  /** Null: the reader has closed the dialog. */
+  /** Called with the cropped picture, or with null if the reader has closed the dialog. */
   readonly onDone: (square: Blob | null) => void;
 }
 

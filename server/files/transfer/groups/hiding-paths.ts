@@ -19,7 +19,10 @@ const noPaths: PathsOfSchema = { entities: [], associations: [], entityNames: []
 
 export const adviceOnExposure = 'Nothing was imported: import with --allow-exposure while people have no access.';
 
-/** Null: the file needs no groups. An interrupted import goes on as it began, since its progress counts the records in their order. */
+/**
+ * The paths by which the import groups its records. Null if the file needs no groups. An interrupted import goes on as it began, since its progress
+ * counts the records in their order.
+ */
 export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promise<HidingPaths | null> {
   const { notes, options, kinds } = of;
   if (notes.get('progress') === null) {
@@ -54,7 +57,7 @@ async function assumedPaths({ options, kinds }: GraphImport): Promise<PathsOfSch
   };
 }
 
-/** Null: the nodes tell only operators. */
+/** Asks the nodes for the paths of the schema. Null if the nodes tell only operators. */
 async function askForPaths({ target }: GraphImport): Promise<PathsOfSchema | null> {
   const [client] = target.clients;
   try {

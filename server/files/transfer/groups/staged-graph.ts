@@ -64,7 +64,7 @@ export class StagedGraph {
       yield String(key);
   }
 
-  /** Undefined: the file lacks the entity, or it is placed. */
+  /** The type of an entity that waits for its place. Undefined if the file lacks the entity, or it is placed. */
   typeOfWaiting(key: string): string | undefined {
     const sql = 'select type as text from entities left join places using (key) where key = ? and place is null';
     return this.#texts(sql, key)[0];

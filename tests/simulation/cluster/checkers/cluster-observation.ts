@@ -96,7 +96,7 @@ export interface ObservedStatus {
 /** A commit that a client received which follows changes. */
 export interface ObservedChange {
   readonly node: NodeId;
-  /** Null: all. */
+  /** The observed topics, or null for all. */
   readonly topics: ReadonlySet<EntityId> | null;
   /** The client has received everything up to this commit. Null: it follows changes from now on. */
   readonly after: LogIndex | null;
