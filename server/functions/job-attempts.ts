@@ -1,4 +1,5 @@
 /** Decides what an attempt of a job continues, and when the next one is due. */
+import { growingPauseMs } from '#consensus/collections/retry.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import { nextTime } from './open-functions.ts';
 
@@ -16,9 +17,8 @@ export interface Job {
   readonly updatedAt: string;
 }
 
-/** The pause after the first failure. It doubles with each further one. */
-const pauseMsMin = 1_000;
-const pauseMsMax = 3_600_000;
+/** The pauses after failures. */
+const pauses = { firstMs: 1_000, maxMs: 3_600_000 };
 /** About three days. After that, an operator has to decide. */
 const failuresMax = 80;
 
@@ -43,7 +43,7 @@ export function afterFailure(
   nowMs: number,
 ): { readonly at: string | null; readonly firstAt: string | null; readonly failures: number } {
   const failures = (job.failures ?? 0) + 1;
-  const retryMs = failures < failuresMax ? nowMs + Math.min(pauseMsMax, pauseMsMin * 2 ** (failures - 1)) : Infinity;
+  const retryMs = failures < failuresMax ? nowMs + growingPauseMs(failures - 1, pauses) : Infinity;
   const next = times === null ? null : nextTime(times, new Date(nowMs));
   if (next !== null && next.getTime() <= retryMs) return { at: next.toISOString(), firstAt: null, failures };
   return {
