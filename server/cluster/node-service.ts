@@ -114,7 +114,7 @@ export interface ReadSession {
   /** The run goes on in later macrotasks. It still reads everything as it is at `index()`, or misses it. */
   willYield(): void;
   /**
-   * True: the run is an answer at `index()`. False: run again. This node has then applied the log up to the indexes of the fetched values.
+   * Returns whether the run is an answer at `index()`. If not, run again: this node has then applied the log up to the indexes of the fetched values.
    */
   endRun(): Promise<boolean> | boolean;
   /** The index that the last run was at. Its answer stays true until a later entry touches something that the run has read. */

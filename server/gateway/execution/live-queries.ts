@@ -167,7 +167,7 @@ interface LiveOptions {
 }
 
 /**
- * Null: the operation is answered once. Throws GraphQLError if the directive's values cannot be used, or if
+ * The options of `@live`, or null if the operation is answered once. Throws GraphQLError if the directive's values cannot be used, or if
  * a field is not in the graph, so that no commit shows when it changes.
  */
 export function liveOptionsOf(request: OperationRequest): LiveOptions | null {

@@ -45,9 +45,7 @@ export function cacheKeyOf(
   return `${forms[form]}${role}${actor?.cacheScope ?? ''}\n${hash('sha256', sent, 'binary')}`;
 }
 
-/**
- * Null: the response to this request is not cached.
- */
+/** The key of the response to this request, or null if it is not cached. */
 export function cacheKeyFor(
   request: CacheScope & {
     readonly operation: CompiledOperation;

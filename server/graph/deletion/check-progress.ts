@@ -34,8 +34,8 @@ export interface LeaderState {
 export interface AppliedIndexes {
   storedSchema(): StoredSchema | null;
   /**
-   * Null: no index answers now. Throws KeysMissing. `rows`: the length of the list. `isNeeded`: the list is too long for a scan, so the
-   * command pauses while a missing index is built.
+   * The result from an index, or null if none answers now. Throws KeysMissing. `rows` is the length of the list. `isNeeded` is set if the
+   * list is too long for a scan, so that the command pauses while a missing index is built.
    */
   answer(
     query: IndexedQuery | IndexedCountQuery,
