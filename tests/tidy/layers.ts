@@ -68,7 +68,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['consensus/collections', 'server/graph', 'server/graph/posts', 'server/observability'],
     packages: ['node:', 'kysely', 'lru-cache', 'mysql2', 'pino'],
   },
-  'server/cache': { imports: ['consensus/collections', 'server/graph'], packages: [] },
+  'server/cache': { imports: ['consensus/collections', 'server/graph'], packages: ['lru-cache'] },
   'server/cluster': {
     imports: [...consensus, 'server/graph', 'server/cache', 'server/config', 'server/observability'],
     packages: ['node:', 'uuid', 'pino'],

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { bound } from '#server/graph/bound.ts';
 
 /** Of the lists that one index keeps. `perList`: beside its entities. */
@@ -10,39 +11,20 @@ const nearBytes = { max: bound(2_000_000, { small: 2_000 }), perWord: 400, perIt
  * changed, like the last entry that touched its dependencies. It is null for a run at an earlier log index, which gets and keeps nothing.
  */
 export class KeptValues<Value> {
-  readonly #byKey = new Map<string, { readonly version: number; readonly value: Value }>();
-  readonly #sizeOf: (value: Value) => number;
-  #sizeLeft: number;
+  readonly #byKey: LRUCache<string, { readonly version: number; readonly value: Value }>;
 
-  constructor(sizeMax: number, sizeOf: (value: Value) => number = () => 1) {
-    this.#sizeLeft = sizeMax;
-    this.#sizeOf = sizeOf;
+  constructor(maxSize: number, sizeOf: (value: Value) => number = () => 1) {
+    this.#byKey = new LRUCache({ maxSize, sizeCalculation: ({ value }) => Math.ceil(sizeOf(value)) });
   }
 
   /** `versionOf`: the version that the kept value would have now. */
   get(key: string, versionOf: (value: Value) => number | null): Value | undefined {
     const kept = this.#byKey.get(key);
-    if (kept === undefined || kept.version !== versionOf(kept.value)) return undefined;
-    this.#byKey.delete(key);
-    this.#byKey.set(key, kept);
-    return kept.value;
+    return kept !== undefined && kept.version === versionOf(kept.value) ? kept.value : undefined;
   }
 
   set(key: string, version: number | null, value: Value): void {
-    if (version === null) return;
-    this.#delete(key);
-    this.#byKey.set(key, { version, value });
-    this.#sizeLeft -= this.#sizeOf(value);
-    for (const oldest of this.#byKey.keys()) {
-      if (this.#sizeLeft >= 0) return;
-      this.#delete(oldest);
-    }
-  }
-
-  #delete(key: string): void {
-    const kept = this.#byKey.get(key);
-    if (kept !== undefined) this.#sizeLeft += this.#sizeOf(kept.value);
-    this.#byKey.delete(key);
+    if (version !== null) this.#byKey.set(key, { version, value });
   }
 }
 
