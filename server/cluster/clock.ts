@@ -42,3 +42,14 @@ export function withDeadline<Value>(
     void promise.then(resolve, reject).then(cancel);
   });
 }
+
+/** Resolves in a later tick of the event loop. */
+export function nextTick(clock: Pick<Clock, 'soon'>): Promise<void> {
+  return new Promise((resolve) => clock.soon(resolve));
+}
+
+/** Returns a function whose calls resolve one after the other, each in its own tick. So much waiting work never adds up in one. */
+export function takingTurns(clock: Pick<Clock, 'soon'>): () => Promise<void> {
+  let last = Promise.resolve();
+  return () => (last = last.then(() => nextTick(clock)));
+}

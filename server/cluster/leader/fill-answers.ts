@@ -1,6 +1,7 @@
 import { fillWeightMax, weightOf, type CacheKey } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { nextTick } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { readFillRequest, sentFillAnswer, type SentFillAnswer } from '../protocol/fill-protocol.ts';
 import { behind, type FetchCost, type FetchOptions, type Fills } from '../read-view/fills.ts';
@@ -57,7 +58,7 @@ export class FillAnswers {
     const { clock } = this.#options;
     const { begins } = this.#tick;
     if (this.#tick.weight > 0 && this.#tick.weight + weight > fillWeightMax)
-      this.#tick = { begins: begins.then(() => new Promise((resolve) => clock.soon(resolve))), weight: 0 };
+      this.#tick = { begins: begins.then(() => nextTick(clock)), weight: 0 };
     this.#tick.weight += weight;
     return this.#tick.begins;
   }

@@ -10,6 +10,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { takingTurns } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { fetchMsMax, loadAndWait, type Fills } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
@@ -51,11 +52,12 @@ export class IndexBuilds {
   readonly #options: IndexBuildsOptions;
   /** By the names of their indexes. */
   readonly #builds = new Map<string, Build>();
-  #lastSlice = Promise.resolve();
+  readonly #nextTurn: () => Promise<void>;
   #steps = 0;
 
   constructor(options: IndexBuildsOptions) {
     this.#options = options;
+    this.#nextTurn = takingTurns(options.clock);
   }
 
   /**
@@ -295,9 +297,9 @@ export class IndexBuilds {
 
   /** Builds take turns. Rejects if the index was evicted meanwhile. */
   async #nextSlice(index: OrderedIndex): Promise<void> {
-    const { cache, clock } = this.#options;
+    const { cache } = this.#options;
     cache.makeSpace();
-    await (this.#lastSlice = this.#lastSlice.then(() => new Promise((resolve) => clock.soon(resolve))));
+    await this.#nextTurn();
     this.#steps = 0;
     if (!cache.indexes.holds(index)) throw interrupted();
   }

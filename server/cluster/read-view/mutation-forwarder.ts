@@ -10,7 +10,7 @@ import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { idempotencyKeyCharactersMax } from '#server/graph/limits.ts';
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
 import type { Step, StepBegin, Tracing } from '#server/observability/tracing.ts';
-import type { Clock } from '../clock.ts';
+import { nextTick } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import {
   answeredError,
@@ -57,8 +57,6 @@ const applyMsMin = 200;
 
 /** A large command is read, checked, hashed and sent in a tick of the event loop each, since each may take 50 ms. It may be invalid. */
 const isLarge = ({ operations }: Command): boolean => Array.isArray(operations) && operations.length > 10;
-
-const nextTick = (clock: Clock) => new Promise<void>((resolve) => clock.soon(resolve));
 
 /**
  * Handles mutations at the node that the client asked. It sends the command to the leader, and again under the same key if that fails,

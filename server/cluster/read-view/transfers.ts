@@ -4,6 +4,7 @@ import { LinkError } from '#consensus/transport/links.ts';
 import { pageFormat } from '#server/cache/record-page.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
+import { takingTurns } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { isTransferAnswer, type TransferAnswer, type TransferRequest } from '../protocol/transfer-protocol.ts';
 import { behind, type LinksToLeader } from './fills.ts';
@@ -27,10 +28,11 @@ interface SenderOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
 /** Answers the requests of a transfer. It keeps nothing between them. */
 export class TransferSender {
   readonly #options: SenderOptions;
-  #lastTurn = Promise.resolve();
+  readonly #nextTurn: () => Promise<void>;
 
   constructor(options: SenderOptions) {
     this.#options = options;
+    this.#nextTurn = takingTurns(options.clock);
   }
 
   async answer({ format, min, page }: TransferRequest): Promise<TransferAnswer> {
@@ -39,7 +41,7 @@ export class TransferSender {
     if (cache.coverage.isWhole) {
       await progress.whenApplied(min, clock.monotonicMs() + requestMsMax);
       // Each page has a macrotask of its own, however many caches ask.
-      await (this.#lastTurn = this.#lastTurn.then(() => new Promise((resolve) => clock.soon(resolve))));
+      await this.#nextTurn();
     }
     if (!cache.coverage.isWhole) return { kind: 'refusal', isLoading: isLoading() };
     const source = `${incarnation} ${cache.coverage.since}`;
