@@ -131,7 +131,8 @@ function buildWriting(
     storeReads.hasReplacedIndexes && monitor().isTrueOfOthers((other) => other.version === version) === true;
   const schemaChanges = new SchemaChanges({ ...common, isUpgraded, isDeclaredByAll });
   background.add(schemaChanges, deletions, expiry);
-  const leader = leaderTools(core, readView, storeReads);
+  const hasOnlyLater = () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.5.'));
+  const leader = { ...leaderTools(core, readView, storeReads), isUpgraded: () => hasOnlyLater() === true };
   for (const task of modules.flatMap((module) => module.leaderTasks?.(leader, { config, log: core.log }) ?? []))
     background.repeat(task);
   const queue: LeaderQueue = new LeaderQueue({
@@ -139,7 +140,7 @@ function buildWriting(
     deletions,
     indexes: leaderIndexes(readView.indexes),
     // For mixed nodes of 0.5.0.
-    hasFormerMember: () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.5.')) === false,
+    hasFormerMember: () => hasOnlyLater() === false,
     deduplicator,
     raft,
     retention,

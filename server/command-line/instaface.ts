@@ -11,16 +11,7 @@ import { forgetAdded, noteAdded, noteRemoved } from './start/added-nodes.ts';
 import { isClusterAt, isPlannedAddress, nodesMax, planNewNode } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { dataOption, idList, urlList, usualFolder, wholeNumber, clusterFolder } from './option-values.ts';
-import {
-  addNode,
-  promoteNode,
-  removeNode,
-  operate,
-  setLink,
-  setPlugged,
-  status,
-  transfer,
-} from './cluster-commands.ts';
+import { addNode, promoteNode, removeNode, setLink, setPlugged, status, transfer } from './cluster-commands.ts';
 import { backupNamed } from './backup-folder.ts';
 import { operateAt, withCluster, type ClusterFlags } from './cluster-access.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
@@ -167,18 +158,15 @@ clusterCommand('transfer', 'transfer leadership to another node', ['id'], transf
 clusterCommand('promote', 'make a learner a voter when it has caught up', ['id'], promoteNode);
 
 withCluster(program.command('account'))
-  .argument('<name>', 'the name of the account')
+  .argument('[name]', 'the name of the account')
   .description('set the password of an account, which is read from the terminal or from standard input')
   .option('--operator', 'the person operates the cluster')
   .option('--no-operator', 'the person no longer operates the cluster')
-  .action(async (name: string, { json, operator, urls }) => {
-    const { readPassword } = await import('./read-password.ts');
-    const password = operator === undefined ? await readPassword() : null;
-    const changes = { name, password, operates: operator ?? null };
-    const document = `mutation Account($name: String!, $password: String, $operates: Boolean) {
-      setAccount(name: $name, password: $password, operates: $operates) }`;
-    const done = `the account of ${name} is changed; all of its sessions have ended`;
-    print(await operate({ urls, json }, document, changes, done));
+  .option('--email <address>', 'set the confirmed address, and not the password; an empty one removes it')
+  .option('--emails <file>', 'set the addresses of many people, from a CSV file with the rows NAME,ADDRESS')
+  .action(async (name: string | undefined, options) => {
+    const { accountCommand } = await import('./account-command.ts');
+    print(await accountCommand(name, options));
   });
 
 withCluster(program.command('migrate'))

@@ -71,14 +71,12 @@ const secretVariables = [
   'INSTAFACE_JWT_AUDIENCE',
   'INSTAFACE_JWT_ROLE_CLAIM',
   'INSTAFACE_JWT_ROLE_PREFIX',
-  'INSTAFACE_OIDC_ISSUER',
-  'INSTAFACE_OIDC_CLIENT_ID',
-  'INSTAFACE_OIDC_SECRET_FILE',
-  'INSTAFACE_OIDC_KEY_ID',
-  'INSTAFACE_OIDC_KEY_OWNER',
-  'INSTAFACE_OIDC_RESPONSE_MODE',
   'INSTAFACE_UP_TOKEN_SHA256',
 ] as const;
+
+/** The variables of the providers of OpenID Connect, such as `INSTAFACE_OIDC_GOOGLE_ISSUER`. The group is the name, which one provider may lack. */
+export const providerVariable =
+  /^INSTAFACE_OIDC_(?:([A-Z][A-Z\d]*)_)?(?:ISSUER|CLIENT_ID|SECRET|SECRET_FILE|KEY_ID|KEY_OWNER|RESPONSE_MODE)$/;
 
 /** A value that was given, and the name of its flag or variable. */
 export interface Given {
@@ -202,7 +200,7 @@ export function unknownVariables(env: ConfigInput['env']): readonly string[] {
     ...Object.keys(numberSettings).map((name) => variableOf(name)),
   ]);
   return Object.keys(env)
-    .filter((name) => name.startsWith('INSTAFACE_') && !known.has(name))
+    .filter((name) => name.startsWith('INSTAFACE_') && !known.has(name) && !providerVariable.test(name))
     .toSorted();
 }
 

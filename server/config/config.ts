@@ -70,17 +70,8 @@ export interface Config {
     readonly roleClaim: string;
     readonly rolePrefix: string;
   } | null;
-  /** The provider through which people may sign in. Never logged. */
-  readonly openId?: {
-    readonly issuer: string;
-    readonly clientId: string;
-    /** The client secret. Null if the client is public. */
-    readonly secret: string | null;
-    /** If set, `secret` is a private key in PEM, and the provider gets a token that is signed with it. */
-    readonly key?: { readonly id: string; readonly owner: string };
-    /** The provider answers with `form_post`, and not with a redirect. */
-    readonly postsForm?: boolean;
-  };
+  /** The providers through which people may sign in. Never logged. */
+  readonly openId?: readonly OpenIdProvider[];
   /** Documents that clients may name by id. `only`: all others are reserved for operators. Null: there are none. */
   readonly trustedDocuments: { readonly texts: ReadonlyMap<string, string>; readonly only: boolean } | null;
   readonly peerListen: PeerAddress;
@@ -153,4 +144,18 @@ export class ConfigError extends Error {
     this.code = code;
     this.problems = problems;
   }
+}
+
+/** A provider of OpenID Connect. */
+export interface OpenIdProvider {
+  /** The name in its variables, in small letters. Absent for the one of `INSTAFACE_OIDC_ISSUER`. */
+  readonly name?: string;
+  readonly issuer: string;
+  readonly clientId: string;
+  /** Null: the client is public. */
+  readonly secret: string | null;
+  /** If set, `secret` is a private key in PEM, and the provider gets a token that is signed with it. */
+  readonly key?: { readonly id: string; readonly owner: string };
+  /** The provider answers with `form_post`, and not with a redirect. */
+  readonly postsForm?: boolean;
 }

@@ -238,7 +238,7 @@ function checkTogether(source: ConfigSource, config: Config): void {
   checkWhoMayAsk(source, config);
   checkSecret(source, config);
   if (config.openId && !config.schema.accounts)
-    source.problems.push('INSTAFACE_OIDC_ISSUER needs --accounts (INSTAFACE_ACCOUNTS=1)');
+    source.problems.push('OpenID Connect needs --accounts (INSTAFACE_ACCOUNTS=1)');
 }
 
 function checkTimings(source: ConfigSource, { timings }: Config): void {

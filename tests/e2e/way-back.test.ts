@@ -61,14 +61,14 @@ describeWithService('a person without their password', findChromium(), (chromium
     );
     await page.goto(home);
     await openSignIn();
-    await send('Sign in', { Handle: 'ada', Password: password });
+    await send('Sign in', { 'Handle or email address': 'ada', Password: password });
     await openAccount('Ada');
     await forms.getByText('Set your email address').click();
     expect(await axeViolations(page)).toEqual([]);
     await send('Send me a link', { 'New address': 'ada@example.org', Password: password });
     // At another node, she has not signed in yet.
     await page.goto((await mailed(0)).replace(home, other));
-    await send('Sign in', { Handle: 'ada', Password: password });
+    await send('Sign in', { 'Handle or email address': 'ada', Password: password });
     await send('Confirm');
     await page.getByText('Your address is confirmed.').waitFor();
 
@@ -87,7 +87,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send('Sign out');
     await openSignIn();
     await send('Reset your password');
-    await send('Send me a link', { Handle: 'ada' });
+    await send('Send me a link', { 'Handle or email address': 'ada@example.org' });
     const link = await mailed(1);
     const leader = await cluster.leader();
     await leader.kill();

@@ -2,14 +2,14 @@ import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useState, type ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
-import { providerHost } from '../connection/session.ts';
+import { providers } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Modal } from '../parts/modal.tsx';
 import { useObservable } from '../parts/observable.ts';
-import { AccountForm, closeAccountDialog, PRESENT_PASSWORD } from './account-form.tsx';
-import { arrival } from './arrival.ts';
-import { ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
-import { BackFromProvider, goToProvider } from './open-id.tsx';
+import { AccountForm, closeAccountDialog, done, PRESENT_PASSWORD } from './account-form.tsx';
+import { arrival, setArrival } from './arrival.ts';
+import { CONFIRM, ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
+import { BackFromProvider, providerButtons } from './open-id.tsx';
 import { SignUpForm } from './sign-up-form.tsx';
 
 const FORMS = { 'Sign in': SignInForm, 'Create an account': SignUpForm, 'Reset your password': ForgottenForm };
@@ -27,7 +27,9 @@ export function AccountDialog(): ReactNode {
     return dialog(
       'You are new here',
       <>
-        <p className="faint">If you have an account already, sign in with its password and connect it.</p>
+        <p className="faint">
+          If you have an account already, sign in to it and connect this provider in its settings.
+        </p>
         <SignUpForm ticket={code} />
       </>,
     );
@@ -75,13 +77,22 @@ function ToSettings(): ReactNode {
 function SignInForm(): ReactNode {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const provider = useObservable(providerHost);
+  const { purpose, code } = useObservable(arrival) ?? {};
+  const signIn = async (): Promise<void> => {
+    // The address signs nobody in until it is confirmed.
+    if (purpose === 'confirm-email') {
+      await graph.mutate(CONFIRM, { code, password });
+      setArrival(null);
+    }
+    await graph.signIn(name.trim(), password);
+    if (purpose === 'confirm-email') done('Your address is confirmed.');
+  };
   const others = {
-    ...(provider !== null && { [`Sign in with ${provider}`]: () => goToProvider() }),
+    ...providerButtons('Sign in with', useObservable(providers), { does: 'sign in' }),
     ...(canUsePasskeys && { 'Sign in with a passkey': signInWithPasskey }),
   };
   return (
-    <AccountForm does="Sign in" act={() => graph.signIn(name.trim(), password)} others={others}>
+    <AccountForm does="Sign in" act={signIn} others={others}>
       <NameField value={name} onWrite={setName} />
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
     </AccountForm>

@@ -62,6 +62,8 @@ function problemOf(error: unknown): string {
   if (error instanceof GraphError) {
     const { code, field, reason } = error;
     if (field === 'code') return 'This link is used, has expired, or is for another account. Ask for a new one.';
+    if (code === 'CONFLICT' && field === 'email')
+      return 'This address has an account. If it is yours, sign in or reset the password.';
     if (code === 'CONFLICT' && field === 'handle') return 'This handle is taken.';
     if (field === 'handle' && reason === 'KEY_CHARACTERS')
       return 'A handle cannot contain spaces or invisible characters.';

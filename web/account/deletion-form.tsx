@@ -1,20 +1,18 @@
 import { useState, type ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { askForPasskey, canUsePasskeys } from '../connection/passkeys.ts';
-import { providerHost } from '../connection/session.ts';
 import { DeleteStatusDocument, OwnStatusesDocument } from '../generated/later/graphql.ts';
 import { Field } from '../parts/form-parts.tsx';
-import { useObservable } from '../parts/observable.ts';
 import { deleteLater } from '../social/actions/deletions.ts';
 import { allOf } from '../social/actions/own-data.ts';
 import { AccountForm, deleteAccount, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
-import { goToProvider } from './open-id.tsx';
+import { providerButtons, useConnected } from './open-id.tsx';
 
 /** Deletes the reader's account, or their profile if they have none. `user`: its id, if the person is of the social graph. */
 export function DeletionForm({ user }: { readonly user: string | null }): ReactNode {
   const [password, setPassword] = useState('');
   const [takesStatuses, setTakesStatuses] = useState(false);
-  const provider = useObservable(providerHost);
+  const connected = useConnected();
   const offer = user !== null && (
     <>
       <p className="faint">
@@ -42,7 +40,7 @@ export function DeletionForm({ user }: { readonly user: string | null }): ReactN
   const withPasskey = async (): Promise<void> => deleteAccount({ passkey: await askForPasskey(), along });
   const others = {
     ...(canUsePasskeys && { 'Delete with a passkey': withPasskey }),
-    ...(provider !== null && { [`Delete with ${provider}`]: () => goToProvider({ along }) }),
+    ...providerButtons('Delete with', connected, { does: 'delete', along }),
   };
   return (
     <AccountForm does="Delete my account" tone="danger" act={() => deleteAccount({ password, along })} others={others}>

@@ -10,10 +10,14 @@ import type { Arrival } from './arrival.ts';
 const REQUEST_RESET = `mutation ($name: String!) { requestPasswordReset(name: $name) }`;
 const RESET = `mutation ($code: String!, $password: String!) { resetPassword(code: $code, password: $password) { ${sessionFields} } }`;
 const REQUEST_CONFIRMATION = `mutation ($email: String!, $password: String!) { requestEmailConfirmation(email: $email, password: $password) }`;
-const CONFIRM = `mutation ($code: String!) { confirmEmail(code: $code) }`;
+export const CONFIRM = `mutation ($code: String!, $password: String) { confirmEmail(code: $code, password: $password) }`;
+
+/** Whether the names of accounts are their addresses. `property`: the one with the `@subject`. */
+export const isNamedByEmail = (property: string): boolean => /mail/i.test(property);
 
 export function NameField(props: { readonly value: string; readonly onWrite: (name: string) => void }): ReactNode {
-  const label = capitalized(useApp().subject?.property ?? 'handle');
+  const property = useApp().subject?.property ?? 'handle';
+  const label = isNamedByEmail(property) ? 'Email address' : `${capitalized(property)} or email address`;
   return <Field label={label} autoFocus autoComplete="username" className="figure" {...props} />;
 }
 
@@ -21,7 +25,7 @@ export function ForgottenForm(): ReactNode {
   const [name, setName] = useState('');
   const ask = async (): Promise<void> => {
     await graph.mutate(REQUEST_RESET, { name: name.trim() });
-    done('If this account has a confirmed address, a link is on its way.');
+    done('If there is such an account with an address, a link is on its way.');
   };
   return (
     <AccountForm does="Send me a link" act={ask}>
@@ -62,7 +66,10 @@ export function EmailForm(): ReactNode {
   return (
     <AccountForm does="Send me a link" act={ask}>
       <KnownName />
-      <p className="faint">If you forget your password, you get a link at {present ?? 'this address'}.</p>
+      <p className="faint">
+        {present === null ? 'You have no confirmed address yet.' : `Your address is ${present}.`} With one, you can sign
+        in and reset your password.
+      </p>
       <Field label="New address" type="email" autoComplete="email" value={email} onWrite={setEmail} />
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
     </AccountForm>

@@ -1,26 +1,76 @@
-/** The way to the provider of OpenID Connect, and back. */
+/** The way to a provider of OpenID Connect, and back. */
 import { useEffect, useState, type ReactNode } from 'react';
 import { GraphError, sessionFields } from '#server/client/client.ts';
 import { graph, pageRoot } from '../connection/page-client.ts';
+import { providers } from '../connection/session.ts';
+import { Observable, useObservable } from '../parts/observable.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Problem } from '../parts/states.tsx';
 import { store, stored } from '../parts/stored.ts';
-import { AccountForm, deleteAccount, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, capitalized, deleteAccount, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
 import { ATTEMPT_KEY, setArrival, type Arrival } from './arrival.ts';
 
-const REQUEST = `mutation ($returnTo: String!, $password: String) { request: openIdRequest(returnTo: $returnTo, password: $password) }`;
+const PROOF = '$provider: String, $password: String, $attempt: String, $answer: String';
+const WITH_PROOF = 'provider: $provider, password: $password, attempt: $attempt, answer: $answer';
+const REQUEST = `mutation ($returnTo: String!, ${PROOF}) { request: openIdRequest(returnTo: $returnTo, ${WITH_PROOF}) }`;
+const REMOVE = `mutation (${PROOF}) { removeOpenId(${WITH_PROOF}) }`;
 const SIGN_IN = `mutation ($attempt: String!, $answer: String!) { signInWithOpenId(attempt: $attempt, answer: $answer) { ${sessionFields} } }`;
 const ADD = `mutation ($attempt: String!, $answer: String!) { addOpenId(attempt: $attempt, answer: $answer) }`;
 
-const DELETION_KEY = 'instaface.deletion';
+const ERRAND_KEY = 'instaface.open-id-errand';
 
-/** With a password, the reader's account gets the identity. With `along`, it is deleted on return, and so are these lists. */
-export async function goToProvider({ password, along }: { password?: string; along?: string[] } = {}): Promise<void> {
+/** What the page does with the provider's answer. For the last three, the answer stands in for the password. */
+type Errand =
+  | { readonly does: 'sign in' | 'add' }
+  | { readonly does: 'connect' | 'disconnect'; readonly provider: string }
+  | { readonly does: 'delete'; readonly along: readonly string[] };
+
+async function goToProvider(provider: string, errand: Errand, proof: object = {}): Promise<void> {
   type Data = { readonly request: { readonly url: string; readonly attempt: string } };
-  const { request } = await graph.mutate<Data>(REQUEST, { returnTo: `${pageRoot}/`, password });
+  const { request } = await graph.mutate<Data>(REQUEST, { returnTo: `${pageRoot}/`, provider, ...proof });
   store(sessionStorage, ATTEMPT_KEY, request.attempt);
-  store(sessionStorage, DELETION_KEY, along ?? null);
+  store(sessionStorage, ERRAND_KEY, errand);
   location.assign(request.url);
+}
+
+/** A provider without a name is known by its host. */
+const labelOf = (provider: string): string => (/[.:]/.test(provider) ? provider : capitalized(provider));
+
+/** A button of an `AccountForm` for each provider. */
+export function providerButtons(
+  text: string,
+  names: readonly string[],
+  errand: Errand,
+): Record<string, () => Promise<void>> {
+  return Object.fromEntries(names.map((name) => [`${text} ${labelOf(name)}`, () => goToProvider(name, errand)]));
+}
+
+/** How often the reader has changed their providers on this page. */
+const changes = new Observable(0);
+
+/** The providers that sign the reader in. */
+export function useConnected(): readonly string[] {
+  const [connected, setConnected] = useState<readonly string[]>([]);
+  const [offered, changed] = [useObservable(providers), useObservable(changes)];
+  useEffect(() => {
+    if (offered.length === 0 || graph.session === null) return;
+    // Without the answer, the forms still take the password.
+    graph.query<{ readonly myOpenIdProviders: readonly string[] | null }>('{ myOpenIdProviders }').then(
+      ({ myOpenIdProviders }) => setConnected(myOpenIdProviders ?? []),
+      () => undefined,
+    );
+  }, [offered, changed]);
+  return connected;
+}
+
+function noteChange(text: string): void {
+  changes.set(changes.get() + 1);
+  done(text);
+}
+
+async function disconnect(provider: string, proof: object): Promise<void> {
+  await graph.mutate(REMOVE, { provider, ...proof });
+  noteChange('Your account is no longer connected.');
 }
 
 /** The provider takes its code once, however often the dialog is rendered. */
@@ -38,11 +88,13 @@ export function BackFromProvider({ code }: Pick<Arrival, 'code'>): ReactNode {
 async function redeem(answer: string): Promise<void> {
   const variables = { attempt: stored(sessionStorage, ATTEMPT_KEY) ?? '', answer };
   sessionStorage.removeItem(ATTEMPT_KEY);
-  const along = stored(sessionStorage, DELETION_KEY);
-  if (along !== null) return deleteAccount({ ...variables, along });
+  const errand = stored(sessionStorage, ERRAND_KEY) as Errand | null;
+  if (errand?.does === 'delete') return deleteAccount({ ...variables, along: errand.along });
+  if (errand?.does === 'disconnect') return disconnect(errand.provider, variables);
+  if (errand?.does === 'connect') return goToProvider(errand.provider, { does: 'add' }, variables);
   try {
-    await (graph.session === null ? graph.signInWith(SIGN_IN, variables) : graph.mutate(ADD, variables));
-    done('Your account is connected.');
+    await (errand?.does === 'add' ? graph.mutate(ADD, variables) : graph.signInWith(SIGN_IN, variables));
+    noteChange('Your account is connected.');
   } catch (error) {
     const ticket = error instanceof GraphError ? error.errors[0]?.extensions['ticket'] : null;
     if (typeof ticket !== 'string') throw error;
@@ -50,15 +102,41 @@ async function redeem(answer: string): Promise<void> {
   }
 }
 
-export function ProviderForm(): ReactNode {
+export function ProviderForms({ offered }: { readonly offered: readonly string[] }): ReactNode {
+  const connected = useConnected();
+  return offered.map((provider) => (
+    <details key={provider} name="account">
+      <summary>
+        Sign in with {labelOf(provider)}
+        {connected.includes(provider) && ' (connected)'}
+      </summary>
+      <ProviderForm provider={provider} connected={connected} />
+    </details>
+  ));
+}
+
+function ProviderForm({
+  connected,
+  provider,
+}: {
+  readonly provider: string;
+  readonly connected: readonly string[];
+}): ReactNode {
   const [password, setPassword] = useState('');
-  const remove = async (): Promise<void> => {
-    await graph.mutate('mutation ($password: String!) { removeOpenId(password: $password) }', { password });
+  const does = connected.includes(provider) ? 'disconnect' : 'connect';
+  const act = async (): Promise<void> => {
+    await (does === 'connect'
+      ? goToProvider(provider, { does: 'add' }, { password })
+      : disconnect(provider, { password }));
     setPassword('');
-    done('Your account is no longer connected.');
   };
+  const others = connected.filter((other) => other !== provider);
   return (
-    <AccountForm does="Connect" act={() => goToProvider({ password })} others={{ Disconnect: remove }}>
+    <AccountForm
+      does={capitalized(does)}
+      act={act}
+      others={providerButtons('Confirm with', others, { does, provider })}
+    >
       <KnownName />
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
     </AccountForm>

@@ -1,18 +1,18 @@
 import { useState, type ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { addPasskey, canUsePasskeys } from '../connection/passkeys.ts';
-import { providerHost } from '../connection/session.ts';
+import { providers } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { useObservable } from '../parts/observable.ts';
 import { useActingPerson } from '../social/actions/acting-person.ts';
 import { usePerson } from '../social/people/use-person.ts';
 import { AccountForm, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
 import { EmailForm } from './link-forms.tsx';
-import { ProviderForm } from './open-id.tsx';
+import { ProviderForms } from './open-id.tsx';
 
 /** What a reader who has signed in can do with their account. */
 export function OwnAccount(): ReactNode {
-  const provider = useObservable(providerHost);
+  const offered = useObservable(providers);
   const me = useActingPerson();
   const name = usePerson(me)?.name ?? graph.session?.name;
   const signOutEverywhere = async (): Promise<void> => {
@@ -38,12 +38,7 @@ export function OwnAccount(): ReactNode {
           <PasskeyForm />
         </details>
       )}
-      {provider !== null && (
-        <details name="account">
-          <summary>Sign in with {provider}</summary>
-          <ProviderForm />
-        </details>
-      )}
+      {offered.length > 0 && <ProviderForms offered={offered} />}
       <p className="buttons">
         <button type="button" className="button" onClick={() => graph.signOut()}>
           Sign out

@@ -8,11 +8,13 @@ import { Field } from '../parts/form-parts.tsx';
 import { Skeleton } from '../parts/states.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { AccountForm, capitalized, closeAccountDialog, NEW_PASSWORD } from './account-form.tsx';
+import { isNamedByEmail } from './link-forms.tsx';
 
 /** Asks for what a person of this app must have. With the `ticket` of a provider, the account has no password. */
 export function SignUpForm({ ticket }: { readonly ticket?: string }): ReactNode {
   const { fields, write, forget } = useUnsaved<string>('new account', {});
   const [password, setPassword] = useState('');
+  const [email, setEmail] = useState('');
   const { type: name = 'User', property: subject = 'handle' } = useApp().subject ?? {};
   const type = useEntityTypes().types.find((each) => each.type === name);
   if (type === undefined) return <Skeleton rows={3} kind="line" />;
@@ -26,9 +28,9 @@ export function SignUpForm({ ticket }: { readonly ticket?: string }): ReactNode 
     if (problem !== undefined) throw new Error(problem.join(': '));
     const field = ticket
       ? 'signUpWithOpenId(input: $input, ticket: $proof)'
-      : 'signUp(input: $input, password: $proof)';
-    const query = `mutation ($input: Create${capitalized(name)}Input!, $proof: String!) { ${field} { ${sessionFields} } }`;
-    await graph.signInWith(query, { input, proof: ticket ?? password });
+      : 'signUp(input: $input, password: $proof, email: $email)';
+    const query = `mutation ($input: Create${capitalized(name)}Input!, $proof: String!${ticket ? '' : ', $email: String'}) { ${field} { ${sessionFields} } }`;
+    await graph.signInWith(query, { input, proof: ticket ?? password, email: email.trim() || null });
     forget();
     if (ticket) closeAccountDialog();
   };
@@ -45,6 +47,16 @@ export function SignUpForm({ ticket }: { readonly ticket?: string }): ReactNode 
           onWrite={(text) => write({ [field]: text })}
         />
       ))}
+      {!ticket && !isNamedByEmail(subject) && (
+        <Field
+          label="Email address (optional)"
+          type="email"
+          autoComplete="email"
+          required={false}
+          value={email}
+          onWrite={setEmail}
+        />
+      )}
       {!ticket && <Field label="Password" {...NEW_PASSWORD} value={password} onWrite={setPassword} />}
     </AccountForm>
   );

@@ -5,8 +5,8 @@ import { stored } from '../parts/stored.ts';
 /** Whether the cluster signs people in itself. Null until a node has accepted a connection of this page. */
 export const hasAccounts = new Observable<boolean | null>(null);
 
-/** The host of the provider through which people can sign in. Null: there is none. */
-export const providerHost = new Observable<string | null>(null);
+/** The names of the providers through which people can sign in. */
+export const providers = new Observable<readonly string[]>([]);
 
 export function useHasAccounts(): boolean {
   return useObservable(hasAccounts) === true;

@@ -1,5 +1,6 @@
 /** Decides the conditions that rules have on the caller. They are the same at every entity, so each is decided once, before any rule is. */
 import type { Declarations } from '../declarations.ts';
+import { isSameEmail, looksLikeEmail } from '../email.ts';
 import { credentialsProperty, type Entity } from '../entity.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
@@ -32,7 +33,7 @@ export function proofsFor(declarations: Declarations, person: Entity | null): Co
   return callersOf(declarations).map((caller) => {
     if (person === null || person.properties === lostProperties) return never;
     const { hasConfirmedEmail: wanted, isOfDenial } = caller;
-    if (wanted !== null && wanted !== hasConfirmedEmail(person)) return isOfDenial ? [] : never;
+    if (wanted !== null && wanted !== hasConfirmedEmail(declarations, person)) return isOfDenial ? [] : never;
     return proofOf(caller);
   });
 }
@@ -49,7 +50,11 @@ const proofOf = oncePer(({ where, isOfDenial }: CallerCondition): Conditions => 
   return precompiled(isOfDenial ? not(forward) : forward);
 });
 
-export function hasConfirmedEmail({ properties }: Entity): boolean {
+/** Whether the account has a confirmed address. If its name looks like an address, it must be that one, or anybody could pass for its owner. */
+export function hasConfirmedEmail({ rules }: Declarations, { properties }: Entity): boolean {
   const account = properties[credentialsProperty];
-  return typeof account === 'object' && account !== null && 'email' in account && typeof account['email'] === 'string';
+  const email = typeof account === 'object' && account !== null && 'email' in account ? account['email'] : null;
+  if (typeof email !== 'string') return false;
+  const name = rules?.subject && properties[rules.subject.property];
+  return typeof name !== 'string' || !looksLikeEmail(name) || isSameEmail(name, email);
 }

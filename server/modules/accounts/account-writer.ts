@@ -63,7 +63,9 @@ export class AccountWriter {
 
   /** If the commit is `replayed`, it may hold the change of an earlier attempt instead of this one. */
   commit(caller: Caller, id: EntityId, change: AccountChange): Promise<Commit> {
-    return this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } });
+    const hasKeys = (change.email ?? change.newIdentity ?? change.removedIdentities) !== undefined;
+    const name = hasKeys ? 'change-account-keys' : 'change-account';
+    return this.#send(caller, { kind: 'module', name, input: { id, change } }, change.renames);
   }
 
   /** Rules and triggers apply. The person goes last, so that they can send this again if it is interrupted. */
@@ -108,12 +110,16 @@ export class AccountWriter {
     }
   }
 
-  /** Neither rules nor triggers apply: none may keep a person from changing their password. */
-  async #send({ idempotency, requestId, session, traceparent }: Caller, operation: Operation): Promise<Commit> {
+  /** No rules apply, and triggers only to a new name: none may keep a person from changing their password. */
+  async #send(
+    { idempotency, requestId, session, traceparent }: Caller,
+    operation: Operation,
+    renames = false,
+  ): Promise<Commit> {
     const { intent, key: idempotencyKey = null, owner: client = null } = idempotency ?? {};
     const command = {
       operations: [operation],
-      skipsFunctions: true,
+      ...(!renames && { skipsFunctions: true }),
       ...(session && { session }),
       ...(intent && { intent }),
     };

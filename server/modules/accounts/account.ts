@@ -8,10 +8,11 @@ import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { TimeMs } from '#server/graph/identifiers.ts';
+import { changedIdentities, type IdentityChange, type StoredIdentities } from './identities.ts';
 import { changedCodes, type CodeChange, type StoredCode } from './one-time-codes.ts';
 
-export type Account = {
-  /** The hash in the PHC format. */
+export type Account = StoredIdentities & {
+  /** The hash in the PHC format, or `noPassword`. */
   readonly password: string;
   /**
    * The number that the valid tokens carry. It grows when all sessions end. It is taken from the clock, because a restored cluster gives the ids of
@@ -23,10 +24,8 @@ export type Account = {
   readonly passkeys?: readonly Passkey[];
   /** The challenges of passkeys that were answered and end last, in the order of their ends. */
   readonly challenges?: readonly Challenge[];
-  /** The confirmed address. Several accounts may have the same one. */
+  /** The confirmed address. For stored data of 0.5.0: several accounts may have the same one. */
   readonly email?: string | null;
-  /** Who the person is at a provider of OpenID Connect: a key in `identities`. */
-  readonly identity?: string | null;
   readonly codes?: readonly StoredCode[];
   /**
    * The idempotency keys of the person belong to their id. For stored data of 0.2.1: with such an account they belong to its name, until that changes. So
@@ -47,23 +46,25 @@ export type Passkey = {
 export type Challenge = { readonly id: string; readonly untilMs: TimeMs };
 
 /** What is left out stays as it is. */
-export type AccountChange = CodeChange & {
-  readonly identity?: string | null;
-  readonly email?: string | null;
-  readonly password?: string;
-  readonly operates?: boolean;
-  /** All sessions end. The next one has at least this number. */
-  readonly session?: number;
-  readonly removesPasskeys?: true;
-  readonly newPasskey?: Passkey;
-  /** The id of a passkey that the account must still have. */
-  readonly usedPasskey?: string;
-  /** A challenge that must not have been answered before. */
-  readonly challenge?: Challenge;
-};
+export type AccountChange = CodeChange &
+  IdentityChange & {
+    readonly email?: string | null;
+    /** The new address also becomes the name of the account. */
+    readonly renames?: boolean;
+    readonly password?: string;
+    readonly operates?: boolean;
+    /** All sessions end. The next one has at least this number. */
+    readonly session?: number;
+    readonly removesPasskeys?: true;
+    readonly newPasskey?: Passkey;
+    /** The id of a passkey that the account must still have. */
+    readonly usedPasskey?: string;
+    /** A challenge that must not have been answered before. */
+    readonly challenge?: Challenge;
+  };
 
-/** The keys that find a person by their identity. For stored data of 0.2.1: a key may have outlived it, so whoever finds a person compares it. */
-export const identities = '__Identity';
+/** Stands for the hash in an account without a password. No password matches it, in any release. */
+export const noPassword = '!';
 
 export const passkeysMax = 10;
 const challengesMax = 8;
@@ -102,7 +103,7 @@ export function changedAccount(present: Account | null, change: AccountChange, n
     session: change.session === undefined ? session : Math.max(session + 1, change.session),
     passkeys: changedPasskeys(passkeys, change),
     ...(challenge && { challenges: withChallenge(challenges, challenge) }),
-    ...(change.identity !== undefined && { identity: change.identity }),
+    ...changedIdentities(present, change),
     ...(change.email !== undefined && { email: change.email }),
     ...(present &&
       (present.codes ?? change.newCode ?? change.usedCode) !== undefined && {

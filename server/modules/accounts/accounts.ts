@@ -1,8 +1,8 @@
 /** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
-import { randomUUID } from 'node:crypto';
 import type { ModuleService, Route } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
-import { accountOf, changedAccount, type AccountChange } from './account.ts';
+import { accountOf, changedAccount, nameOfPerson, noPassword, type AccountChange } from './account.ts';
+import { isEmail, isSameEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
@@ -11,7 +11,8 @@ import { keyBytesMax } from '#server/graph/limits.ts';
 import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
 import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
-import { formPostRoute } from './form-post.ts';
+import { checkedEmail } from './emails.ts';
+import { hasIdentity, identitiesOf } from './identities.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
 import { findCode, personOfCode, wrongCode } from './one-time-codes.ts';
 import { OpenId, type OpenIdAnswer, type OpenIdOptions } from './open-id.ts';
@@ -19,6 +20,7 @@ import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
 import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
 import { People, type PeopleOptions } from './people.ts';
 import { Sessions, type SignedIn } from './sessions.ts';
+import { routesBack } from './way-back.ts';
 
 interface AccountsOptions
   extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
@@ -37,6 +39,30 @@ export interface Proof {
   readonly passkey?: unknown;
   readonly attempt?: string | null;
   readonly answer?: string | null;
+}
+
+export interface OpenIdRequest extends Proof {
+  readonly returnTo: string;
+  readonly provider?: string | null;
+}
+
+/** What an operator changes. What is null or absent stays as it is. */
+export interface AccountSettings {
+  readonly name: string;
+  readonly operates?: boolean | null;
+  readonly password?: string | null;
+  /** The empty string removes the address. */
+  readonly email?: string | null;
+}
+
+/** An account, as operators see it. */
+interface AccountState {
+  readonly person: Entity;
+  readonly name: string | null;
+  readonly role: 'operate' | 'write';
+  readonly email: string | null;
+  readonly providers: readonly string[];
+  readonly passkeys: number;
 }
 
 /** An import may take hours. */
@@ -64,40 +90,54 @@ export class Accounts implements ModuleService {
     this.#options = options;
     this.#people = new People(options);
     this.#openId = new OpenId({ ...options, tokens });
-    this.routes = options.openId?.postsForm ? [formPostRoute(options.isAllowedOrigin)] : [];
+    this.routes = routesBack(options.openId ?? [], options.isAllowedOrigin);
     this.#passkeys = new Passkeys({ ...options, tokens });
-    this.sessions = new Sessions({ ...options, people: this.#people, tokens });
+    this.sessions = new Sessions({ ...options, people: this.#people, tokens, providers: this.providers });
     this.#limits = new AccountLimits(options);
     const parts = { ...options, people: this.#people, sessions: this.sessions, limits: this.#limits };
     this.#writer = new AccountWriter(parts);
     this.links = new MailedLinks({ ...parts, writer: this.#writer });
   }
 
-  /** `properties`: those of the new person, by their stored names. */
+  /** The names of the providers of OpenID Connect. */
+  get providers(): readonly string[] {
+    return this.#openId.names;
+  }
+
+  /** `properties`: those of the new person, by their stored names. `email`: gets a link to confirm it. */
   async signUp(
     caller: Caller,
-    { password, properties }: { readonly password: string; readonly properties: PropertyChanges },
+    given: { readonly password: string; readonly properties: PropertyChanges; readonly email?: string | null },
     create: CreatePerson,
   ): Promise<SignedIn> {
+    const { password, properties } = given;
     const name = this.#nameIn(properties);
     await checkNewPassword(password, name);
     if (!caller.isOperator) this.#limits.countSignUp(caller.address);
+    const email = this.links.emailOfNew(name, given.email ?? null);
     const account = changedAccount(null, { password: await hashPassword(password), session: Date.now() }, Date.now());
-    try {
-      const person = await create({ ...properties, [credentialsProperty]: account }, name);
-      return await this.sessions.begin({ person, number: account.session, name });
-    } catch (error) {
-      if (!(error instanceof GraphError) || !['CONFLICT', 'IDEMPOTENCY_MISMATCH'].includes(error.code)) throw error;
-      // The client may have sent this before, and lost the answer.
-      const find = (): Promise<Entity | null> => this.#people.named(name);
-      const known = await this.#verify(caller, { name, password, find }).catch(() => null);
-      if (known === null) throw error;
-      return this.sessions.begin(this.sessions.of(known));
-    }
+    const session = await create({ ...properties, [credentialsProperty]: account }, name).then(
+      (person): Session => ({ person, number: account.session, name }),
+      async (error: unknown) => {
+        if (!(error instanceof GraphError) || !['CONFLICT', 'IDEMPOTENCY_MISMATCH'].includes(error.code)) throw error;
+        // The client may have sent this before, and lost the answer.
+        const find = async () => [await this.#people.named(name)];
+        const known = await this.#verify(caller, { name, password, find }).catch(() => null);
+        if (known === null) throw error;
+        return this.sessions.of(known);
+      },
+    );
+    if (email !== null) await this.links.welcome(caller, await this.sessions.confirm(session), email);
+    return this.sessions.begin(session);
   }
 
+  /** `name`: that of the account, or its confirmed address. */
   async signIn(caller: Caller, name: string, password: string): Promise<SignedIn> {
-    const find = (): Promise<Entity | null> => this.#people.named(name, { isAnyCase: true });
+    const find = async () => {
+      const [first = null, second = null] = await this.#people.meantBy(name);
+      // An address may be confirmed by one account and be the name of another. Both are always tried, so that the time does not tell.
+      return isEmail(name) ? [first, second] : [first];
+    };
     return this.sessions.begin(this.sessions.of(await this.#verify(caller, { name, password, find })));
   }
 
@@ -121,9 +161,7 @@ export class Accounts implements ModuleService {
     const id = personOfCode(code);
     const reset = async (): Promise<Session | null> => {
       const person = await this.#people.latest(id);
-      const { hash } = findCode(accountOf(person), code, 'reset-password');
-      // The other ways into the account may be those of somebody who has stolen it.
-      return this.#setPassword(caller, person, { password, usedCode: hash, removesPasskeys: true, identity: null });
+      return this.#setPassword(caller, person, { ...this.links.changeOfReset(person, code), password });
     };
     const session = await reset().catch((error: unknown) =>
       this.throwUnlessDone(
@@ -149,43 +187,61 @@ export class Accounts implements ModuleService {
     caller: Caller,
     { email, ...proof }: Proof & { readonly email: string },
   ): Promise<void> {
-    const person = await this.#own(caller);
-    if ((await this.#provenBy(caller, proof)) !== person.id)
-      throw new GraphError('FORBIDDEN', 'this identity does not belong to your account');
-    await this.links.requestConfirmation(caller, person, email);
+    await this.links.requestConfirmation(caller, (await this.#proven(caller, proof)).person, email);
   }
 
-  /** It needs the session. Otherwise whoever owns a mistyped address could confirm it, and then reset the password. */
-  async confirmEmail(caller: Caller, code: string): Promise<void> {
-    await this.links.confirm(caller, await this.#own(caller), code);
+  /**
+   * It needs the session, or the password if the link is opened on another device. Otherwise whoever owns a mistyped address could confirm it and
+   * reset the password, and the owner of an address could be tricked into confirming a stranger's account.
+   */
+  async confirmEmail(caller: Caller, code: string, password: string | null): Promise<void> {
+    if (password === null && caller.session === null && caller.subject === null)
+      throw new GraphError('FORBIDDEN', 'sign in first, or give the password');
+    if (password === null) return this.links.confirm(caller, await this.#own(caller), code);
+    this.#limits.countAttemptFrom(caller.address);
+    const found = await this.#people.latest(personOfCode(code));
+    findCode(accountOf(found), code, 'confirm-email');
+    const session = this.sessions.of(found);
+    const person = await this.#verify(caller, { name: session.name, password, find: async () => [found] });
+    await this.links.confirm({ ...caller, session }, person, code);
   }
 
-  async emailOf({ session }: Caller): Promise<string | null> {
-    return session && (accountOf(await this.sessions.confirm(session))?.email ?? null);
+  /** The account of the caller. Null if they have no session. */
+  async ownState({ session }: Caller): Promise<AccountState | null> {
+    return session && this.stateOf(await this.sessions.confirm(session));
   }
 
-  /** For operators. All sessions of the person end. */
-  async setAccount(
-    caller: Caller,
-    {
-      name,
-      operates = null,
-      password = null,
-    }: { readonly name: string; readonly operates?: boolean | null; readonly password?: string | null },
-  ): Promise<void> {
+  /** Null if the person has no account. */
+  stateOf(person: Entity | null): AccountState | null {
+    const account = accountOf(person);
+    if (person === null || account === null) return null;
+    return {
+      person,
+      name: nameOfPerson(person, this.#options.subject),
+      role: account.operates ? 'operate' : 'write',
+      email: account.email ?? null,
+      providers: identitiesOf(account).map((identity) => this.#openId.nameOf(identity)),
+      passkeys: account.passkeys?.length ?? 0,
+    };
+  }
+
+  /** For operators. All sessions of the person end, unless it only repeats their address. */
+  async setAccount(caller: Caller, settings: AccountSettings): Promise<void> {
+    const { email = null, name, operates = null, password = null } = settings;
     const person = await this.#people.named(name);
     if (person === null) throw new GraphError('NOT_FOUND', `there is no ${name.slice(0, keyBytesMax)}`);
-    if (password === null && accountOf(person) === null)
-      throw new GraphError('BAD_INPUT', `${name} has no account yet: give it a password`);
+    const account = accountOf(person);
+    if (password === null && !email && account === null)
+      throw new GraphError('BAD_INPUT', `${name} has no account yet: give it a password or an address`);
     if (password !== null) await checkNewPassword(password, name);
+    const ofEmail = email ? this.links.changeOfEmail(person, checkedEmail(email)) : { email: null };
+    if (email === account?.email && email !== null && password === null && operates === null && !ofEmail.renames)
+      return;
     const { replayed } = await this.#writer.commit(caller, person.id, {
+      ...(account === null && { password: noPassword }),
       // The other ways into the account may be those of somebody who has stolen it.
-      ...(password !== null && {
-        password: await hashPassword(password),
-        removesPasskeys: true,
-        email: null,
-        identity: null,
-      }),
+      ...(password !== null && { password: await hashPassword(password), removesPasskeys: true, identity: null }),
+      ...((email ?? password) !== null && ofEmail),
       ...(operates !== null && { operates }),
       session: Date.now(),
     });
@@ -221,19 +277,20 @@ export class Accounts implements ModuleService {
     await this.#writer.commit(caller, (await this.#own(caller)).id, { removesPasskeys: true });
   }
 
-  /** Where the browser goes to sign in at the provider. With a password, it is for `addOpenId`: an identity outlives the session. */
-  async openIdRequest(caller: Caller, returnTo: string, password: string | null): Promise<object> {
+  /** Where the browser goes to sign in at a provider. With a proof, it is for `addOpenId`: an identity outlives the session. */
+  async openIdRequest(caller: Caller, { provider = null, returnTo, ...proof }: OpenIdRequest): Promise<object> {
     this.#limits.countAttemptFrom(caller.address);
-    return this.#openId.request(
-      returnTo,
-      password === null ? null : this.sessions.of(await this.#ownWith(caller, password)),
-    );
+    // A wrong name must not use up the proof.
+    this.#openId.provider(provider);
+    const isProven = typeof (proof.password ?? proof.attempt) === 'string';
+    const session = isProven ? this.sessions.of((await this.#proven(caller, proof)).person) : null;
+    return this.#openId.request(returnTo, provider, session);
   }
 
   async signInWithOpenId(caller: Caller, answer: OpenIdAnswer): Promise<SignedIn> {
     this.#limits.countAttemptFrom(caller.address);
     const identified = await this.#openId.identify(answer, null);
-    const person = await this.#people.withIdentity(identified.identity);
+    const person = await this.#people.withIdentity(identified.identity.id);
     if (person !== null) return this.sessions.begin(this.sessions.of(person));
     const ticket = await identified.ticket();
     throw new GraphError('NOT_FOUND', 'this identity has no account yet', { ticket });
@@ -244,45 +301,71 @@ export class Accounts implements ModuleService {
     { properties, ticket }: { readonly ticket: string; readonly properties: PropertyChanges },
     create: CreatePerson,
   ): Promise<SignedIn> {
-    const [name, { issuedAtMs, ...identified }] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
+    const [name, identified] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
     this.#limits.countSignUp(caller.address);
-    // Every account has a password. Nobody knows this one.
-    const change = { ...identified, password: await hashPassword(randomUUID()), session: issuedAtMs };
+    // Where names are addresses, the provider must have verified that one.
+    const email = this.#options.isNamedByEmail && !isSameEmail(identified.email, name) ? null : identified.email;
+    const unconfirmed = email === null ? this.links.emailOfNew(name, null) : null;
+    const change = { newIdentity: identified.identity, email, password: noPassword, session: identified.issuedAtMs };
     const account = changedAccount(null, change, Date.now());
     const person = await create({ ...properties, [credentialsProperty]: account }, name);
     // The number comes from the ticket. So a retry gets the first session of the account, and never a later one.
     const session = { person, number: account.session, name };
-    await this.sessions.confirm(session);
+    const created = await this.sessions.confirm(session);
+    if (unconfirmed !== null) await this.links.welcome(caller, created, unconfirmed);
     return this.sessions.begin(session);
   }
 
   async addOpenId(caller: Caller, answer: OpenIdAnswer): Promise<void> {
     this.#limits.countAttemptFrom(caller.address);
-    const session = this.sessions.of(await this.#own(caller));
+    const person = await this.#own(caller);
+    const session = this.sessions.of(person);
     const { identity } = await this.#openId.identify(answer, session);
-    await this.#writer.commit({ ...caller, session }, session.person, { identity });
+    const removedIdentities = this.#identitiesAt(person, this.#openId.nameOf(identity));
+    await this.#writer.commit({ ...caller, session }, person.id, { newIdentity: identity, removedIdentities });
   }
 
-  /** It needs the password, so that nobody removes their only way in. */
-  async removeOpenId(caller: Caller, password: string): Promise<void> {
-    await this.#writer.commit(caller, (await this.#ownWith(caller, password)).id, { identity: null });
+  /** Disconnects one provider, or all. The proof must be a way in that stays, so that nobody removes their last one. */
+  async removeOpenId(
+    caller: Caller,
+    { provider = null, ...proof }: Proof & { readonly provider?: string | null },
+  ): Promise<void> {
+    const { identity, person } = await this.#proven(caller, proof);
+    const removedIdentities = this.#identitiesAt(person, provider);
+    if (provider !== null && removedIdentities.length === 0) this.#openId.provider(provider);
+    const isAll = provider === null && identity === undefined;
+    const change = { removedIdentities, ...(identity !== undefined && { keptIdentity: identity }) };
+    await this.#writer.commit(caller, person.id, isAll ? { identity: null } : change);
   }
 
   async deleteAccount(caller: Caller, proof: Proof, along: readonly AssociationType[]): Promise<void> {
-    const session = this.sessions.of(await this.#own(caller));
-    if ((await this.#provenBy(caller, proof)) !== session.person)
-      throw new GraphError('FORBIDDEN', 'this passkey or identity does not belong to your account');
+    const session = this.sessions.of((await this.#proven(caller, proof)).person);
     await this.#writer.deletePerson({ ...caller, session }, along);
   }
 
-  async #provenBy(caller: Caller, { answer, attempt, passkey, password }: Proof): Promise<EntityId | undefined> {
-    if (typeof password === 'string') return (await this.#ownWith(caller, password)).id;
-    if (passkey) return (await this.signInWithPasskey(caller, passkey)).person;
+  /** The ids of the person's identities at one provider, or at all. */
+  #identitiesAt(person: Entity, provider: string | null): readonly string[] {
+    const all = identitiesOf(accountOf(person));
+    return all.filter((each) => provider === null || this.#openId.nameOf(each) === provider).map(({ id }) => id);
+  }
+
+  /** The caller's person, if the proof would sign them in. `identity`: the id of the identity that it has used. */
+  async #proven(
+    caller: Caller,
+    { answer, attempt, passkey, password }: Proof,
+  ): Promise<{ readonly person: Entity; readonly identity?: string }> {
+    if (typeof password === 'string') return { person: await this.#ownWith(caller, password) };
+    const person = await this.#own(caller);
+    if (passkey) {
+      if ((await this.signInWithPasskey(caller, passkey)).person === person.id) return { person };
+      throw new GraphError('FORBIDDEN', 'this passkey does not belong to your account');
+    }
     if (!attempt || !answer)
       throw new GraphError('BAD_INPUT', 'give password, or another proof such as attempt and answer');
     this.#limits.countAttemptFrom(caller.address);
-    const { identity } = await this.#openId.identify({ attempt, answer }, null);
-    return (await this.#people.withIdentity(identity))?.id;
+    const { id } = (await this.#openId.identify({ attempt, answer }, null)).identity;
+    if (hasIdentity(accountOf(person), id)) return { person, identity: id };
+    throw new GraphError('FORBIDDEN', 'this identity does not belong to your account');
   }
 
   /** Hashes the password, commits the change, and returns the next session. Null: an earlier attempt has done that. */
@@ -329,17 +412,22 @@ export class Accounts implements ModuleService {
 
   async #ownWith(caller: Caller, password: string): Promise<Entity> {
     const person = await this.#own(caller);
-    return this.#verify(caller, { name: this.sessions.of(person).name, password, find: async () => person });
+    return this.#verify(caller, { name: this.sessions.of(person).name, password, find: async () => [person] });
   }
 
-  /** The person whom `find` returns, if this is their password. A wrong name and a wrong password give the same error, and take equally long. */
+  /** The first of those whom `find` returns who has this password. A wrong name and a wrong password give the same error, and take equally long. */
   async #verify(
     { address }: Caller,
-    attempt: { readonly name: string; readonly password: string; readonly find: () => Promise<Entity | null> },
+    attempt: {
+      readonly name: string;
+      readonly password: string;
+      readonly find: () => Promise<readonly (Entity | null)[]>;
+    },
   ): Promise<Entity> {
     this.#limits.countAttempt({ address, name: attempt.name });
-    const person = await attempt.find();
-    if ((await verifyPassword(attempt.password, accountOf(person)?.password ?? null)) && person !== null) return person;
+    for (const person of await attempt.find())
+      if ((await verifyPassword(attempt.password, accountOf(person)?.password ?? null)) && person !== null)
+        return person;
     throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong', { reason: 'CREDENTIALS_WRONG' });
   }
 }

@@ -1,4 +1,4 @@
-/** Checks the session of a command, changes accounts, and keeps their names apart. */
+/** Checks the session of a command, changes accounts, and keeps their names, addresses and identities apart. */
 import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
@@ -8,13 +8,16 @@ import { operationsMax } from '#server/graph/limits.ts';
 import {
   accountOf,
   changedAccount,
-  identities,
   isCurrentSession,
   nameOfPerson,
   sessionEnded,
   type Account,
   type AccountChange,
 } from './account.ts';
+import { emailKey, emails, isNamedByEmail } from './emails.ts';
+import { hasIdentity, identitiesOf, identityKeys } from './identities.ts';
+import { isSameEmail } from '#server/graph/email.ts';
+import { updateEntity } from '#server/graph/evaluation/evaluate-entity.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -28,14 +31,18 @@ import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view
 import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { takenKey } from '#server/graph/evaluation/unique-keys.ts';
 
-export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
-  'change-account': {
-    check: ({ id, change }, declarations) => {
-      checkPeople([id], declarations);
-      checkProperties(change as PropertyChanges, 'change');
-    },
-    evaluate: changeAccount,
+const accountChange: ModuleOperation = {
+  check: ({ id, change }, declarations) => {
+    checkPeople([id], declarations);
+    checkProperties(change as PropertyChanges, 'change');
   },
+  evaluate: changeAccount,
+};
+
+export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
+  'change-account': accountChange,
+  // A leader of 0.5.0 refuses this name. It would neither keep addresses unique nor store several identities.
+  'change-account-keys': accountChange,
   'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {
     check: ({ ids, upTo }, declarations) => {
@@ -77,14 +84,22 @@ export function inSession(command: Command, view: GraphView, { rules }: Declarat
   return { ...command, actor: subjectEntity(strict, subject, name) === session.person ? name : null };
 }
 
-/** The person keeps their version and `updatedAt`, so changes of the account and of the profile are never in each other's way. */
+/** Unless they are renamed, the person keeps their version and `updatedAt`, so changes of the account and of the profile are never in each other's way. */
 function changeAccount(
   { id, change }: { readonly id: EntityId; readonly change: AccountChange },
   context: EvaluationContext,
 ): void {
   const { draft } = context;
-  const person = existingEntity(context, id, subjectOf(draft).type);
-  putAccount(draft, person, changedAccount(accountOf(person), change, draft.now));
+  const { property, type } = subjectOf(draft);
+  const person = existingEntity(context, id, type);
+  const account = changedAccount(accountOf(person), change, draft.now);
+  const { email, renames = false } = change;
+  if (typeof email === 'string' && ![null, id].includes(emailHolder(draft, email)))
+    throw new Refusal('CONFLICT', 'another account has confirmed this address').about({ field: 'email' });
+  putAccount(draft, person, account);
+  if (!renames || typeof email !== 'string') return;
+  const properties = { [property]: email };
+  updateEntity({ kind: 'update-entity', id, expectedType: type, properties, ifVersion: null }, context);
 }
 
 /**
@@ -106,8 +121,9 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     // The mark of a large deletion hides the account, whose keys stay until the person is removed.
     const before = stored !== null && now === null ? { ...stored, deletingKey: null } : stored;
     const [former, name] = [nameOfPerson(before, subject), nameOfPerson(now, subject)];
-    followIdentity(draft, id, accountOf(before)?.identity ?? null);
-    const account = accountOf(now ?? before);
+    followIdentities(draft, id, accountOf(before));
+    followEmail(draft, id, accountOf(before));
+    const account = accountOf(draft.entity(id) ?? before);
     if (account === null || name === former) continue;
     if (former !== null && former !== foldedName(former) && draft.unique(foldedNames, foldedKey(former)) === id)
       draft.removeKey(foldedNames, foldedKey(former));
@@ -118,7 +134,11 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
   }
 }
 
-/** Gives people who lack it their key in `foldedNames`: those who were imported, or stored by 0.2.1. Of several with the same key, the first keeps it. `upTo`: all people up to this one have theirs afterwards; null: that is not known. */
+/**
+ * Gives people the keys that they lack: in `foldedNames` if they were imported or stored by 0.2.1, and in `emails` if they were stored by 0.5.0 or
+ * earlier. Of several with the same name, the first keeps the key; of several with the same address, the oldest gets it. `upTo`: all people up to
+ * this one have their keys afterwards; null if that is not known.
+ */
 function foldNames(
   { ids, upTo }: { readonly ids: readonly EntityId[]; readonly upTo: EntityId | null },
   { draft }: EvaluationContext,
@@ -129,7 +149,14 @@ function foldNames(
   const keys = people.map((person) => foldedKey(nameOfPerson(person, subject) ?? ''));
   draft.need(keys.map((key) => ({ kind: 'unique', type: foldedNames, key })));
   draft.need(keys.flatMap((key) => draft.unique(foldedNames, key) ?? []).map((id) => ({ kind: 'entity', id })));
+  const confirmed = people.flatMap((person) => {
+    const email = accountOf(person)?.email;
+    return typeof email === 'string' ? [{ id: person.id, email }] : [];
+  });
+  draft.need(confirmed.map(({ email }) => ({ kind: 'unique', type: emails, key: emailKey(email) })));
   for (const person of people) putFoldedKey(draft, person);
+  for (const { email, id } of confirmed)
+    if (id < (emailHolder(draft, email) ?? Infinity)) draft.putKey(emails, emailKey(email), id);
   if (upTo !== null) draft.putKey(foldedNames, foldedUpToKey(subject), upTo);
 }
 
@@ -141,21 +168,46 @@ function endFormerSessions(draft: GraphDraft, id: EntityId): void {
     putAccount(draft, person, changedAccount(account, { session: draft.now }, draft.now));
 }
 
-/** An identity belongs to one account. `former`: that of the person before the command. */
-function followIdentity(draft: GraphDraft, id: EntityId, former: string | null): void {
-  const identity = accountOf(draft.entity(id))?.identity ?? null;
-  if (identity === former) return;
-  if (former !== null && draft.unique(identities, former) === id) draft.removeKey(identities, former);
-  if (identity === null) return;
-  const holder = draft.unique(identities, identity);
-  if (
-    holder !== null &&
-    holder !== id &&
-    !isDoomed(draft, holder) &&
-    accountOf(draft.entity(holder))?.identity === identity
-  )
-    throw new Refusal('CONFLICT', 'this identity already signs in to another account');
-  draft.putKey(identities, identity, id);
+/** An identity belongs to one account. `former`: the account before the command. */
+function followIdentities(draft: GraphDraft, id: EntityId, former: Account | null): void {
+  const account = accountOf(draft.entity(id));
+  for (const { id: key } of identitiesOf(former))
+    if (!hasIdentity(account, key) && draft.unique(identityKeys, key) === id) draft.removeKey(identityKeys, key);
+  for (const { id: key } of identitiesOf(account)) {
+    if (hasIdentity(former, key)) continue;
+    const holder = draft.unique(identityKeys, key);
+    if (
+      holder !== null &&
+      holder !== id &&
+      !isDoomed(draft, holder) &&
+      hasIdentity(accountOf(draft.entity(holder)), key)
+    )
+      throw new Refusal('CONFLICT', 'this identity already signs in to another account');
+    draft.putKey(identityKeys, key, id);
+  }
+}
+
+/**
+ * Keeps the key of a confirmed address. An account that arrives with the address of another one loses it: a provider has verified it, or its person
+ * is brought back. For stored data of 0.5.0: an account that shares its address gets the key with its first change after that is free.
+ */
+function followEmail(draft: GraphDraft, id: EntityId, former: Account | null): void {
+  const person = draft.entity(id);
+  const account = accountOf(person);
+  if (account === former) return;
+  const [before, email] = [former?.email ?? null, account?.email ?? null];
+  if (before !== null && !isSameEmail(email, before) && draft.unique(emails, emailKey(before)) === id)
+    draft.removeKey(emails, emailKey(before));
+  if (person === null || account === null || email === null) return;
+  if (draft.unique(emails, emailKey(email)) === id) return;
+  if (emailHolder(draft, email) === null) draft.putKey(emails, emailKey(email), id);
+  else if (former === null) putAccount(draft, person, { ...account, email: null });
+}
+
+/** The person to whom the key of an address leads, if they still have it. */
+function emailHolder(draft: GraphDraft, email: string): EntityId | null {
+  const id = draft.unique(emails, emailKey(email));
+  return id !== null && !isDoomed(draft, id) && isSameEmail(accountOf(draft.entity(id))?.email, email) ? id : null;
 }
 
 function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string): void {
@@ -165,7 +217,11 @@ function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string):
     { kind: 'unique', type: foldedNames, key: foldedKey(name) },
   ]);
   const holders = [draft.unique(space, foldedName(name)), foldedHolder(draft, name)?.id ?? null];
-  if (holders.every((holder) => holder === null || holder === id || isDoomed(draft, holder))) return;
+  // Otherwise `chaır@example.org` would keep the owner of `chair@example.org` out.
+  const isOtherEmail = (holder: EntityId): boolean =>
+    isNamedByEmail(draft.declarations) && !isSameEmail(nameOfPerson(draft.entity(holder), subjectOf(draft)), name);
+  if (holders.every((holder) => holder === null || holder === id || isDoomed(draft, holder) || isOtherEmail(holder)))
+    return;
   const declaration = draft.declarations.entities.get(type);
   assert(declaration !== undefined, `the entity type ${type} is not declared`);
   const { details, message } = takenKey(declaration, property, name);

@@ -2,7 +2,8 @@ import type { LeaderTask, LeaderTools } from '#server/cluster/leader/background-
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { nameOfPerson } from './account.ts';
+import { accountOf, nameOfPerson } from './account.ts';
+import { emailKey, emails } from './emails.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
 
 /** How often the leader looks for new people. */
@@ -10,8 +11,8 @@ const lookMs = 10_000;
 const peoplePerPage = 100;
 
 /**
- * Lets sign-ups find the people whose names have capital letters (`folded-names.ts`). A commit does that for a new account. This
- * does it for the people who were imported or stored by 0.2.1. Ids only grow, so it looks at each person once.
+ * Adds the keys that find people by a name with capital letters (`folded-names.ts`) or by their address (`emails.ts`). A commit does that for
+ * a new account. This does it for the people who were imported or stored by an earlier release. Ids only grow, so it looks at each person once.
  */
 export class FoldNamesTask implements LeaderTask {
   readonly name = 'names of new people';
@@ -23,6 +24,8 @@ export class FoldNamesTask implements LeaderTask {
   #doneUpTo = 0;
   /** How many of them the next leader would look at again. */
   #unrecorded = 0;
+  /** Ends with the term in which the two were counted. */
+  #term: AbortSignal | null = null;
 
   constructor(leader: LeaderTools, subject: SubjectProperty) {
     this.#leader = leader;
@@ -30,11 +33,13 @@ export class FoldNamesTask implements LeaderTask {
   }
 
   async run(signal: AbortSignal): Promise<number> {
+    // For mixed nodes of 0.5.0: one of them may have led since, and stored addresses without keys.
+    if (this.#term?.aborted) [this.#doneUpTo, this.#unrecorded] = [0, 0];
+    this.#term = signal;
     const [recorded] = await this.#leader.read([uniqueKey(foldedUpToKey(this.#subject))]);
     const doneUpTo = Math.max(this.#doneUpTo, idIn(recorded) ?? 0);
     let ids = await this.#page(null, doneUpTo);
-    const [newest] = ids;
-    if (newest === undefined) return lookMs;
+    const [newest = doneUpTo] = ids;
     for (; ids.length > 0; ids = await this.#page(ids.at(-1) ?? null, doneUpTo)) {
       const lacking = await this.#withoutKey(ids);
       signal.throwIfAborted();
@@ -42,7 +47,7 @@ export class FoldNamesTask implements LeaderTask {
       this.#unrecorded += ids.length;
     }
     this.#doneUpTo = newest;
-    if (this.#unrecorded >= peoplePerPage) {
+    if (this.#unrecorded >= peoplePerPage && this.#leader.isUpgraded?.() !== false) {
       await this.#leader.commit('fold-names', { ids: [], upTo: newest });
       this.#unrecorded = 0;
     }
@@ -58,18 +63,22 @@ export class FoldNamesTask implements LeaderTask {
 
   async #withoutKey(ids: readonly EntityId[]): Promise<readonly EntityId[]> {
     const values = await this.#leader.read(ids.map((id) => ({ kind: 'entity', id })));
-    const named = values.flatMap((value) => {
-      const person = value.kind === 'entity' ? value.entity : null;
-      const name = nameOfPerson(person, this.#subject);
-      return person === null || name === null || name === foldedName(name) ? [] : [{ id: person.id, name }];
+    const needed = values.flatMap((value) => {
+      if (value.kind !== 'entity' || value.entity === null) return [];
+      const { id } = value.entity;
+      const [name, email] = [nameOfPerson(value.entity, this.#subject), accountOf(value.entity)?.email];
+      return [
+        ...(name === null || name === foldedName(name) ? [] : [{ id, key: uniqueKey(foldedKey(name)) }]),
+        ...(typeof email === 'string' ? [{ id, key: uniqueKey(emailKey(email), emails) }] : []),
+      ];
     });
-    const holders = await this.#leader.read(named.map(({ name }) => uniqueKey(foldedKey(name))));
-    return named.filter(({ id }, index) => idIn(holders[index]) !== id).map(({ id }) => id);
+    const holders = await this.#leader.read(needed.map(({ key }) => key));
+    return [...new Set(needed.filter(({ id }, index) => idIn(holders[index]) !== id).map(({ id }) => id))];
   }
 }
 
-function uniqueKey(key: string): CacheKey {
-  return { kind: 'unique', type: foldedNames, key };
+function uniqueKey(key: string, type = foldedNames): CacheKey {
+  return { kind: 'unique', type, key };
 }
 
 function idIn(value: CacheValue | undefined): EntityId | null {

@@ -76,6 +76,12 @@ test('only the answer is passed on, and only to a page that is allowed and regis
   await expect(signIn('https://shop.example/other')).rejects.toThrow('redirect_uri');
 });
 
+test('a key in a variable has its line breaks as \\n', () => {
+  const line = String(privateKey.export({ type: 'pkcs8', format: 'pem' })).replaceAll('\n', '\\n');
+  const { openId } = settings({ INSTAFACE_OIDC_SECRET_FILE: '', INSTAFACE_OIDC_SECRET: line });
+  expect(openId?.[0]?.key).toEqual({ id: 'k1', owner: 'team' });
+});
+
 test.each([
   [{ INSTAFACE_OIDC_RESPONSE_MODE: 'fragment' }, 'query or form_post'],
   [{ INSTAFACE_OIDC_KEY_ID: '', INSTAFACE_OIDC_KEY_OWNER: '' }, 'a signed client secret needs'],

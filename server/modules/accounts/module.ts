@@ -2,6 +2,7 @@ import { verifiedTokensFor } from '#server/config/memory.ts';
 import type { Module } from '../module.ts';
 import { Accounts } from './accounts.ts';
 import { accountOperations, followAccounts, inSession } from './evaluate-accounts.ts';
+import { isNamedByEmail } from './emails.ts';
 import { FoldNamesTask } from './fold-names-task.ts';
 import { accountResolvers } from './resolvers.ts';
 import { withAccounts } from './schema.ts';
@@ -29,6 +30,7 @@ export const accounts: Module = {
       ...host,
       clusterSecret,
       subject,
+      isNamedByEmail: isNamedByEmail(declarations),
       openId,
       siteUrl,
       limits,

@@ -13,13 +13,18 @@ export type StoredCode = {
   readonly untilMs: number;
   /** It ends with the sessions of this number. */
   readonly session: number;
+  /**
+   * A reset that was sent to the name of the account, an address that is not confirmed. It outlasts the sessions: otherwise somebody who has
+   * taken that name could end every code of its owner by signing out.
+   */
+  readonly claims?: boolean;
 };
 
 export type CodeChange = {
   readonly newCode?: Omit<StoredCode, 'untilMs'>;
   /** Beyond the limit, the new code is left out instead of refused. */
   readonly ifRoom?: boolean;
-  /** The hash of a code that must still be valid. All codes of the account end. */
+  /** The hash of a code that must still be valid. The other codes of the account end. */
   readonly usedCode?: string;
 };
 
@@ -66,8 +71,10 @@ export function changedCodes(
 ): readonly StoredCode[] {
   const valid = validCodes(holder, nowMs);
   if (usedCode !== undefined) {
-    if (!valid.some((each) => each.hash === usedCode)) throw wrongCode();
-    return [];
+    const used = valid.find((each) => each.hash === usedCode);
+    if (used === undefined) throw wrongCode();
+    // A reset through another address leaves the name unconfirmed, so its owner's codes stay.
+    return used.purpose === 'reset-password' && !used.claims ? valid.filter(({ claims }) => claims) : [];
   }
   if (added === undefined) return valid;
   const isFull = valid.filter(({ purpose }) => purpose === added.purpose).length >= codesMax;
@@ -84,9 +91,8 @@ export function wrongCode(): GraphError {
   return new GraphError('BAD_INPUT', 'the code is wrong, used or expired: ask for a new one', { field: 'code' });
 }
 
-function validCodes({ codes = [], email, session }: Holder, nowMs: number): readonly StoredCode[] {
-  return codes.filter(
-    (code) =>
-      code.untilMs > nowMs && code.session === session && (code.purpose === 'confirm-email' || code.email === email),
-  );
+export function validCodes({ codes = [], email, session }: Holder, nowMs: number): readonly StoredCode[] {
+  const isCurrent = (code: StoredCode): boolean =>
+    code.session === session && (code.purpose === 'confirm-email' || code.email === email);
+  return codes.filter((code) => code.untilMs > nowMs && (code.claims === true || isCurrent(code)));
 }

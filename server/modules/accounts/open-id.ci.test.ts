@@ -15,7 +15,7 @@ const signUpAs = (handle: string, ticket: string) =>
 async function serve() {
   const { openId, register, state, visit } = await serveProvider();
   register(returnTo);
-  const gateway = await serveWithAccounts({ openId });
+  const gateway = await serveWithAccounts({ openId: [openId] });
   /** Goes to the provider and back. `who`: wants to add the identity. */
   const trip = async (who?: Person): Promise<Back> => {
     const data = await gateway.data(
@@ -138,7 +138,7 @@ test('people may return to a web view and to the site URL, also from a posted fo
   register(returnTo);
   const siteUrl = 'https://graph.example';
   const gateway = await serveWithAccounts({
-    openId: { ...openId, postsForm: true },
+    openId: [{ ...openId, postsForm: true }],
     siteUrl,
     allowedOrigins: ['capacitor://localhost'],
   });

@@ -1,13 +1,14 @@
 import { createPrivateKey, hash } from 'node:crypto';
 import { SignJWT } from 'jose';
 import type { Configuration } from 'openid-client';
-import type { Config } from '#server/config/config.ts';
+import type { Config, OpenIdProvider } from '#server/config/config.ts';
+import { isEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { AccountTokens } from './account-tokens.ts';
-import { formPostUrl, originOf } from './form-post.ts';
-import { isEmail } from './mailed-links.ts';
+import type { Identity } from './identities.ts';
+import { isAnswerOf, originOf, redirectUri } from './way-back.ts';
 
 /** Loaded when somebody uses the provider, since most nodes have none. */
 const library = () => import('openid-client');
@@ -29,13 +30,13 @@ export interface OpenIdAnswer {
 /** Whom the provider has signed in. */
 interface Identified {
   /** Made of issuer and subject, the only stable identifier (OpenID Connect Core, 5.7). */
-  readonly identity: string;
+  readonly identity: Identity;
   /** Makes a ticket, which creates an account for the identity. It never signs in to another account. */
   readonly ticket: () => Promise<string>;
 }
 
 interface Ticket extends Pick<Identified, 'identity'> {
-  /** Null unless the provider has verified it. Nobody is ever found by it. */
+  /** The address, if the provider has verified it. It never joins the identity to an account. */
   readonly email: string | null;
   readonly issuedAtMs: number;
 }
@@ -53,15 +54,40 @@ const urlCharactersMax = 8_192;
  */
 export class OpenId {
   readonly #options: OpenIdOptions;
-  #discovered: { readonly provider: Promise<Configuration>; readonly untilMs: number } | null = null;
+  /** The metadata of the providers, by their issuers. */
+  readonly #discovered = new Map<string, { readonly metadata: Promise<Configuration>; readonly untilMs: number }>();
 
   constructor(options: OpenIdOptions) {
     this.#options = options;
   }
 
+  /** The names by which clients choose a provider. */
+  get names(): readonly string[] {
+    return (this.#options.openId ?? []).map(providerName);
+  }
+
+  /** The name of an identity's provider. One that the node no longer has is named by its host. */
+  nameOf({ issuer }: Identity): string {
+    const { openId = [] } = this.#options;
+    const isOwn = (each: OpenIdProvider): boolean =>
+      issuer === null ? each.name === undefined : each.issuer === issuer;
+    const provider = openId.find(isOwn) ?? (issuer === null ? null : { issuer });
+    return provider === null ? 'unknown' : providerName(provider);
+  }
+
+  /** The provider with this name, or the first one. Throws BAD_INPUT. */
+  provider(name: string | null): OpenIdProvider {
+    const { openId = [] } = this.#options;
+    const found = openId.find((each) => name === null || providerName(each) === name);
+    if (found !== undefined) return found;
+    if (openId.length === 0) throw new GraphError('BAD_INPUT', 'this node has no INSTAFACE_OIDC_ISSUER');
+    throw new GraphError('BAD_INPUT', `provider must be one of ${this.names.join(', ')}`, { field: 'provider' });
+  }
+
   /** `session`: the one whose account gets the identity. Null: the attempt is for signing in. */
   async request(
     returnTo: string,
+    name: string | null,
     session: Session | null,
   ): Promise<{ readonly url: string; readonly attempt: string }> {
     const page = returnTo.length > urlCharactersMax ? null : URL.parse(returnTo);
@@ -69,13 +95,13 @@ export class OpenId {
       throw new GraphError('BAD_INPUT', 'returnTo must be a page of a node or of --allowed-origins, without a query', {
         field: 'returnTo',
       });
-    const [provider, client] = [await this.#provider(), await library()];
+    const provider = this.provider(name);
+    const [metadata, client] = [await this.#metadata(provider), await library()];
     const [state, nonce, verifier] = [client.randomState(), client.randomNonce(), client.randomPKCECodeVerifier()];
-    const { openId, siteUrl } = this.#options;
-    const redirect = openId?.postsForm ? formPostUrl(siteUrl, page) : page.href;
-    const url = client.buildAuthorizationUrl(provider, {
+    const redirect = redirectUri(provider, this.#options.siteUrl, page);
+    const url = client.buildAuthorizationUrl(metadata, {
       redirect_uri: redirect,
-      ...(openId?.postsForm && { response_mode: 'form_post' }),
+      ...(provider.postsForm && { response_mode: 'form_post' }),
       scope: 'openid email',
       state,
       nonce,
@@ -85,7 +111,7 @@ export class OpenId {
     const token = {
       subject: ownerOf(session),
       untilSeconds: endSeconds(),
-      claims: { state, nonce, verifier, redirect },
+      claims: { state, nonce, verifier, redirect, issuer: provider.issuer },
     };
     return { url: url.href, attempt: await this.#options.tokens.sign('open-id attempt', token) };
   }
@@ -95,76 +121,90 @@ export class OpenId {
     const asked = await this.#options.tokens.read(attempt, 'open-id attempt');
     if (asked?.sub !== ownerOf(session)) return refuse('the attempt has expired, or is that of somebody else');
     if (answer.length > urlCharactersMax) return refuse('its answer is too long');
-    const [provider, { authorizationCodeGrant, fetchUserInfo }] = [await this.#provider(), await library()];
+    const provider = this.#providerOf(asked['issuer']) ?? refuse('this node does not have the provider');
+    if (!isAnswerOf(provider, answer)) return refuse('the answer is that of another provider');
+    const [metadata, { authorizationCodeGrant, fetchUserInfo }] = [await this.#metadata(provider), await library()];
     const url = Object.assign(new URL(String(asked['redirect'])), { search: answer });
-    const granted = await authorizationCodeGrant(provider, url, {
+    const granted = await authorizationCodeGrant(metadata, url, {
       expectedState: String(asked['state']),
       expectedNonce: String(asked['nonce']),
       pkceCodeVerifier: String(asked['verifier']),
     }).catch((error: unknown) => {
       // With this code, the person has declined.
-      if (reasonOf(error) !== 'access_denied') this.#warn('token', error);
+      if (reasonOf(error) !== 'access_denied') this.#warn(provider, 'token', error);
       return refuse(error);
     });
     const claims = granted.claims() ?? refuse('it has sent no ID token');
-    const identity = hash('sha256', JSON.stringify([claims.iss, claims.sub]), 'base64url');
+    const id = hash('sha256', JSON.stringify([claims.iss, claims.sub]), 'base64url');
     const ticket = async (): Promise<string> => {
       let email = verifiedEmail(claims);
       // In this flow, only the UserInfo endpoint has to give the address (OpenID Connect Core, 5.4).
       const isInToken = 'email' in claims && 'email_verified' in claims;
-      if (!isInToken && provider.serverMetadata().userinfo_endpoint !== undefined)
-        email = await fetchUserInfo(provider, granted.access_token, claims.sub).then(
+      if (!isInToken && metadata.serverMetadata().userinfo_endpoint !== undefined)
+        email = await fetchUserInfo(metadata, granted.access_token, claims.sub).then(
           verifiedEmail,
           (error: unknown) => {
-            this.#warn('user info', error);
+            this.#warn(provider, 'user info', error);
             return null;
           },
         );
-      const token = { subject: identity, untilSeconds: endSeconds(), claims: { email, issuedAtMs: Date.now() } };
+      const token = {
+        subject: id,
+        untilSeconds: endSeconds(),
+        claims: { email, issuer: provider.issuer, issuedAtMs: Date.now() },
+      };
       return this.#options.tokens.sign('open-id ticket', token);
     };
-    return { identity, ticket };
+    return { identity: { id, issuer: provider.issuer }, ticket };
   }
 
   async readTicket(ticket: string): Promise<Ticket> {
-    const { sub, email, issuedAtMs = 0 } = (await this.#options.tokens.read(ticket, 'open-id ticket')) ?? {};
+    const { sub, email, issuer, issuedAtMs = 0 } = (await this.#options.tokens.read(ticket, 'open-id ticket')) ?? {};
     return {
-      identity: sub ?? refuse('the ticket has expired'),
+      identity: { id: sub ?? refuse('the ticket has expired'), issuer: typeof issuer === 'string' ? issuer : null },
       email: typeof email === 'string' ? email : null,
       issuedAtMs: Number(issuedAtMs),
     };
   }
 
-  async #provider(): Promise<Configuration> {
-    const { openId } = this.#options;
-    if (openId === undefined) throw new GraphError('BAD_INPUT', 'this node has no INSTAFACE_OIDC_ISSUER');
-    if (this.#discovered === null || this.#discovered.untilMs < Date.now())
-      this.#discovered = { provider: discover(openId), untilMs: Date.now() + metadataMs };
-    return this.#discovered.provider.catch((error: unknown) => {
-      this.#discovered = null;
-      this.#warn('discovery', error);
-      throw new GraphError('BUSY', `the provider ${openId.issuer} cannot be used now: ${reasonOf(error)}`);
+  /** For mixed nodes of 0.5.0: their attempts name no issuer, and are for the provider without a name. */
+  #providerOf(issuer: unknown): OpenIdProvider | undefined {
+    return this.#options.openId?.find((each) => (issuer === undefined ? !each.name : each.issuer === issuer));
+  }
+
+  async #metadata(provider: OpenIdProvider): Promise<Configuration> {
+    const { issuer } = provider;
+    let known = this.#discovered.get(issuer);
+    if (known === undefined || known.untilMs < Date.now()) {
+      known = { metadata: discover(provider), untilMs: Date.now() + metadataMs };
+      this.#discovered.set(issuer, known);
+    }
+    return known.metadata.catch((error: unknown) => {
+      this.#discovered.delete(issuer);
+      this.#warn(provider, 'discovery', error);
+      throw new GraphError('BUSY', `the provider ${issuer} cannot be used now: ${reasonOf(error)}`);
     });
   }
 
   /** The error itself is not logged, since its cause may hold tokens and claims. */
-  #warn(step: 'discovery' | 'token' | 'user info', error: unknown): void {
-    const { log, openId } = this.#options;
+  #warn({ issuer }: OpenIdProvider, step: 'discovery' | 'token' | 'user info', error: unknown): void {
+    const { log } = this.#options;
     const reason = [reasonOf(error), ...detailsOf(error)].join(': ').slice(0, reasonCharactersMax);
-    log.warn(
-      { code: 'PROVIDER_FAILED', issuer: openId?.issuer, step, reason },
-      'signing in through the provider has failed',
-    );
+    log.warn({ code: 'PROVIDER_FAILED', issuer, step, reason }, 'signing in through the provider has failed');
   }
+}
+
+function providerName({ issuer, name }: Pick<OpenIdProvider, 'issuer' | 'name'>): string {
+  return name ?? new URL(issuer).host;
 }
 
 function verifiedEmail({ email, email_verified: verified }: Readonly<Record<string, unknown>>): string | null {
   // Apple may send it as a string.
   const isVerified = verified === true || verified === 'true';
-  return isVerified && typeof email === 'string' && isEmail(email) ? email : null;
+  return isVerified && typeof email === 'string' && isEmail(email) ? email.normalize('NFC') : null;
 }
 
-async function discover(openId: NonNullable<Config['openId']>): Promise<Configuration> {
+async function discover(openId: OpenIdProvider): Promise<Configuration> {
   const { allowInsecureRequests, discovery, enableNonRepudiationChecks } = await library();
   const url = new URL(openId.issuer);
   // The first checks each ID token with the keys of the issuer. The configuration allows HTTP only on loopback.
@@ -173,7 +213,7 @@ async function discover(openId: NonNullable<Config['openId']>): Promise<Configur
 }
 
 /** A signed secret is made anew with each discovery, and outlasts it. */
-async function secretOf({ clientId, issuer, key, secret }: NonNullable<Config['openId']>): Promise<string | undefined> {
+async function secretOf({ clientId, issuer, key, secret }: OpenIdProvider): Promise<string | undefined> {
   if (key === undefined || secret === null) return secret ?? undefined;
   return new SignJWT({ iss: key.owner, sub: clientId, aud: issuer })
     .setProtectedHeader({ alg: 'ES256', kid: key.id })

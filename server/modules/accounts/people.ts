@@ -1,5 +1,8 @@
 import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
-import { accountOf, identities, nameOfPerson } from './account.ts';
+import { accountOf, nameOfPerson } from './account.ts';
+import { emailKey, emails } from './emails.ts';
+import { hasIdentity, identityKeys } from './identities.ts';
+import { isEmail, isSameEmail } from '#server/graph/email.ts';
 import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { Entity, ListPosition } from '#server/graph/entity.ts';
@@ -14,6 +17,12 @@ import { readPage } from '#server/gateway/resolvers/pages.ts';
 export interface PeopleOptions {
   readonly subject: SubjectProperty;
   readonly service: NodeService;
+}
+
+/** The person who has confirmed this address, in any case. */
+export function personWithEmail(reader: Pick<Reader, 'entity' | 'unique'>, email: string): MaybePromise<Entity | null> {
+  const found = andThen(reader.unique(emails, emailKey(email)), (id) => (id === null ? null : reader.entity(id)));
+  return andThen(found, (person) => (isSameEmail(accountOf(person)?.email, email) ? person : null));
 }
 
 /** Reads people with their accounts, whatever the rules hide. All methods fail with GraphError if the node cannot read. */
@@ -54,11 +63,26 @@ export class People {
     });
   }
 
+  /**
+   * Whom somebody may mean who signs in with this text: first the person who has confirmed it as their address, then the one who has it as their
+   * name, in any case. For stored data of 0.5.0: of several with this address, the one who also has it as their name comes first.
+   */
+  async meantBy(text: string): Promise<readonly Entity[]> {
+    const [confirmed, named] = await Promise.all([this.#withEmail(text), this.named(text, { isAnyCase: true })]);
+    const isBoth = isSameEmail(accountOf(named)?.email, text);
+    if (confirmed?.id === named?.id) return named === null ? [] : [named];
+    return (isBoth ? [named, confirmed] : [confirmed, named]).filter((person) => person !== null);
+  }
+
+  async #withEmail(email: string): Promise<Entity | null> {
+    return isEmail(email) ? this.#read('LINEARIZABLE', (reader) => personWithEmail(reader, email)) : null;
+  }
+
   async withIdentity(identity: string): Promise<Entity | null> {
     return this.#read('LINEARIZABLE', async (reader) => {
-      const id = await reader.unique(identities, identity);
+      const id = await reader.unique(identityKeys, identity);
       const person = id === null ? null : await reader.entity(id);
-      return accountOf(person)?.identity === identity ? person : null;
+      return hasIdentity(accountOf(person), identity) ? person : null;
     });
   }
 

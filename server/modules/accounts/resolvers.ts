@@ -10,13 +10,15 @@ import { hashCommand, type PropertyChanges } from '#server/graph/evaluation/comm
 import { canonicalJson } from '#server/graph/json.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
-import { allOf, andThen } from '#server/gateway/context/maybe-promise.ts';
+import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf } from './account.ts';
+import { personWithEmail } from './people.ts';
+import type { Entity } from '#server/graph/entity.ts';
 import type { Caller, Idempotency } from './account-writer.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
-import { Accounts, type Proof } from './accounts.ts';
+import { Accounts, type AccountSettings, type OpenIdRequest, type Proof } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
@@ -38,9 +40,8 @@ interface PasskeySite {
   readonly password?: string | null;
 }
 
-interface OpenIdPage {
-  readonly returnTo: string;
-  readonly password?: string | null;
+interface PeopleIds {
+  readonly people: readonly string[];
 }
 
 interface PasskeyAnswer {
@@ -54,7 +55,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   const create = resolver?.readInput;
   if (create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
   const resolvers = besideApp<Resolver>(known, {
-    Query: { myEmail, rolesOfAccounts },
+    Query: { ...ownQueries, ...operatorQueries },
     Mutation: {
       ...linkMutations,
       ...openIdMutations,
@@ -85,9 +86,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       removePasskeys: accountChange((accounts, caller) => accounts.removePasskeys(caller)),
       setAccount: withTraits(
         forOperators,
-        accountChange((accounts, caller, args: Parameters<Accounts['setAccount']>[1]) =>
-          accounts.setAccount(caller, args),
-        ),
+        accountChange((accounts, caller, args: AccountSettings) => accounts.setAccount(caller, args)),
       ),
     },
     AccountSession: {
@@ -102,16 +101,36 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   return me && isAsync(me) ? resolvers : joined(resolvers, { Query: { me: (_, _args, context) => personOf(context) } });
 }
 
-const myEmail: Resolver = (_, _args, context, info) =>
-  context.once(info, () => accountsOf(context).emailOf(callerOf(context)));
-
-const rolesOfAccounts: Resolver = (_, { people }: { readonly people: readonly string[] }, { isRestricted, reader }) => {
-  if (isRestricted) throw new GraphError('FORBIDDEN', 'only operators see who has an account');
-  const ids = boundedList(people, 'people').map((text) => decodeGlobalId(text, 'people').id);
-  return andThen(allOf(ids.map((id) => reader.entity(id))), (all) =>
-    all.map(accountOf).map((account) => account && (account.operates ? 'operate' : 'write')),
-  );
+const ownQueries: FieldResolvers = {
+  myEmail: (_, _args, context, info) =>
+    context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.email ?? null),
+  myOpenIdProviders: (_, _args, context, info) =>
+    context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.providers ?? null),
+  openIdProviders: (_, _args, context) => context.moduleService(Accounts)?.providers ?? [],
 };
+
+const operatorQueries: FieldResolvers = {
+  rolesOfAccounts: (_, args: PeopleIds, context) =>
+    andThen(peopleIn(args, context), (all) =>
+      all.map(accountOf).map((account) => account && (account.operates ? 'operate' : 'write')),
+    ),
+  accountsOfPeople: (_, args: PeopleIds, context) =>
+    andThen(peopleIn(args, context), (all) => all.map((person) => accountsOf(context).stateOf(person))),
+  accountWithEmail: (_, { email }: { readonly email: string }, context) => {
+    refuseRestricted(context);
+    return andThen(personWithEmail(context.reader, email), (person) => accountsOf(context).stateOf(person));
+  },
+};
+
+function peopleIn({ people }: PeopleIds, context: OperationContext): MaybePromise<readonly (Entity | null)[]> {
+  refuseRestricted(context);
+  const ids = boundedList(people, 'people').map((text) => decodeGlobalId(text, 'people').id);
+  return allOf(ids.map((id) => context.reader.entity(id)));
+}
+
+function refuseRestricted({ isRestricted }: OperationContext): void {
+  if (isRestricted) throw new GraphError('FORBIDDEN', 'only operators see who has an account');
+}
 
 const deleteAccount: Resolver = (
   _,
@@ -133,8 +152,10 @@ const linkMutations: FieldResolvers = {
   requestEmailConfirmation: accountChange((accounts, caller, args: Proof & { readonly email: string }) =>
     accounts.requestEmailConfirmation(caller, args),
   ),
-  confirmEmail: accountChange((accounts, caller, { code }: { readonly code: string }) =>
-    accounts.confirmEmail(caller, code),
+  confirmEmail: forVisitors(
+    accountChange((accounts, caller, { code, password = null }: Pick<Proof, 'password'> & { readonly code: string }) =>
+      accounts.confirmEmail(caller, code, password),
+    ),
   ),
   requestPasswordReset: forVisitors(
     accountChange(({ links }, caller, { name }: { readonly name: string }) => links.requestReset(caller, name)),
@@ -148,15 +169,15 @@ const linkMutations: FieldResolvers = {
 
 const openIdMutations: FieldResolvers = {
   openIdRequest: forVisitors(
-    accountMutation((accounts, caller, { password = null, returnTo }: OpenIdPage) =>
-      accounts.openIdRequest(caller, returnTo, password),
-    ),
+    accountMutation((accounts, caller, args: OpenIdRequest) => accounts.openIdRequest(caller, args)),
   ),
   signInWithOpenId: forVisitors(
     accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.signInWithOpenId(caller, args)),
   ),
   addOpenId: accountChange((accounts, caller, args: OpenIdAnswer) => accounts.addOpenId(caller, args)),
-  removeOpenId: accountChange((accounts, caller, { password }: Password) => accounts.removeOpenId(caller, password)),
+  removeOpenId: accountChange((accounts, caller, args: Parameters<Accounts['removeOpenId']>[1]) =>
+    accounts.removeOpenId(caller, args),
+  ),
 };
 
 /** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare its arguments. */

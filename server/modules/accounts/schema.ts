@@ -15,6 +15,7 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
   const texts = [
     operationsText(person, session),
     sessionText(person.type, session),
+    stateText(person.type, freeName('AccountState', known)),
     linksText(session),
     openIdText(person, session),
     deletionText,
@@ -44,30 +45,60 @@ const deletionText = `
     ): Boolean
   }`;
 
+function stateText(person: string, state: string): string {
+  const people = `"The ids of at most 1,000 people." people: [ID!]!`;
+  return `
+    type Query {
+      "For operators: the role of each person's account, \`write\` or \`operate\`. Null for a person without one."
+      rolesOfAccounts(${people}): [String]
+      "For operators: the account of each person. Null for a person without one."
+      accountsOfPeople(${people}): [${state}]
+      "For operators: the account that has confirmed an address."
+      accountWithEmail("The address, in any case." email: String!): ${state}
+    }
+    "An account, as operators see it."
+    type ${state} {
+      "Whose it is."
+      person: ${person}
+      "The name of the account."
+      name: String
+      "\`write\` or \`operate\`."
+      role: String!
+      "The confirmed address."
+      email: String
+      "The providers of OpenID Connect that are connected."
+      providers: [String!]!
+      "How many passkeys it has."
+      passkeys: Int!
+    }`;
+}
+
+/** The arguments with which a person shows again that the account is theirs. */
+const proofText = `
+  "The own password. People without one give an answer of their provider."
+  password: String
+  "As for \`signInWithOpenId\`."
+  attempt: String
+  "As for \`signInWithOpenId\`."
+  answer: String`;
+
 function linksText(session: string): string {
   return `
     type Query {
       "The confirmed address of one's own account."
       myEmail: String
-      "For operators: the role of each person's account, \`write\` or \`operate\`. Null for a person without one."
-      rolesOfAccounts("The ids of at most 1,000 people." people: [ID!]!): [String]
     }
     type Mutation {
       "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present address."
       requestEmailConfirmation(
         "The new address."
         email: String!
-        "The own password. People without one give an answer of their provider."
-        password: String
-        "As for \`signInWithOpenId\`."
-        attempt: String
-        "As for \`signInWithOpenId\`."
-        answer: String
+        ${proofText}
       ): Boolean
-      "Gives one's own account the address to which the code was sent."
-      confirmEmail("The code of the link." code: String!): Boolean
+      "Gives one's own account the address to which the code was sent. CONFLICT: another account has confirmed it."
+      confirmEmail("The code of the link." code: String! "The own password, in place of a session." password: String): Boolean
       "Sends a link with a code for \`resetPassword\` to the confirmed address. The answer is the same if there is no such account or address."
-      requestPasswordReset("The name of the account." name: String!): Boolean
+      requestPasswordReset("The address or the name of the account." name: String!): Boolean
       "Sets a new password, and signs in. All other sessions and ways to sign in end."
       resetPassword("The code of the link." code: String! "The new password." password: String!): ${session}
     }`;
@@ -76,17 +107,29 @@ function linksText(session: string): string {
 function openIdText(person: PersonOperations, session: string): string {
   const answer = `"That of the request." attempt: String! "The query with which the browser has returned." answer: String!`;
   return `
+    type Query {
+      "The names of the providers of OpenID Connect."
+      openIdProviders: [String!]
+      "Those that are connected to one's own account."
+      myOpenIdProviders: [String!]
+    }
     type Mutation {
-      "Returns the \`url\` at the provider of OpenID Connect, and an \`attempt\`, which the page keeps until the browser returns."
-      openIdRequest("The page to return to." returnTo: String! "The own password, for \`addOpenId\`." password: String): JSON
+      "Returns the \`url\` at a provider, and an \`attempt\`, which the page keeps until the browser returns. For \`addOpenId\` it needs a proof."
+      openIdRequest(
+        "The page to return to."
+        returnTo: String!
+        "One of \`openIdProviders\`. Default: the first."
+        provider: String
+        ${proofText}
+      ): JSON
       "Signs in. NOT_FOUND: the identity has no account, and the error has a \`ticket\` to create one."
       signInWithOpenId(${answer}): ${session}
       "Creates a ${person.type} with an account for an identity, and signs in."
       signUpWithOpenId("The new ${person.type}." input: ${person.createInput}! "That of the error." ticket: String!): ${session}
-      "Lets the identity sign in to one's own account, in place of any other."
+      "Lets the identity sign in to one's own account, in place of another one of the same provider."
       addOpenId(${answer}): Boolean
-      "Ends the use of the provider for one's own account."
-      removeOpenId("The own password." password: String!): Boolean
+      "Disconnects a provider from one's own account. The proof must be the password, or an answer of a provider that stays."
+      removeOpenId("One of \`myOpenIdProviders\`. Default: all." provider: String ${proofText}): Boolean
     }`;
 }
 
@@ -103,10 +146,12 @@ function operationsText(person: PersonOperations, session: string): string {
         input: ${person.createInput}!
         "8 to 256 characters, and not a common password."
         password: String!
+        "An address, which gets a link with a code for \`confirmEmail\`. Leave it out if the name of the account is the address."
+        email: String
       ): ${session}
       "Signs in. After too many attempts it fails with RATE_LIMITED for a while."
       signIn(
-        "The name of the account."
+        "The confirmed address or the name of the account."
         name: String!
         "Its password."
         password: String!
@@ -148,10 +193,12 @@ function operationsText(person: PersonOperations, session: string): string {
       setAccount(
         "The name of the account."
         name: String!
-        "The new password, with 8 to 256 characters. A new account needs one. It ends the use of all passkeys."
+        "The new password, with 8 to 256 characters. It removes the passkeys, the providers and the former address."
         password: String
         "Whether the person is an operator, to whom no rules apply."
         operates: Boolean
+        "The address, which counts as confirmed. An empty one removes it. A new account needs this or a password."
+        email: String
       ): Boolean
     }`;
 }

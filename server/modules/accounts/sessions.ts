@@ -33,7 +33,8 @@ interface SessionsOptions extends Pick<PeopleOptions, 'service' | 'subject'> {
   readonly people: People;
   readonly tokens: AccountTokens;
   readonly verifiedTokensMax: number;
-  readonly openId: { readonly issuer: string } | undefined;
+  /** The names of the providers of OpenID Connect. */
+  readonly providers: readonly string[];
 }
 
 const tokenSeconds = 10 * 60;
@@ -58,7 +59,9 @@ export class Sessions implements SessionCheck {
   constructor(options: SessionsOptions) {
     this.#options = options;
     this.#known = new LRUCache({ max: options.verifiedTokensMax });
-    this.greeting = { accounts: true, ...(options.openId && { provider: new URL(options.openId.issuer).host }) };
+    const { providers } = options;
+    // For clients of 0.5.0: `provider`.
+    this.greeting = { accounts: true, ...(providers.length > 0 && { providers, provider: providers[0] }) };
   }
 
   async begin({ name, number, person }: Session): Promise<SignedIn> {

@@ -26,7 +26,7 @@ test('a person of a strict schema signs up with OpenID', async () => {
   const { openId, register, visit } = await serveProvider();
   const returnTo = 'https://shop.example/back';
   register(returnTo);
-  const { ask, begin, data } = await serveWithAccounts({ types, openId });
+  const { ask, begin, data } = await serveWithAccounts({ types, openId: [openId] });
   const request = await data(`mutation { it: openIdRequest(returnTo: "${returnTo}") }`);
   const [attempt, answer] = [textAt(request, 'it', 'attempt'), await visit(textAt(request, 'it', 'url'))];
   const { errors } = await ask(`mutation { signInWithOpenId(attempt: "${attempt}", answer: "${answer}") { name } }`);

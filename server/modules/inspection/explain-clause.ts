@@ -88,7 +88,10 @@ export class ClauseExplainer {
     ];
     const person = yield* this.person();
     if (person === null) return told('the client has no entity');
-    const ofEmail = caller.hasConfirmedEmail === null ? [] : [`hasConfirmedEmail is ${hasConfirmedEmail(person)}`];
+    const ofEmail =
+      caller.hasConfirmedEmail === null
+        ? []
+        : [`hasConfirmedEmail is ${hasConfirmedEmail(this.#declarations, person)}`];
     return told(...ofEmail, ...(yield* this.#facts(person, caller.where)));
   }
 

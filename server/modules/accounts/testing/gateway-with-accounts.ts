@@ -16,12 +16,14 @@ export interface Person {
 interface Options extends Partial<Pick<GatewayConfig, 'allowedOrigins' | 'openId' | 'siteUrl' | 'trustedDocuments'>> {
   /** Added to the built-in types. */
   readonly types?: string;
+  /** False leaves the social graph out, so that `types` can have the `@subject`. */
+  readonly social?: boolean;
   readonly limits?: Partial<GatewayConfig['limits']>;
 }
 
 /** A gateway with accounts over a graph in memory. It ends with the test. */
-export async function serveWithAccounts({ limits, types, ...more }: Options = {}) {
-  const config = { schema: { social: true, accounts: true as const }, clusterSecret, ...more };
+export async function serveWithAccounts({ limits, social = true, types, ...more }: Options = {}) {
+  const config = { schema: { social, accounts: true as const }, clusterSecret, ...more };
   const gateway = await serveGateway({ ...config, limits: { ...gatewayConfig.limits, ...limits } }, {}, types);
   onTestFinished(() => gateway.close());
   /** `who` absent: a visitor. */

@@ -75,7 +75,13 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
     }
     return url.search;
   };
-  return { openId, state, register, visit };
+  /** The settings of a node for this provider. */
+  const variables = (name?: string): Record<string, string> => {
+    const prefix = name === undefined ? 'INSTAFACE_OIDC_' : `INSTAFACE_OIDC_${name}_`;
+    const { clientId, issuer, secret } = openId;
+    return { [`${prefix}ISSUER`]: issuer, [`${prefix}CLIENT_ID`]: clientId, [`${prefix}SECRET`]: secret };
+  };
+  return { openId, state, register, visit, variables };
 }
 
 function isSigned(secret: string, key: KeyObject, client: { issuer: string; clientId: string }): Promise<boolean> {
