@@ -337,7 +337,9 @@ describePage('docs/accounts.md', (page) => {
       const { token, person } = (await machine.data<{ signUp: Session }>(mutation)).signUp;
       return { token, id: person.id };
     };
-    const [ada, bob] = [await signUp('ada'), await signUp('bob')];
+    const joined = (await machine.data<{ signUp: Session }>(page.take('signUp(input: {'))).signUp;
+    await up.prints('Link for ada <ada@example.org>: http://127.0.0.1:4000/#confirm-email=');
+    const [ada, bob] = [{ token: joined.token, id: joined.person.id }, await signUp('bob')];
     const ask = `mutation { befriend(input: { user: "${ada.id}", friend: "${bob.id}" }) { changed } }`;
     const list = async (part: string, person: typeof ada) =>
       JSON.stringify(await machine.data(`{ ${page.take(part, { '…': 'name' })} }`, {}, person));
@@ -358,14 +360,19 @@ describePage('docs/accounts.md', (page) => {
 
     await machine.run(page.take('instaface account NAME', { NAME: 'ada' }), 'correct horse battery\n');
     await machine.run(page.take('--operator', { NAME: 'ada' }));
-    const { signIn } = await machine.data<{ signIn: Session }>(page.take('signIn('));
+    await machine.run(page.take('--email ADDRESS', { NAME: 'ada', ADDRESS: 'lovelace@example.org' }));
+    const { signIn } = await machine.data<{ signIn: Session }>(
+      'mutation { signIn(name: "lovelace@example.org", password: "correct horse battery") { token person { id } } }',
+    );
     expect(signIn.person.id).toBe(ada.id);
     await machine.create('Status', { author: bob.id, text: 'Only an operator writes for others' }, signIn);
     expect(await machine.run(page.take('openssl rand'))).toMatch(/^\w{32}\n$/);
 
-    const askLink = 'mutation { requestEmailConfirmation(email: "bob@example.org", password: "a first password") }';
-    await machine.data(askLink, {}, bob);
-    await up.prints('Link for bob <bob@example.org>: http://127.0.0.1:4000/#confirm-email=');
+    await machine.create('User', { handle: 'cyd', name: 'Cyd' }, signIn);
+    machine.write('people.csv', 'name,address\r\n"cyd",cyd@example.org\r\n');
+    expect(await machine.run(page.take('--emails FILE', { FILE: 'people.csv' }))).toContain('set: 1, refused: 0');
+    await machine.data('mutation { requestPasswordReset(name: "cyd@example.org") }');
+    await up.prints('Link for cyd <cyd@example.org>: http://127.0.0.1:4000/#reset-password=');
     machine.write(
       'mail.mts',
       `${page.take('function sendAccountLink')}
