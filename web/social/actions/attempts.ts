@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { v7 as newKey } from 'uuid';
+import { newKey } from '#server/client/idempotency-key.ts';
 import { keepsKey } from '../../connection/failure.ts';
 import type { Outcome } from './perform.ts';
 

@@ -1,5 +1,5 @@
 import type { TypedDocumentNode } from 'urql';
-import { v7 as newKey } from 'uuid';
+import { newKey } from '#server/client/idempotency-key.ts';
 import { failureOf, type Failure } from '../../connection/failure.ts';
 import { urqlClient, type SendingOptions } from '../../connection/page-client.ts';
 import { PersonByIdDocument, type CommitNoteFragment } from '../../generated/graphql.ts';

@@ -1,4 +1,4 @@
-import { v7 as newKey } from 'uuid';
+import { newKey } from '#server/client/idempotency-key.ts';
 import { keepsKey } from '../../connection/failure.ts';
 import { ExternalStore } from '../../parts/observable.ts';
 import { store, stored } from '../../parts/stored.ts';
