@@ -1,7 +1,8 @@
 import { print } from '@0no-co/graphql.web';
-import { v7 as newKey } from 'uuid';
 import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutation } from '#schema/client-documents.ts';
 import { Connection, pauseAfter, reportOf, type Sink, type StreamRequest } from './connection.ts';
+import { newKey } from './idempotency-key.ts';
+import type { SessionStore } from './mirrored-store.ts';
 import { kindOf, ownKeysOf } from './operation-kind.ts';
 import {
   type Answer,
@@ -16,14 +17,16 @@ import {
   type TypedDocument,
   type VariablesAnd,
 } from './operations.ts';
-import { SessionKeeper, type Session, type SessionStore } from './session.ts';
+import { SessionKeeper, type Session } from './session.ts';
 import { TokenRefusals } from './token-refusals.ts';
 import { pictureBlob, UploadQueue, watchUpload } from './uploads.ts';
 
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
+export { downloadMyData } from './download.ts';
 export { urqlTransport, type UrqlTransport } from './urql-transport.ts';
-export type { Session, SessionStore } from './session.ts';
+export type { SessionStore } from './mirrored-store.ts';
+export type { Session } from './session.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
 
 /** The text of a document, or a document of one of these tools, also as a syntax tree. */
@@ -58,7 +61,7 @@ export interface ClientOptions {
   readonly token?: Token | ((isRefused: boolean) => Token | Promise<Token>);
   /** For operators: the subject of the person with whose rights the client reads and writes. */
   readonly as?: string | undefined;
-  /** Where the session is kept, such as `localStorage`. Default: in memory. */
+  /** Where the session is kept, such as `localStorage` or React Native's AsyncStorage. Default: in memory. */
   readonly storage?: SessionStore | undefined;
   /** How long a query or a mutation is tried, at all nodes together. Default: 30 seconds. */
   readonly patienceMs?: number | undefined;
@@ -143,7 +146,18 @@ export class Client implements Operations {
     return this.#sessions.current;
   }
 
-  /** Calls back after each change of `session`, also by another tab. Returns a function that ends this. */
+  /** Whether `session` is known. It is not while an asynchronous storage is being read. */
+  get isSessionKnown(): boolean {
+    return this.#sessions.reading === null;
+  }
+
+  /** Resolves to `session` once that is known, after 5 seconds at the latest. Never rejects. */
+  async untilSessionKnown(): Promise<Session | null> {
+    await this.#sessions.reading;
+    return this.session;
+  }
+
+  /** Calls back when `session` becomes known or changes, also by another tab. Returns a function that ends this. */
   readonly onSession = (listener: () => void): (() => void) => {
     this.#sessions.listeners.add(listener);
     return () => void this.#sessions.listeners.delete(listener);
@@ -205,6 +219,12 @@ export class Client implements Operations {
     const sending = this.#uploads.run(() => this.#ask(blob, { isAnyState: true, signal, path, changes }));
     const sent: { readonly picture: string } = dataOf(await unlessAborted(sending, signal));
     return sent.picture;
+  }
+
+  /** For `downloadMyData`, which is no method so that pages without it stay small. Sends a GET, and tries it again like a query. */
+  getFile(path: string, receive: Receive, signal?: AbortSignal): Promise<GraphResult> {
+    if (this.#learnsAddresses) void this.#askNodes();
+    return this.#ask('', { path, receive, signal });
   }
 
   readonly live: Follow = (document: AnyDocument, variables?: object, signal?: AbortSignal) =>
@@ -314,7 +334,7 @@ export class Client implements Operations {
   }
 
   #hasLostSession({ token }: RequestOptions): boolean {
-    return token === undefined && this.#sessions.changes > 0 && this.session === null;
+    return token === undefined && this.#sessions.hasHadSession && this.session === null;
   }
 
   async #retry(body: string | Blob, options: RequestOptions, unanswered: Unanswered): Promise<GraphResult> {
@@ -336,7 +356,11 @@ export class Client implements Operations {
         token = await this.token().catch((error: unknown) => failure(`there is no access token: ${String(error)}`)),
       } = options;
       // What one person has asked for is never done as another one, or as a visitor.
-      if ((options.isMutation || isPicture) && options.token === undefined && changes !== this.#sessions.changes)
+      if (
+        (options.isMutation || options.receive || isPicture) &&
+        options.token === undefined &&
+        changes !== this.#sessions.changes
+      )
         return last;
       const hasFailed = token !== null && typeof token !== 'string';
       if (!hasFailed && options.token === undefined) connection.onToken(token);
@@ -410,6 +434,7 @@ export class Client implements Operations {
       keepalive = false,
       isAnyState = false,
       isMutation = false,
+      receive,
       timeoutMs = this.#options.timeoutMs ?? 10_000,
     }: RequestOptions & { readonly key: string | null },
   ): Promise<GraphResult> {
@@ -425,7 +450,11 @@ export class Client implements Operations {
     };
     const stopped = new AbortController();
     const stop = (): void => stopped.abort();
-    const timer = isPicture ? undefined : setTimeout(stop, timeoutMs);
+    let timer = isPicture ? undefined : setTimeout(stop, timeoutMs);
+    const waitOn = (): void => {
+      clearTimeout(timer);
+      timer = setTimeout(stop, timeoutMs);
+    };
     const unwatch = isPicture ? watchUpload(stopped, { bytes: body.size, origin, timeoutMs }) : null;
     // An upload that fills the line may itself be why the client leaves the node.
     const reasons = isPicture ? [signal] : [this.connection.left, signal];
@@ -436,12 +465,12 @@ export class Client implements Operations {
     try {
       throwIfAborted(signal);
       const response = await fetch(`${origin}/${path}`, {
-        method: 'POST',
+        ...(receive ? { method: 'GET' } : { method: 'POST', body }),
         headers,
-        body,
         keepalive,
         signal: stopped.signal,
       });
+      if (receive && response.ok) return await receive(response, waitOn);
       const result = resultIn(await response.text());
       if (!result?.data && !result?.errors?.[0]) return { errors: [proxyError(response.status)] };
       if (result.errors) return { ...result, errors: result.errors.map(coded) };
@@ -461,15 +490,12 @@ export class Client implements Operations {
   }
 
   #newKey(): string {
-    const msecs = Date.now() + this.#aheadMs;
-    if (typeof crypto !== 'undefined') return newKey({ msecs });
-    // React Native has no `crypto`. A key must be unique, but need not be secret.
-    return newKey({ msecs, random: Uint8Array.from({ length: 16 }, () => 256 * Math.random()) });
+    return newKey(Date.now() + this.#aheadMs);
   }
 
   /** After a session the client is a visitor. The token of its options may have more rights than the person had. */
   get #tokenSource(): ClientOptions['token'] {
-    if (this.#sessions.changes > 0) return this.session && ((isRefused) => this.#sessions.token(isRefused));
+    if (this.#sessions.hasHadSession) return this.session && ((isRefused) => this.#sessions.token(isRefused));
     // The variable is meant for commands. A person who is not signed in must not get its rights.
     const isOfPerson = this.#sessions.isUsed && this.#options.as === undefined;
     const { token = isOfPerson || typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } =
@@ -486,6 +512,8 @@ export class Client implements Operations {
 
   /** Requests that are refused at the same time share the next token. */
   #token(isRefused = false): Promise<string | null> {
+    const { reading } = this.#sessions;
+    if (reading) return reading.then(() => this.#token(isRefused));
     const token = this.#tokenSource;
     if (isRefused && typeof token === 'function')
       this.#renewal ??= this.#afterMutations(() => tokenOf(() => token(true))).finally(() => (this.#renewal = null));
@@ -513,6 +541,9 @@ export class Client implements Operations {
   }
 }
 
+/** Reads a file. `onProgress` lets the timeout begin again. */
+type Receive = (response: Response, onProgress: () => void) => Promise<GraphResult>;
+
 interface RequestOptions {
   /** Default: `graphql`. */
   readonly path?: string;
@@ -527,6 +558,8 @@ interface RequestOptions {
   readonly unansweredMs?: number | undefined;
   readonly keepalive?: boolean;
   readonly isMutation?: boolean;
+  /** Makes the request a GET for a file. */
+  readonly receive?: Receive;
   /** For a request that has waited in a queue: how often the session had changed when it was made. */
   readonly changes?: number;
   /** The node may answer with whatever state it has. */

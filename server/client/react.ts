@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useSyncExternalStore } from 'react';
-import { type AnyDocument, type Client, type Operation, textOf } from './client.ts';
+import { type AnyDocument, type Client, type Operation, type Session, textOf } from './client.ts';
 import { firstOf, type LiveList, type LiveListOptions, LiveListStore } from './live-list.ts';
 import type { ListEdge } from './live-pages.ts';
 import type { AnyVariables, GraphResult, GraphResultError, TypedDocument, VariablesAnd } from './operations.ts';
@@ -80,6 +80,18 @@ export function useLiveList<Data, Edge extends ListEdge, Variables = AnyVariable
   // oxlint-disable-next-line react/exhaustive-deps -- the key stands for the document and the variables, and the options belong to these
   const store = useMemo(() => new LiveListStore(graph, document, variables, options), [graph, key, options.from]);
   return useSyncExternalStore(store.subscribe, store.get, store.get);
+}
+
+/**
+ * Who has signed in, or null if nobody has. It is undefined while that is not known: on a server, and until an asynchronous storage is read.
+ *
+ * @example
+ * const session = useSession(graph);
+ * const greeting = session === undefined ? '' : `Hello ${session?.name ?? 'visitor'}`;
+ */
+export function useSession(graph: Client): Session | null | undefined {
+  const known = (): Session | null | undefined => (graph.isSessionKnown ? graph.session : undefined);
+  return useSyncExternalStore(graph.onSession, known, () => undefined);
 }
 
 function requestKey(document: AnyDocument | null, variables: object | undefined): string {

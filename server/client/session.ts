@@ -1,4 +1,5 @@
 import { sessionFields } from '#schema/client-documents.ts';
+import { MirroredStore, type SessionStore } from './mirrored-store.ts';
 import { dataOf, GraphError, type GraphResult } from './operations.ts';
 
 /** Who has signed in, and their tokens. */
@@ -11,13 +12,6 @@ export interface Session {
   readonly person: { readonly id: string } | null;
 }
 
-/** The part of `localStorage` that keeps a session. */
-export interface SessionStore {
-  getItem(key: string): string | null;
-  setItem(key: string, value: string): void;
-  removeItem(key: string): void;
-}
-
 const storageKey = 'instaface.session';
 /** A token that ends this soon is renewed first. One that is this young is not, in case the clock of this machine is ahead. */
 const spareMs = 30_000;
@@ -25,8 +19,12 @@ const spareMs = 30_000;
 /** Keeps the session of a client, renews it, and shares it with all clients that have the same storage. */
 export class SessionKeeper {
   current: Session | null = null;
-  /** How often the person has changed. 0: there has never been a session. */
+  /** How often the person has changed. The first answer of an asynchronous storage is no change. */
   changes = 0;
+  /** Whether there has been a session, or may have been one. */
+  hasHadSession = false;
+  /** Resolves when an asynchronous storage has been read. Null once `current` is known. */
+  reading: Promise<void> | null = null;
   /** Whether the client is that of a person: it has a storage, or somebody has tried to sign in or out. */
   isUsed: boolean;
   readonly listeners = new Set<() => void>();
@@ -38,9 +36,10 @@ export class SessionKeeper {
   #signOuts = 0;
   #renewing: Promise<void> | null = null;
   #queue: Promise<unknown> = Promise.resolve();
+  #endReading = (): void => {};
 
   constructor(storage: SessionStore | undefined, askRenewal: (renewal: string) => Promise<GraphResult>) {
-    this.#storage = storage;
+    this.#storage = storage && this.#synchronous(storage);
     this.isUsed = storage !== undefined;
     this.#askRenewal = askRenewal;
     this.#load();
@@ -49,6 +48,7 @@ export class SessionKeeper {
 
   /** Null: nobody is signed in, or not any more. Rejects if the token is of no use, and the cluster cannot renew it now. */
   async token(isRefused: boolean): Promise<string | null> {
+    if (this.reading) await this.reading;
     const session = this.#load();
     if (session === null) return null;
     const endMs = Date.parse(session.expiresAt);
@@ -78,6 +78,21 @@ export class SessionKeeper {
     this.#keep(null);
   }
 
+  /** The storage itself, or a copy of it if it answers with promises. */
+  #synchronous(storage: SessionStore): SessionStore {
+    try {
+      const first = storage.getItem(storageKey);
+      if (typeof first !== 'object' || first === null) return storage;
+      this.reading = new Promise((resolve) => (this.#endReading = resolve));
+      return new MirroredStore(storage, first, () => {
+        this.#load();
+        if (this.reading) this.#set(null);
+      });
+    } catch {
+      return storage;
+    }
+  }
+
   async #renew({ renewal, token }: Session): Promise<void> {
     // Another tab may have renewed it, or the person may have signed out or in.
     const isReplaced = (): boolean => this.#load()?.token !== token;
@@ -105,18 +120,23 @@ export class SessionKeeper {
     try {
       if (text === null) this.#storage?.removeItem(storageKey);
       else this.#storage?.setItem(storageKey, text);
-      this.#stored = this.#storage?.getItem(storageKey) ?? null;
+      this.#stored = this.#storedText();
     } catch {
       // The storage is full or forbidden. The session is kept in memory.
     }
     this.#receivedAtMs = Date.now();
+    if (this.reading) {
+      // The requests that wait were made by the person in the storage, who is replaced now.
+      this.changes++;
+      this.hasHadSession = true;
+    }
     this.#set(session);
   }
 
   #load(): Session | null {
     let found: unknown;
     try {
-      const text = this.#storage?.getItem(storageKey) ?? null;
+      const text = this.#storedText();
       if (text === this.#stored) return this.current;
       this.#stored = text;
       found = JSON.parse(text ?? 'null');
@@ -128,9 +148,17 @@ export class SessionKeeper {
     return this.current;
   }
 
+  #storedText(): string | null {
+    const text = this.#storage?.getItem(storageKey);
+    return typeof text === 'string' ? text : null;
+  }
+
   #set(session: Session | null): void {
-    if (personOf(this.current) !== personOf(session)) this.changes++;
+    if (this.reading === null && personOf(this.current) !== personOf(session)) this.changes++;
+    this.hasHadSession ||= session !== null;
     this.current = session;
+    this.reading = null;
+    this.#endReading();
     for (const listener of this.listeners) listener();
   }
 }

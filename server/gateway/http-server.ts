@@ -209,7 +209,7 @@ class Gateway {
         const route = this.#routes.find((each) =>
           'prefix' in each ? path.startsWith(each.prefix) : path === each.path,
         );
-        if (route && 'path' in route) return this.#onModulePost(exchange, route);
+        if (route && 'path' in route) return this.#onModuleRoute(exchange, route);
         if (route && route.method === request.method) return this.#onOpenRoute(exchange, route, path);
         return this.#onRead(exchange, () =>
           route?.method === 'GET' ? this.#onOpenRoute(exchange, route, path) : this.#onFile(exchange, path),
@@ -275,22 +275,26 @@ class Gateway {
     return true;
   }
 
-  async #onModulePost(exchange: Exchange, route: Extract<Route, { path: string }>): Promise<void> {
+  async #onModuleRoute(exchange: Exchange, route: Extract<Route, { path: string }>): Promise<void> {
     const { request } = exchange;
-    if (this.#isOfPage(exchange, 'POST')) return;
-    if (request.method !== 'POST') {
-      const message = 'only POST is allowed here';
-      return refuse(exchange, { status: 405, code: 'BAD_INPUT', message, headers: { allow: 'POST' } });
+    if (this.#isOfPage(exchange, route.method)) return;
+    if (request.method !== route.method) {
+      const message = `only ${route.method} is allowed here`;
+      return refuse(exchange, { status: 405, code: 'BAD_INPUT', message, headers: { allow: route.method } });
     }
     const client = await this.access.clientOf(bearerToken(request), this.#addresses.of(request));
     if (request.destroyed) return;
     const retryAfterSeconds = this.#rate.take(client.name, route.operations);
-    const message = client.role && lackOfRole('write', client.role);
+    const message = client.role && lackOfRole(route.method === 'GET' ? 'read' : 'write', client.role);
     if (retryAfterSeconds > 0 || client.role === null || message !== null) await dropBody(exchange);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     if (client.role === null) return refuseStranger(exchange, client.problem);
     if (message !== null) return refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
-    await route.serve(exchange, client, this.#requestIds.of(request));
+    const requestId = this.#requestIds.of(request);
+    if (route.method === 'POST') return route.serve(exchange, client, requestId);
+    this.#watchPace(exchange.response);
+    const caller = { ...client, session: client.session, sent: { token: bearerToken(request) } };
+    await route.serve(exchange, { client, requestId, refusal: () => this.access.refusalOf(caller) });
   }
 
   async #onFunctionRoute(exchange: Exchange, routes: readonly FunctionRoute[]): Promise<void> {

@@ -3,6 +3,7 @@ import { accounts, storedAccounts } from './accounts/module.ts';
 import { bot } from './bot/module.ts';
 import { inspection } from './inspection/module.ts';
 import type { Module } from './module.ts';
+import { myData } from './my-data/module.ts';
 import { pictures } from './pictures/module.ts';
 import { noSocialGraph, socialGraph } from './social/module.ts';
 import { undelete } from './undelete/module.ts';
@@ -17,5 +18,6 @@ export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Modu
     bot,
     undelete,
     inspection,
+    myData,
   ];
 }

@@ -19,6 +19,7 @@ import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, guardSteps, visitorSteps } from './steps/functions.ts';
 import { keySteps } from './steps/keys.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
+import { myDataSteps } from './steps/my-data.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
 import { operationSteps } from './steps/operations.ts';
 import { pageSteps } from './steps/page-requests.ts';
@@ -57,6 +58,7 @@ const closingSteps = {
   ...keySteps,
   ...questionSteps,
   ...triggerSteps,
+  ...myDataSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -179,6 +181,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...undeclaredPropertySteps,
     ...keySteps,
     ...triggerSteps,
+    ...myDataSteps,
     ...(!draws.hasRoles && roleSteps),
     ...(!draws.hasQuestions && questionSteps),
   };

@@ -1,7 +1,9 @@
 import type { ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { useHasAccounts } from '../connection/session.ts';
+import { currentToken, useMay } from '../connection/token.ts';
 import { viewedPerson } from '../connection/viewed-person.ts';
+import { useApp } from '../data/app/use-app.ts';
 import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
 import { OwnFiles } from '../social/actions/own-files.tsx';
 import { Friendship, MuteButton } from '../social/people/friendship.tsx';
@@ -10,6 +12,7 @@ import { useAvoided } from '../social/people/use-avoided.ts';
 import { usePerson } from '../social/people/use-person.ts';
 import { useIsSocial } from '../social/use-declared.ts';
 import { DeletionForm } from './deletion-form.tsx';
+import { DownloadForm } from './download-form.tsx';
 import { OwnAccount } from './own-account.tsx';
 import { EditProfile } from './profile-form.tsx';
 import '../styles/settings.css';
@@ -21,6 +24,8 @@ export function SettingsPage(): ReactNode {
   // An operator who views the page as somebody else could not tell whose account a form changes.
   const isOfOther = isOfAccounts && viewedPerson !== null;
   const isSignedIn = graph.session !== null && !isOfOther;
+  const [hasPeople, isOperator] = [useApp().subject !== null, useMay('operate')];
+  const isOfOwnIssuer = hasPeople && !isOperator && currentToken() !== null;
   return (
     <div key={me?.id} className="page settings">
       <h1>Settings</h1>
@@ -35,6 +40,12 @@ export function SettingsPage(): ReactNode {
       {user && <Avoided type="blocks" title="Blocked people" means="Neither of you sees the other’s statuses." />}
       {user && <Avoided type="mutes" title="Muted people" means="They are left out of Home and your notifications." />}
       {user && <OwnFiles id={user.id} handle={user.handle} />}
+      {(isSignedIn || isOfOwnIssuer) && (
+        <details name="account">
+          <summary>Get a copy of all your data</summary>
+          <DownloadForm />
+        </details>
+      )}
       {(user || isSignedIn) && !isOfOther && (
         <details name="account">
           <summary>Delete your {isSignedIn ? 'account' : 'profile'}</summary>

@@ -4,6 +4,12 @@
  * cluster creates. A small picture is in the line of the first entity that refers to it, and a large one has its own line.
  */
 import { roundedNumber } from '#schema/exact-numbers.ts';
+import {
+  jsonLine,
+  type AssociationLine,
+  type EndLine,
+  type EntityLine as PlainEntityLine,
+} from '#schema/graph-lines.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -25,35 +31,16 @@ type GraphLine =
   | EntityLine
   | { readonly kind: 'picture'; readonly address: string; readonly data: string }
   | AssociationLine
-  | { readonly kind: 'end'; readonly entities: number; readonly associations: number };
+  | EndLine;
 
-export interface EntityLine {
-  readonly kind: 'entity';
-  readonly id: string;
-  readonly type: string;
-  readonly properties: Readonly<Record<string, unknown>>;
-  /** For stored data of 0.4.0: its exports lack it. */
-  readonly createdAt?: string;
+export type { AssociationLine };
+
+export interface EntityLine extends PlainEntityLine {
   /** The files in base64, by their addresses, which the properties contain. Missing: no entity before lacked any. */
   readonly pictures?: Readonly<Record<string, string>>;
 }
 
-export interface AssociationLine {
-  readonly kind: 'association';
-  readonly from: string;
-  readonly type: string;
-  readonly to: string;
-  readonly time: string;
-  readonly properties: Readonly<Record<string, unknown>>;
-}
-
-/** Escapes U+2028 and U+2029. JSON allows them unescaped, but many readers, Node's readline too, end a line there. */
-export function writeLine(line: GraphLine): string {
-  const text = JSON.stringify(line)
-    .replaceAll('\u2028', String.raw`\u2028`)
-    .replaceAll('\u2029', String.raw`\u2029`);
-  return `${text}\n`;
-}
+export const writeLine: (line: GraphLine) => string = jsonLine;
 
 const fieldsOf: Readonly<Record<string, Readonly<Record<string, 'text' | 'number' | 'object'>>>> = {
   graph: { version: 'number', cluster: 'text', index: 'text' },

@@ -2,6 +2,7 @@
 import type { BroadcastChannel } from 'node:worker_threads';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import type { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
@@ -47,7 +48,22 @@ export type Route =
       readonly path: string;
       readonly operations: number;
       serve(exchange: Exchange, client: KnownClient, requestId: string): Promise<void>;
+    }
+  /** The same for clients with any role. A client that stops reading the answer is disconnected. */
+  | {
+      readonly method: 'GET';
+      readonly path: string;
+      readonly operations: number;
+      serve(exchange: Exchange, caller: RouteCaller): Promise<void>;
     };
+
+/** The client of an answer that may take long. */
+export interface RouteCaller {
+  readonly client: KnownClient;
+  readonly requestId: string;
+  /** Why its token no longer has the rights with which the request began. Null: it still has them. */
+  readonly refusal: () => Promise<GraphError | null>;
+}
 
 /** Knows the tokens of people who have signed in. With it, a client without a token is a visitor with the role `read`. */
 export interface SessionCheck {

@@ -97,7 +97,12 @@ export class Access implements CallerCheck {
     });
   }
 
-  async refusalOf({ role, sent, session, subject }: Caller): Promise<GraphError | null> {
+  async refusalOf({
+    role,
+    sent,
+    session,
+    subject,
+  }: Pick<Caller, 'role' | 'sent' | 'session' | 'subject'>): Promise<GraphError | null> {
     if (sent === null) return null;
     const now = await this.clientOf(sent.token, undefined);
     if (now.role === null) {
@@ -107,7 +112,7 @@ export class Access implements CallerCheck {
     // A session stays with its person when they get another name.
     const isSameClient = session !== undefined || now.subject === subject;
     if (isSameClient && role !== null && lackOfRole(role, now.role) === null) return null;
-    return new GraphError('FORBIDDEN', 'the caller has lost rights while the function was running');
+    return new GraphError('FORBIDDEN', 'the caller has lost rights while the request was running');
   }
 
   /** The client, according to the tokens that are accepted when the result is ready. Never rejects. */

@@ -4,7 +4,7 @@ import { mix } from '#server/graph/mix.ts';
 /** How many clients are told apart. Two that share a slot by chance also share their limits. */
 const rateSlots = 131_072;
 export const openSlots = 16_384;
-export const moduleLimitsMax = 8;
+export const moduleLimitsMax = 12;
 
 /** What a node counts of its clients, in memory that the gateways of all its threads share. */
 export interface ClientCounts {

@@ -1,7 +1,7 @@
 /** Serves the routes of an app: an async function gets the request, and returns the response. */
 import { hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { anyChange } from '#server/graph/rules/actions.ts';
 import { callKey } from '../context/async-functions.ts';
@@ -15,7 +15,7 @@ import { bearerToken, stranger, type Access } from './access.ts';
 import { clientAt } from './client-addresses.ts';
 import type { Client } from './client.ts';
 import type { RateLimit } from './rate-limit.ts';
-import { commonHeaders, refuse, refuseHaste, refuseLarge, refuseStranger, type Exchange } from './reply.ts';
+import { commonHeaders, refuse, refuseHaste, refuseLarge, refuseStranger, refuseWith, type Exchange } from './reply.ts';
 import { wholeBody } from './request-body.ts';
 
 interface RoutesOptions extends Pick<GatewayOptions, 'config' | 'declarations' | 'service'> {
@@ -30,22 +30,6 @@ interface Asked {
   readonly address: string | undefined;
   readonly requestId: string;
 }
-
-/** All other errors may pass, and get 503. */
-const statusOf: Partial<Record<ErrorCode, number>> = {
-  BAD_INPUT: 400,
-  LIMIT_EXCEEDED: 400,
-  REFUSED: 400,
-  UNAUTHENTICATED: 401,
-  FORBIDDEN: 403,
-  NOT_FOUND: 404,
-  CONFLICT: 409,
-  IDEMPOTENCY_MISMATCH: 409,
-  KEY_EXPIRED: 409,
-  TOO_LARGE: 413,
-  FUNCTION_FAILED: 500,
-  INTERNAL_SERVER_ERROR: 500,
-};
 
 /**
  * Headers that a response can replace. The web client has the same origin, so by default a page of a route runs no
@@ -116,8 +100,7 @@ export class FunctionRoutes {
       );
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
-      const { code, details, message } = error;
-      refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers: defaultHeaders });
+      refuseWith(exchange, error, defaultHeaders);
     }
   }
 

@@ -46,6 +46,34 @@ export function refuse(
   });
 }
 
+/** All other errors may pass, and get 503. */
+const statusOf: Partial<Record<ErrorCode, number>> = {
+  BAD_INPUT: 400,
+  LIMIT_EXCEEDED: 400,
+  REFUSED: 400,
+  UNAUTHENTICATED: 401,
+  FORBIDDEN: 403,
+  NOT_FOUND: 404,
+  CONFLICT: 409,
+  IDEMPOTENCY_MISMATCH: 409,
+  KEY_EXPIRED: 409,
+  TOO_LARGE: 413,
+  RATE_LIMITED: 429,
+  FUNCTION_FAILED: 500,
+  INTERNAL_SERVER_ERROR: 500,
+};
+
+/** Rejects a request to a route with the status that fits the error. */
+export function refuseWith(
+  exchange: Exchange,
+  { code, details, message }: GraphError,
+  given: Readonly<Record<string, string>> = {},
+): void {
+  const seconds = details['retryAfterSeconds'];
+  const headers = typeof seconds === 'number' ? { ...given, 'retry-after': String(seconds) } : given;
+  refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers });
+}
+
 /** One request and its answer. */
 export interface Exchange {
   readonly request: IncomingMessage;

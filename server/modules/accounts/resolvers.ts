@@ -17,7 +17,7 @@ import { accountOf } from './account.ts';
 import { personWithEmail } from './people.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Caller, Idempotency } from './account-writer.ts';
-import { typeNamed } from '#server/graph/schema-names.ts';
+import { listsAlong } from './lists-along.ts';
 import { Accounts, type AccountSettings, type OpenIdRequest, type Proof } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
@@ -139,11 +139,7 @@ const deleteAccount: Resolver = (
   info,
 ) =>
   context.once(info, async () => {
-    const types = [...new Set(along)].map((name) => {
-      const declared = typeNamed(context.declarations.associations, name);
-      if (declared) return declared.type;
-      throw new GraphError('BAD_INPUT', `along: there is no association type ${name.slice(0, 200)}`);
-    });
+    const types = listsAlong(context.declarations, along ?? []);
     await accountsOf(context).deleteAccount(callerOf(context), proof, types);
     return true;
   });

@@ -106,7 +106,7 @@ export class View {
         return this.select(this.#graph.entities.get(query.tag), query.select);
       case 'by key':
         return this.select(
-          all.find((entity) => this.#value(entity, query.property) === query.value),
+          all.find((entity) => this.value(entity, query.property) === query.value),
           query.select,
         );
       case 'by combination':
@@ -114,7 +114,7 @@ export class View {
       case 'list':
         return this.#list(rowsOf(all), query, query.type !== 'Status');
       case 'search': {
-        const found = all.filter((entity) => String(this.#value(entity, 'title')).split(' ').includes(query.word));
+        const found = all.filter((entity) => String(this.value(entity, 'title')).split(' ').includes(query.word));
         return this.#list(rowsOf(found), query, true);
       }
       case 'aggregate':
@@ -136,7 +136,7 @@ export class View {
   withCombination(type: string, { values, ends }: Parts): Entity | undefined {
     return this.matching(type, undefined).find(
       (entity) =>
-        Object.entries(values).every(([name, value]) => value !== null && this.#value(entity, name) === value) &&
+        Object.entries(values).every(([name, value]) => value !== null && this.value(entity, name) === value) &&
         Object.entries(ends).every(([field, tag]) => this.ends(entity, field)[0]?.tag === tag),
     );
   }
@@ -162,7 +162,7 @@ export class View {
   select(entity: Entity | undefined, { fields, properties }: Selection): object | null {
     if (!this.sees(entity)) return null;
     const selected: Record<string, unknown> = { id: idOf(entity.tag), tag: entity.tag };
-    for (const name of namesToRead(properties)) selected[name] = this.#value(entity, name);
+    for (const name of namesToRead(properties)) selected[name] = this.value(entity, name);
     for (const list of fields) {
       const through = throughOf(this.#graph.app, list.field);
       if (through !== undefined) {
@@ -189,14 +189,14 @@ export class View {
     const ends = this.ends(entity, field).filter(
       (end) => this.#passes(end, where) && (order === undefined || this.#reads(end, order.by)),
     );
-    const orderOf = (end: Entity): number => (order ? rankIn(order, this.#value(end, order.by)) : 0);
+    const orderOf = (end: Entity): number => (order ? rankIn(order, this.value(end, order.by)) : 0);
     const sorted = ends.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.tag < b.tag ? -1 : 1));
     return { count: ends.length, tags: sorted.slice(0, order?.first).map(({ tag }) => tag) };
   }
 
   /** Null also if the type has no such property. */
   secretOf(entity: Entity): Value {
-    return hasSecret(this.#graph.app, entity.type) ? this.#value(entity, 'secret') : null;
+    return hasSecret(this.#graph.app, entity.type) ? this.value(entity, 'secret') : null;
   }
 
   /** All that the actor can know. */
@@ -206,7 +206,7 @@ export class View {
       .all()
       .filter((entity) => this.sees(entity))
       .map((entity) => [
-        typeOf(app, entity.type).properties.map(({ name }) => [this.#reads(entity, name), this.#value(entity, name)]),
+        typeOf(app, entity.type).properties.map(({ name }) => [this.#reads(entity, name), this.value(entity, name)]),
         fieldsOf(app, entity.type).map(({ name }) => this.#edges(entity, name)),
         // `except` sees the whole graph, so these lists may tell more.
         app.throughs
@@ -227,7 +227,7 @@ export class View {
     };
     if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
     const orderOf = (row: Row): number =>
-      rankIn(order, measure ? (row[measure] ?? null) : this.#value(row.end, order.by));
+      rankIn(order, measure ? (row[measure] ?? null) : this.value(row.end, order.by));
     const sorted = listed.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.end.tag < b.end.tag ? -1 : 1));
     return {
       ...counted,
@@ -237,7 +237,7 @@ export class View {
   }
 
   #aggregate(all: readonly Entity[]): object {
-    const groups = [...Map.groupBy(all, (entity) => this.#value(entity, 'shade'))];
+    const groups = [...Map.groupBy(all, (entity) => this.value(entity, 'shade'))];
     const unordered = groups.map(([shade, entities]) => ({ keys: { shade }, ...this.#numbers(entities) }));
     return { ...this.#numbers(all), groupCount: groups.length, unordered };
   }
@@ -248,7 +248,7 @@ export class View {
     const measureOf = (entities: readonly Entity[]): number | null => {
       if (order.by === 'count') return entities.length;
       const values = entities
-        .map((entity) => this.#value(entity, order.by))
+        .map((entity) => this.value(entity, order.by))
         .filter((value) => typeof value === 'number');
       return values.length === 0 ? null : sum(values);
     };
@@ -267,7 +267,7 @@ export class View {
   }
 
   #numbers(entities: readonly Entity[]): object {
-    const sizes = entities.map((entity) => this.#value(entity, 'size')).filter((size) => typeof size === 'number');
+    const sizes = entities.map((entity) => this.value(entity, 'size')).filter((size) => typeof size === 'number');
     const of = (size: number) => ({ size: sizes.length === 0 ? null : size });
     return { count: entities.length, sum: of(sum(sizes)), max: of(Math.max(...sizes)) };
   }
@@ -275,7 +275,7 @@ export class View {
   /** A list that is filtered by a private property has only the entities whose value the actor may read. */
   #passes(entity: Entity, where: Condition | undefined): boolean {
     if (where === undefined) return true;
-    const sight = { me: this.#graph.personOf(this.#actor), ends: this.ends.bind(this), value: this.#value.bind(this) };
+    const sight = { me: this.#graph.personOf(this.#actor), ends: this.ends.bind(this), value: this.value.bind(this) };
     const isReadable = partsOf(where).every((part) => part.kind !== 'value' || this.#reads(entity, part.property));
     return isReadable && meets(sight, entity, where);
   }
@@ -291,7 +291,7 @@ export class View {
     return this.#graph.allows(this.#actor, propertyOf(this.#graph.app, entity.type, name).read, entity);
   }
 
-  #value(entity: Entity, name: string): Value {
+  value(entity: Entity, name: string): Value {
     return this.#reads(entity, name) ? this.#graph.value(entity, name) : null;
   }
 }

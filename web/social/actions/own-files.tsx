@@ -1,11 +1,12 @@
 import { Download, Upload } from 'lucide-react';
 import { useRef, useState, type ReactNode } from 'react';
-import { v7 as newKey } from 'uuid';
+import { newKey } from '#server/client/idempotency-key.ts';
 import { parseLocatedJson } from '#server/files/seed/located-json.ts';
 import { sendLines } from '#server/files/seed/send-lines.ts';
 import { writeSeed } from '#server/files/seed/write-seed.ts';
 import { graph } from '../../connection/page-client.ts';
 import { countOf } from '../../parts/format.ts';
+import { saveFile } from '../../parts/save-file.ts';
 import { Problem } from '../../parts/states.tsx';
 import { showToast } from '../../parts/toasts.ts';
 import { ownData } from './own-data.ts';
@@ -71,12 +72,7 @@ export function OwnFiles({ id, handle }: { readonly id: string; readonly handle:
 }
 
 function save(name: string, content: object): void {
-  const url = URL.createObjectURL(new Blob([JSON.stringify(content, null, 2)], { type: 'application/json' }));
-  const link = document.createElement('a');
-  link.href = url;
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(url);
+  saveFile(name, new Blob([JSON.stringify(content, null, 2)], { type: 'application/json' }));
 }
 
 async function importFile(file: File): Promise<void> {

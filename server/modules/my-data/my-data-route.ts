@@ -1,0 +1,173 @@
+/** `GET /my-data`: what the deletion of a person would remove, as lines of JSON. */
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { jsonLine, type CutLine, type EndLine } from '#schema/graph-lines.ts';
+import type { ModuleHost, Route, RouteCaller } from '#server/gateway/context/module-services.ts';
+import { OperationContext } from '#server/gateway/context/operation-context.ts';
+import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
+import { RulesInForce } from '#server/gateway/context/rules-in-force.ts';
+import type { KnownClient } from '#server/gateway/http/client.ts';
+import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
+import { commonHeaders, refuseWith, type Exchange } from '#server/gateway/http/reply.ts';
+import { Actors } from '#server/gateway/rules/actors.ts';
+import { ScannedReader } from '#server/gateway/rules/scanned-reader.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { encodeGlobalId } from '#server/graph/opaque-text.ts';
+import { accountOf, nameOfPerson } from '../accounts/account.ts';
+import { identitiesOf } from '../accounts/identities.ts';
+import { listsAlong } from '../accounts/lists-along.ts';
+import type { DataLine } from './lines.ts';
+import { PersonWalk, type ReadAsPerson } from './person-walk.ts';
+
+const name = 'my-data';
+const perHourMax = 10;
+/** A download keeps the id of each entity in memory, about 40 bytes. */
+const entitiesMax = 500_000;
+const atOnceMax = 16;
+/** Proxies and clients give up on an answer that stalls. A space before the next line keeps it going. */
+const silentMsMax = 2_000;
+
+const headers = {
+  ...commonHeaders,
+  'content-type': 'application/jsonl; charset=utf-8',
+  'content-disposition': `attachment; filename="${name}.jsonl"`,
+  'cache-control': 'no-store',
+};
+
+export class MyDataRoute {
+  readonly routes: readonly Route[] = [
+    { method: 'GET', path: `/${name}`, operations: 1, serve: this.#serve.bind(this) },
+  ];
+  readonly #host: ModuleHost;
+  readonly #actors: Actors;
+  readonly #rules: RulesInForce;
+  readonly #rate: RateLimit;
+  #running = 0;
+
+  constructor(host: ModuleHost) {
+    this.#host = host;
+    this.#actors = new Actors(host.declarations);
+    this.#rules = new RulesInForce({ ...host, onChange: () => undefined });
+    this.#rate = host.rateLimit(perHourMax, 3_600);
+  }
+
+  async #serve(exchange: Exchange, caller: RouteCaller): Promise<void> {
+    const { request, response } = exchange;
+    const { config, declarations } = this.#host;
+    const ended = new AbortController();
+    response.once('close', () => ended.abort());
+    this.#running++;
+    try {
+      this.#admit(caller.client);
+      const asked = new URLSearchParams(request.url?.split('?')[1]).getAll('along');
+      const along = listsAlong(declarations, asked.flatMap((each) => each.split(',')).filter(Boolean));
+      const read = this.#readerFor(caller, ended.signal);
+      const { person, firstLine } = await read((context) => findPerson(context, caller.client));
+      this.#count(person);
+      const site = (config.siteUrl ?? config.publicUrl).replace(/\/$/, '');
+      response.writeHead(200, headers).write(jsonLine(firstLine));
+      await send(response, new PersonWalk({ read, person, along, site, entitiesMax }).lines(), ended.signal);
+    } catch (error) {
+      if (ended.signal.aborted) return;
+      if (!(error instanceof GraphError)) throw error;
+      if (!response.headersSent) return refuseWith(exchange, error);
+      exchange.onRefused?.(error.code);
+      response.end(jsonLine({ kind: 'cut', code: error.code, message: error.message } satisfies CutLine));
+    } finally {
+      this.#running--;
+    }
+  }
+
+  /** Throws GraphError if the client may not download now. */
+  #admit({ role, subject }: KnownClient): void {
+    const { config, declarations } = this.#host;
+    if (!declarations.rules?.subject)
+      throw new GraphError('BAD_INPUT', 'this app has no people: its schema has no @subject');
+    if (subject === null) throw new GraphError('UNAUTHENTICATED', 'sign in to download your data');
+    // An app may rely on its documents to keep fields from clients.
+    const { only = false, texts } = config.trustedDocuments ?? {};
+    if (only && role !== 'operate' && !texts?.has(name))
+      throw new GraphError('FORBIDDEN', `this node accepts only trusted documents, and none has the id ${name}`);
+    if (this.#running > atOnceMax) throw new GraphError('OVERLOADED', 'too many downloads are running: try again');
+  }
+
+  #count(person: EntityId): void {
+    const retryAfterSeconds = this.#rate.take(String(person));
+    if (retryAfterSeconds === 0) return;
+    const message = `too many downloads: try again in ${retryAfterSeconds} s`;
+    throw new GraphError('RATE_LIMITED', message, { retryAfterSeconds });
+  }
+
+  /** The first read includes every acknowledged mutation, and no later one shows an older state. */
+  #readerFor({ client, refusal, requestId }: RouteCaller, signal: AbortSignal): ReadAsPerson {
+    const { declarations, service } = this.#host;
+    const rules = this.#rules;
+    const request = { ...client, actor: this.#actors.of(client), requestId, signal };
+    let atLeast: LogIndex | null = null;
+    return async (read) => {
+      const unknownRules = rules.isKnown() ? null : await rules.load();
+      if (unknownRules !== null) throw unknownRules;
+      const session = await service.openRead(
+        atLeast === null
+          ? { consistency: 'LINEARIZABLE', atLeast: 0 as LogIndex }
+          : { consistency: 'SESSION', atLeast },
+      );
+      const value = await readAtOneIndex(session, (reader) =>
+        read(new OperationContext({ service, declarations, rules, moduleServices: [], reader, session, request })),
+      );
+      atLeast = session.index();
+      const lostRights = await refusal();
+      if (lostRights !== null) throw lostRights;
+      return value;
+    };
+  }
+}
+
+/** The first line tells whose data follows. It also has what an account knows of its person, who alone may read that. */
+async function findPerson({ declarations, unfiltered }: OperationContext, client: KnownClient) {
+  const subject = declarations.rules?.subject;
+  const { session } = client;
+  const caller = { subject: client.subject, ...(session && { person: session.person }) };
+  const id = subject ? await new ScannedReader(unfiltered, declarations).personOf(caller, subject) : null;
+  const person = id === null ? null : await unfiltered.entity(id);
+  if (!subject || person === null) throw new GraphError('NOT_FOUND', 'no person has the subject of this token');
+  const account = session && accountOf(person);
+  const firstLine = {
+    kind: 'download',
+    version: 1,
+    time: new Date().toISOString(),
+    person: encodeGlobalId(person.type, person.id),
+    subject: nameOfPerson(person, subject),
+    ...(account && {
+      account: {
+        email: account.email ?? null,
+        operates: account.operates,
+        providers: identitiesOf(account).map(({ issuer }) => ({ issuer })),
+        passkeys: (account.passkeys ?? []).map(({ site }) => ({ site })),
+      },
+    }),
+  };
+  return { person: person.id, firstLine };
+}
+
+/** Writes the lines as fast as the client takes them, and then their numbers. Rejects if the client leaves. */
+async function send(
+  response: ServerResponse,
+  parts: AsyncIterable<readonly DataLine[]>,
+  signal: AbortSignal,
+): Promise<void> {
+  const counts = { entity: 0, association: 0 };
+  let writtenAtMs = performance.now();
+  for await (const lines of parts) {
+    for (const { kind } of lines) counts[kind]++;
+    if (lines.length > 0 || performance.now() - writtenAtMs > silentMsMax) {
+      if (!response.write(lines.map(jsonLine).join('') || ' ')) await once(response, 'drain', { signal });
+      writtenAtMs = performance.now();
+    }
+    // Reads from memory never wait, and would keep other requests waiting.
+    await nextTurn(undefined, { signal });
+  }
+  response.end(jsonLine({ kind: 'end', entities: counts.entity, associations: counts.association } satisfies EndLine));
+}
