@@ -10,6 +10,11 @@ export type Scalars = {
   Float: { input: number; output: number; }
   /** An instant in UTC as RFC 3339 with milliseconds: `2026-11-22T09:41:08.120Z`. Times are those of the replicated log. */
   DateTime: { input: number; output: number; }
+  /**
+   * A file that was sent to `/files`, as the address with which that was answered: `files/HASH`. It is relative to that of `/graphql`. `@constraint` limits
+   * its `types` and its `maxBytes`.
+   */
+  File: { input: string; output: string; }
   /** Any JSON value. Whole numbers beyond 2^53 are refused with BAD_INPUT, since many clients would round them. Send them as strings. */
   JSON: { input: unknown; output: unknown; }
   /** A JSON object. Numbers are limited as in `JSON`. */
@@ -21,6 +26,11 @@ export type Scalars = {
    * `new URL(user.picture, endpoint)` is the address for a page. An entity can only refer to pictures that are there.
    */
   Picture: { input: string; output: string; }
+  /**
+   * A file that was sent to `/files?private`. Those who may read the property get an address that expires after 30 to 60 minutes. Only its sender and
+   * operators can put it into a property.
+   */
+  PrivateFile: { input: string; output: string; }
   /**
    * A picture that was sent to `/pictures?private`. Those who may read the property get an address that expires after 30 to 60 minutes. Only its sender and
    * operators can put it into a property.
@@ -1152,6 +1162,18 @@ export type FeedConnectionCountBeforeArgs = {
   max?: Scalars['Int']['input'];
 };
 
+/** A file, as its sender has described it. */
+export type FileDetails = {
+  /** Such as `report.pdf`. */
+  readonly name: Scalars['String']['output'];
+  /** In bytes. */
+  readonly size: Scalars['Int']['output'];
+  /** Its media type, such as `application/pdf`. */
+  readonly type: Scalars['String']['output'];
+  /** Its address, relative to that of `/graphql`. */
+  readonly url: Scalars['String']['output'];
+};
+
 /** Conditions on a number. All of them must hold. */
 export type FloatFilter = {
   /** It is this number. `null`: there is none. */
@@ -1388,6 +1410,8 @@ export type Mutation = {
   readonly deleteUser: Maybe<DeletePayload>;
   /** Deletes all entities of the type User that meet the conditions, in one commit. There can be at most 1,000. */
   readonly deleteUsers: Maybe<MatchesPayload>;
+  /** For operators: removes a picture or a file as soon as no entity refers to it, and not a day later. */
+  readonly discardFile: Maybe<Commit>;
   /** Adds a user's like to a status. An existing like is not changed. */
   readonly likeStatus: Maybe<LikePayload>;
   /** For operators: tells the nodes that a backup has just been made, as `instaface backup` does. They report its age from then on. */
@@ -1418,6 +1442,8 @@ export type Mutation = {
   readonly setLink: Maybe<Cluster>;
   /** For operators: disconnects a node from the other nodes, or connects it again. Clients still reach it. */
   readonly setPlugged: Maybe<ClusterNode>;
+  /** For operators: removes a picture or a file at once, also if entities still refer to it. It cannot be sent again while they do. */
+  readonly takeDownFile: Maybe<Commit>;
   /** For operators: transfers leadership to this node. */
   readonly transferLeadership: Maybe<Cluster>;
   /** For operators, through the command `undelete`: puts deleted entities back under their ids, and adds associations. No triggers run. */
@@ -1593,6 +1619,17 @@ export type MutationDeleteUsersArgs = {
  * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
  * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
  */
+export type MutationDiscardFileArgs = {
+  address: Scalars['String']['input'];
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
 export type MutationLikeStatusArgs = {
   input: LikeInput;
 };
@@ -1724,6 +1761,17 @@ export type MutationSetLinkArgs = {
 export type MutationSetPluggedArgs = {
   node: Scalars['ID']['input'];
   plugged: Scalars['Boolean']['input'];
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
+export type MutationTakeDownFileArgs = {
+  address: Scalars['String']['input'];
 };
 
 

@@ -19,7 +19,7 @@ import {
 } from './operations.ts';
 import { SessionKeeper, type Session } from './session.ts';
 import { TokenRefusals } from './token-refusals.ts';
-import { pictureBlob, UploadQueue, watchUpload } from './uploads.ts';
+import { blobOf, filePath, UploadQueue, watchUpload, type FileOptions } from './uploads.ts';
 
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
@@ -27,6 +27,7 @@ export { downloadMyData } from './download.ts';
 export { urqlTransport, type UrqlTransport } from './urql-transport.ts';
 export type { SessionStore } from './mirrored-store.ts';
 export type { Session } from './session.ts';
+export type { FileOptions } from './uploads.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
 
 /** The text of a document, or a document of one of these tools, also as a syntax tree. */
@@ -208,17 +209,24 @@ export class Client implements Operations {
   /** Sends a picture of at most 25 MiB. Resolves to the address by which entities refer to it. `private`: it is for a `PrivatePicture`. */
   async sendPicture(
     file: Blob | ArrayBuffer | ArrayBufferView,
-    options: AbortSignal | { readonly private?: boolean; readonly signal?: AbortSignal } = {},
+    options: AbortSignal | Pick<FileOptions, 'private' | 'signal'> = {},
   ): Promise<string> {
     const { signal, private: isPrivate } = 'aborted' in options ? { signal: options } : options;
-    const path = isPrivate ? 'pictures?private' : 'pictures';
-    const blob = pictureBlob(file);
+    return (await this.#upload<'picture'>(blobOf(file), isPrivate ? 'pictures?private' : 'pictures', signal)).picture;
+  }
+
+  /** Sends any file that the schema allows. Resolves to the address by which entities refer to it. */
+  async sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options: FileOptions = {}): Promise<string> {
+    const blob = blobOf(file);
+    return (await this.#upload<'file'>(blob, filePath(blob, options), options.signal)).file;
+  }
+
+  async #upload<Name extends string>(blob: Blob, path: string, signal?: AbortSignal): Promise<Record<Name, string>> {
     throwIfAborted(signal);
     if (this.#learnsAddresses) void this.#askNodes();
     const { changes } = this.#sessions;
     const sending = this.#uploads.run(() => this.#ask(blob, { isAnyState: true, signal, path, changes }));
-    const sent: { readonly picture: string } = dataOf(await unlessAborted(sending, signal));
-    return sent.picture;
+    return dataOf(await unlessAborted(sending, signal));
   }
 
   /** For `downloadMyData`, which is no method so that pages without it stay small. Sends a GET, and tries it again like a query. */
@@ -468,6 +476,8 @@ export class Client implements Operations {
         ...(receive ? { method: 'GET' } : { method: 'POST', body }),
         headers,
         keepalive,
+        // To follow a redirect, Node would keep a copy of the whole file in memory.
+        ...(path.startsWith('files') && { redirect: 'error', window: null }),
         signal: stopped.signal,
       });
       if (receive && response.ok) return await receive(response, waitOn);

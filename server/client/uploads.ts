@@ -1,4 +1,4 @@
-/** What sending a picture needs beyond other requests. */
+/** What sending a picture or a file needs beyond other requests. */
 import { GraphError } from './operations.ts';
 
 /** Browsers open six connections to a node. The other two are left for queries, and for `watchUpload`. */
@@ -8,15 +8,33 @@ const silentTimeoutsMax = 3;
 /** The pace below which an upload ends although its node answers: 1 kB/s with the default timeout. */
 const bytesPerTimeoutMin = 10_000;
 
+export interface FileOptions {
+  /** It is for a property of the type `PrivateFile` or `PrivatePicture`. Default: false. */
+  readonly private?: boolean | undefined;
+  /** Default: the name of the `File`, else `file`. */
+  readonly name?: string | undefined;
+  /** Its media type. Default: that of the `Blob`, else `application/octet-stream`. */
+  readonly type?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export function labelOfBlob(blob: Blob & { readonly name?: string }, options: FileOptions) {
+  return { name: options.name ?? blob.name ?? '', type: options.type ?? blob.type ?? '' };
+}
+
+export function filePath(blob: Blob, options: FileOptions): string {
+  return `files?${String(new URLSearchParams(labelOfBlob(blob, options)))}${options.private ? '&private' : ''}`;
+}
+
 /** Throws BAD_INPUT for anything but a Blob or bytes. It goes by their members, since they may be of another realm. */
-export function pictureBlob(file: Blob | ArrayBuffer | ArrayBufferView): Blob {
+export function blobOf(file: Blob | ArrayBuffer | ArrayBufferView): Blob {
   if (ArrayBuffer.isView(file))
     return new Blob([new Uint8Array(file.buffer, file.byteOffset, file.byteLength).slice()]);
   if (typeof file === 'object' && file !== null && 'slice' in file) {
     if ('byteLength' in file) return new Blob([file]);
     if ('size' in file) return file;
   }
-  const message = 'sendPicture takes the content of a file: a Blob, a File, an ArrayBuffer or a Uint8Array';
+  const message = 'sendPicture and sendFile take the content of a file: a Blob, a File, an ArrayBuffer or a Uint8Array';
   throw new GraphError([{ message, extensions: { code: 'BAD_INPUT' } }]);
 }
 

@@ -31,7 +31,10 @@ export interface RaftMember extends RaftNode {
 
 /** What a module adds to a member of the cluster. */
 export interface ClusterModule {
-  leaderTasks?(leader: LeaderTools, node: Pick<InstafaceNodeOptions, 'config' | 'log'>): readonly LeaderTask[];
+  leaderTasks?(
+    leader: LeaderTools & KeyWatch,
+    node: Pick<InstafaceNodeOptions, 'config' | 'log'>,
+  ): readonly LeaderTask[];
 }
 
 export interface InstafaceNodeOptions {

@@ -1,7 +1,8 @@
 import { membersOf } from '#consensus/core/state/configuration.ts';
 import { writeAddress } from '#server/config/address.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import { BackgroundWork, type LeaderTools } from './leader/background-work.ts';
+import { BackgroundWork, type KeyWatch, type LeaderTools } from './leader/background-work.ts';
 import { DatabaseHandOver } from './leader/database-hand-over.ts';
 import { Expiry } from './leader/key-expiry.ts';
 import { KeyMemory } from './leader/key-memory.ts';
@@ -157,10 +158,12 @@ function leaderTools(
   { clock, declarations, progress }: NodeCore,
   readView: ReadView,
   storeReads: StoreReads,
-): LeaderTools {
+): LeaderTools & KeyWatch {
   return {
     clock,
     declarations,
+    untilChanged: (key, signal) =>
+      readView.untilTouched({ dependencies: [dependencyOnKey(key)], after: progress.applied, signal }),
     query: async (query) => {
       const options = { min: progress.applied, deadline: clock.monotonicMs() + fetchMsMax };
       return (await readView.fills.query([query], options)).results[0];

@@ -56,8 +56,12 @@ export function digestOf({ entities, associations, rules }: Omit<Declarations, '
   return createHash('sha256').update(JSON.stringify(canonical)).digest('hex');
 }
 
-function boundsIn({ maxItems, ...bounds }: PropertyConstraint): readonly unknown[] {
-  return [...constraintBounds.map((bound) => bounds[bound] ?? null), ...(maxItems === undefined ? [] : [maxItems])];
+function boundsIn({ maxItems, maxBytes, types, ...bounds }: PropertyConstraint): readonly unknown[] {
+  return [
+    ...constraintBounds.map((bound) => bounds[bound] ?? null),
+    ...(maxItems === undefined ? [] : [maxItems]),
+    ...(maxBytes === undefined && types === undefined ? [] : [[maxBytes ?? null, types?.toSorted() ?? null]]),
+  ];
 }
 
 /** Whether an association is single is in the digest already. */

@@ -1,8 +1,8 @@
 /** Reads `@constraint`, which limits the values of a property, an argument or a field of an input. */
 import { Kind, type ConstDirectiveNode, type FieldDefinitionNode, type InputValueDefinitionNode } from 'graphql';
-import { directiveOf, itemOf, namedType } from './type-nodes.ts';
+import { directiveOf, directiveValue, itemOf, namedType } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
-import { longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
+import { fileBytesMax, longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
 /** The property with its constraint. Reports constraints that do not fit the property, and those that no value could meet. */
@@ -13,7 +13,7 @@ export function withConstraint(
 ): PropertyDeclaration | null {
   const directive = directiveOf(field, 'constraint');
   if (directive === undefined) return property;
-  const constraint = numbersIn(directive);
+  const constraint = { ...numbersIn(directive), ...typesIn(directive) };
   const wrong = property === null ? 'it is not a property' : problemOf(property, directive, constraint);
   if (wrong !== null) errors.add(directive, `${field.name.value} cannot have this @constraint, since ${wrong}`);
   return property && { ...property, constraint };
@@ -37,9 +37,27 @@ export function numbersIn({ arguments: given = [] }: ConstDirectiveNode): Proper
   );
 }
 
+function typesIn(directive: ConstDirectiveNode): Pick<PropertyConstraint, 'types'> {
+  const value = directiveValue(directive, 'types');
+  if (value === undefined) return {};
+  const items = value.kind === Kind.LIST ? value.values : [value];
+  return { types: items.flatMap((item) => (item.kind === Kind.STRING ? item.value.toLowerCase() : [])) };
+}
+
+const ofFiles: ReadonlySet<string> = new Set(['maxBytes', 'types']);
+/** What the attribute `accept` of an HTML input takes. */
+const fileTypeForm = /^(\.[^\s/,*]+|[\w.+-]+\/([\w!#$&^.+-]+|\*))$/;
+
+function fileProblemOf({ maxBytes = 1, types }: PropertyConstraint): string | null {
+  if (maxBytes < 1 || types?.length === 0) return 'no value could meet it';
+  if (maxBytes > fileBytesMax) return `a file can have at most ${fileBytesMax} bytes`;
+  const wrong = types?.find((type) => !fileTypeForm.test(type));
+  return wrong === undefined ? null : `"${wrong}" is not like "application/pdf", "video/*" or ".gpx"`;
+}
+
 /** Returns an error message, or null. */
 function problemOf(
-  property: Pick<PropertyDeclaration, 'name' | 'kind' | 'list' | 'values'>,
+  property: Pick<PropertyDeclaration, 'name' | 'kind' | 'list' | 'values' | 'reference'>,
   { arguments: given = [] }: ConstDirectiveNode,
   constraint: PropertyConstraint,
 ): string | null {
@@ -50,9 +68,16 @@ function problemOf(
   if (constraint.maxItems !== undefined && !property.list) return 'maxItems is for lists';
   if ((constraint.maxItems ?? 1) < 1) return 'no value could meet it';
   const ofValues = given.filter((argument) => argument.name.value !== 'maxItems');
-  const misplaced = ofValues.find((argument) => !(argument.name.value.endsWith('Length') ? isText : isNumber));
+  const ofFile = ofValues.find((argument) => ofFiles.has(argument.name.value));
+  const hasFiles = property.reference !== undefined && kind.endsWith('File');
+  if (ofFile !== undefined && !hasFiles)
+    return `${ofFile.name.value} is for properties of the type File or PrivateFile`;
+  const misplaced = ofValues.find(
+    (argument) => !ofFiles.has(argument.name.value) && !(argument.name.value.endsWith('Length') ? isText : isNumber),
+  );
   if (misplaced !== undefined)
     return `${misplaced.name.value} is for ${misplaced.name.value.endsWith('Length') ? 'texts' : 'numbers'}, and this is ${values === undefined ? kind : 'an enum'}`;
+  if (hasFiles) return fileProblemOf(constraint);
   const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, minLength = 0, maxLength } = constraint;
   const isEmpty = kind === 'Int' ? Math.ceil(min) > Math.floor(max) : min > max;
   if (isEmpty || (maxLength !== undefined && minLength > maxLength)) return 'no value could meet it';

@@ -3,7 +3,7 @@ import { GraphQLError, Kind, OperationTypeNode, print, type DocumentNode, type E
 import { type StartedNode } from '#server/node/start-node.ts';
 import { type Log } from '#server/observability/logger.ts';
 import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
-import { pictureBlob } from '#server/client/uploads.ts';
+import { blobOf, labelOfBlob } from '#server/client/uploads.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
@@ -13,6 +13,8 @@ import type { RequestErrorResult } from '#server/gateway/execution/operation-exe
 import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
 import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
+import { labelOf } from '#server/modules/pictures/file-limits.ts';
+import type { FileLabel } from '#server/modules/pictures/stored-pictures.ts';
 import type { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
 import { askWhy } from './ask-why.ts';
 import type {
@@ -21,6 +23,7 @@ import type {
   Graph,
   GraphResult,
   OperationOptions,
+  FileOptions,
   PictureOptions,
   RightQuestion,
 } from './start.ts';
@@ -96,18 +99,33 @@ export class EmbeddedGraph implements Graph {
     };
   }
 
-  sendPicture(
-    file: Blob | ArrayBuffer | ArrayBufferView,
-    { private: isPrivate = false, subject }: PictureOptions = {},
+  sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options: PictureOptions = {}): Promise<string> {
+    return this.#upload(file, options, () => null);
+  }
+
+  sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options: FileOptions = {}): Promise<string> {
+    return this.#upload(file, options, (blob) => {
+      const { name, type } = labelOfBlob(blob, options);
+      return labelOf(name, type);
+    });
+  }
+
+  #upload(
+    content: Blob | ArrayBuffer | ArrayBufferView,
+    { private: isPrivate = false, subject }: PictureOptions,
+    label: (blob: Blob) => FileLabel | null,
   ): Promise<string> {
     return this.#run(async () => {
       const { client, actor } = this.#clientOf(subject);
       const upload = { isPrivate, client, actor, requestId: this.#requestIds.next(), traceparent: null };
-      return this.#options.uploads.add(pictureBlob(file).stream().values(), upload).catch((error: unknown) => {
+      const blob = blobOf(content);
+      try {
+        return await this.#options.uploads.add(blob.stream().values(), { ...upload, file: label(blob) });
+      } catch (error) {
         if (!(error instanceof GraphError)) throw error;
         const { code, details, message } = error;
         return dataOf({ errors: [{ message, extensions: { ...details, code } }] });
-      });
+      }
     });
   }
 

@@ -88,8 +88,15 @@ export interface OperationOptions {
 }
 
 export interface PictureOptions extends Pick<OperationOptions, 'subject'> {
-  /** The picture is for a property of the type `PrivatePicture`. Default: false. */
+  /** It is for a property of the type `PrivatePicture` or `PrivateFile`. Default: false. */
   readonly private?: boolean | undefined;
+}
+
+export interface FileOptions extends PictureOptions {
+  /** Default: the name of the `File`, else `file`. */
+  readonly name?: string | undefined;
+  /** Its media type. Default: that of the `Blob`, else `application/octet-stream`. */
+  readonly type?: string | undefined;
 }
 
 /** A running graph. `query`, `mutate` and `live` have the rights of an operator. */
@@ -105,6 +112,8 @@ export interface Graph extends Operations {
   why(question: RightQuestion | ChangeQuestion): Promise<Explanation>;
   /** Keeps a picture of at most 25 MiB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
   sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options?: PictureOptions): Promise<string>;
+  /** The same for any file that the schema allows. */
+  sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options?: FileOptions): Promise<string>;
   /**
    * Runs a query or a mutation without HTTP, with the rights of an operator. Errors of the operation are in the result. Rejects only if the
    * graph has stopped (`STOPPED`).

@@ -20,6 +20,7 @@ import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { isAsync, resultOf } from '#server/gateway/resolvers/function-calls.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { propertyName, typeNamed } from '#server/graph/schema-names.ts';
 import { isCopied, lookupsOf, readName } from './outline.ts';
@@ -96,7 +97,7 @@ class FunctionTypes {
     const namesake = this.#operations.find(({ one }) => one === 'operator');
     const reads = this.#operations.map((each) => (each === namesake ? '' : this.#reads(each))).join('');
     const operator = `  /** The graph with all rights, through which a trigger writes. The entities that it returns keep these rights. */
-  readonly operator: Graph${namesake ? ` & {\n${this.#reads(namesake)}  }` : ''};\n`;
+  readonly operator: Graph & {\n${namesake ? this.#reads(namesake) : ''}${this.#ofModules()}  };\n`;
     const rights = this.#declarations.rules?.isStrict ? 'the rights of their caller' : 'all rights';
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
     const person = '{ readonly person: Reference | null }';
@@ -252,6 +253,16 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
   ${update}(input: ${this.#input(updateInput)}): ${this.#name(type)};
   ${remove}(input: { readonly id: Reference }): null;
 `;
+  }
+
+  #ofModules(): string {
+    return [...functionCallsOf(this.#declarations)]
+      .filter(([name]) => !this.#operations.some(({ one }) => one === name))
+      .map(
+        ([name, { description }]) =>
+          `  /** ${description} */\n  ${name}(addresses: string | readonly (string | null)[] | null): null;\n`,
+      )
+      .join('');
   }
 
   /** The file may have a type Partial. */

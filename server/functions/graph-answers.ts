@@ -8,6 +8,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { CallerRights, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import { holdersOf, isFoundBy } from '#server/graph/evaluation/combination-holders.ts';
+import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
 import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { SelectedList } from '#server/graph/evaluation/selected-list.ts';
@@ -284,8 +285,22 @@ function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): str
   return textIn(context.before.draft.entity(reference.id));
 }
 
+/** A function passes the value of a property as it is: an address, a list of them, or null. */
+function addressesIn(call: string, json: string): readonly string[] {
+  const given: readonly unknown[] = [JSON.parse(json) as unknown].flat().filter((each) => each !== null);
+  if (given.every((each) => typeof each === 'string')) return given;
+  throw new Refusal('BAD_INPUT', `${call} takes an address, a list of addresses, or null`);
+}
+
 function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: Access): SentEntity | null {
   if (writes === null) throw new Refusal('FORBIDDEN', 'a trigger changes the graph through graph.operator');
+  const ofModule = functionCallsOf(context.draft.declarations).get(name);
+  if (ofModule !== undefined) {
+    if (caller !== null) throw new Refusal('FORBIDDEN', `${name} needs all rights`);
+    for (const address of addressesIn(name, input))
+      context.carryOut([{ kind: 'module', name: ofModule.operation, input: { address } }]);
+    return null;
+  }
   const read = writes.readers.get(name);
   if (read === undefined) throw new Refusal('BAD_INPUT', `there is no mutation ${name}`);
   const { draft } = context;

@@ -12,6 +12,7 @@ import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
+import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
 import { FunctionInputs } from './function-inputs.ts';
 import { FunctionsOfApp } from './functions-of-app.ts';
 import type { LoadedFile } from './messages.ts';
@@ -39,7 +40,10 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
     (known.object(type)?.fields ?? []).filter(({ name }) => resolvers[type]?.[name.value]?.callsFunction),
   );
   const declared = ofApp.filter((field) => !isAsync(field));
-  const outline = outlineOf(typeDefs, declared, resolvers);
+  const own = outlineOf(typeDefs, declared, resolvers);
+  // The function that reads a type of the app keeps its name.
+  const ofModules = [...functionCallsOf(declarations).keys()].filter((name) => !Object.hasOwn(own.reads, name));
+  const outline = { ...own, writes: [...own.writes, ...ofModules] };
   const checkValue = (name: string, json: string): void =>
     void readResult(json, known.field('Mutation', name) ?? impossible('a result has its mutation'), {
       known,

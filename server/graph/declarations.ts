@@ -88,6 +88,9 @@ export type Progresses = ReadonlyMap<string, Progress | 'done'>;
 export type PropertyConstraint = { readonly [Bound in (typeof constraintBounds)[number]]?: number } & {
   /** How many values a list may have. */
   readonly maxItems?: number;
+  /** For files. Their module checks both, since a value is only an address. `types` are in lower case. */
+  readonly maxBytes?: number;
+  readonly types?: readonly string[];
 };
 export const constraintBounds = ['min', 'max', 'minLength', 'maxLength'] as const;
 

@@ -51,3 +51,6 @@ export const listLengthMax = 1_000;
 
 /** The memory for the indexes of a cache, as a share of that for its values. */
 export const indexShare = 1 / 5;
+
+/** The largest `maxBytes` of a property with files. */
+export const fileBytesMax = 2 ** 30;

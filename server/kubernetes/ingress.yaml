@@ -12,8 +12,8 @@ metadata:
     nginx.org/proxy-send-timeout: 1h
     # Pass on the results of subscriptions at once.
     nginx.org/proxy-buffering: 'False'
-    # The largest body that a node accepts (INSTAFACE_REQUEST_BODY_BYTES_MAX).
-    nginx.org/client-max-body-size: 4m
+    # Enough for pictures, and for files of the default size. Raise it to the largest `maxBytes` of your schema.
+    nginx.org/client-max-body-size: 26m
 spec:
   ingressClassName: nginx
   tls:

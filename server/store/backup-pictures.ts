@@ -1,32 +1,57 @@
-/** The files of large pictures are in a table that only backups have. */
+/** Files and large pictures are in a table that only backups have. Each is split into rows, so that none has to fit into memory. */
 import { DatabaseSync } from 'node:sqlite';
 
-export function openBackupPictures(backup: string, { readOnly = true } = {}) {
-  const database = new DatabaseSync(backup, { readOnly });
-  return {
-    get(name: string): Uint8Array | null {
-      if (!hasPictures(database)) return null;
-      const bytes = database.prepare('select bytes from picture_file where name = ?').get(name)?.['bytes'];
-      return bytes instanceof Uint8Array ? bytes : null;
-    },
-    add(name: string, bytes: Uint8Array): void {
-      database.exec('create table if not exists picture_file (name text primary key, bytes blob not null)');
-      database.prepare('insert into picture_file values (?, ?)').run(name, bytes);
-    },
-    close: () => database.close(),
-  };
+const partBytes = 2 ** 20;
+/** For stored data of 0.5.0: `picture_file` has each picture in one row. */
+const tables = ['picture_part', 'picture_file'] as const;
+
+export function hasBackupPicture(backup: string, name: string): boolean {
+  using database = new DatabaseSync(backup, { readOnly: true });
+  return tablesIn(database).some((table) => database.prepare(`select 1 from ${table} where name = ?`).get(name));
+}
+
+export async function* readBackupPicture(backup: string, name: string): AsyncGenerator<Uint8Array> {
+  using database = new DatabaseSync(backup, { readOnly: true });
+  for (const table of tablesIn(database)) {
+    const order = table === 'picture_part' ? 'order by position' : '';
+    const rows = database.prepare(`select bytes from ${table} where name = ? ${order}`);
+    for (const { bytes } of rows.iterate(name)) if (bytes instanceof Uint8Array) yield bytes;
+  }
+}
+
+/** Adds all of a file, or nothing. An empty file gets one empty row. */
+export async function addBackupPicture(backup: string, name: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
+  using database = new DatabaseSync(backup);
+  database.exec(
+    'begin; create table if not exists picture_part (name text, position integer, bytes blob, primary key (name, position))',
+  );
+  const insert = database.prepare('insert into picture_part values (?, ?, ?)');
+  let position = 0;
+  for await (const part of inParts(parts, partBytes)) insert.run(name, position++, part);
+  database.exec('commit');
+}
+
+/** Joins small parts until they have `bytesMin`. It yields at least once. */
+export async function* inParts(parts: AsyncIterable<Uint8Array>, bytesMin: number): AsyncGenerator<Buffer> {
+  let waiting: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const part of parts) {
+    if (bytes >= bytesMin) {
+      yield Buffer.concat(waiting);
+      [waiting, bytes] = [[], 0];
+    }
+    waiting.push(part);
+    bytes += part.length;
+  }
+  yield Buffer.concat(waiting);
 }
 
 /** For the copy of a backup that becomes a database. */
 export function dropPictures(file: string): void {
-  const database = new DatabaseSync(file);
-  try {
-    if (hasPictures(database)) database.exec('drop table picture_file; vacuum');
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(file);
+  for (const table of tablesIn(database)) database.exec(`drop table ${table}; vacuum`);
 }
 
-function hasPictures(database: DatabaseSync): boolean {
-  return database.prepare(`select 1 from sqlite_master where name = 'picture_file'`).get() !== undefined;
+function tablesIn(database: DatabaseSync): readonly (typeof tables)[number][] {
+  return tables.filter((table) => database.prepare('select 1 from sqlite_master where name = ?').get(table));
 }

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { PictureInput, PICTURE_SIDE_MAX } from '../social/pictures/picture-input.tsx';
 import type { Property } from './entity-types.ts';
+import { FileInput, isFileType } from './file-field.tsx';
 
 interface FieldInputProps {
   readonly id?: string;
@@ -36,6 +37,16 @@ export function FieldInput({ property, written, onWrite, isInvalid = false, ...p
         isList={isList}
         sideMax={PICTURE_SIDE_MAX}
         onChange={(pictures) => onWrite(pictures.join('\n'))}
+      />
+    );
+  if (isFileType(type) && values === null)
+    return (
+      <FileInput
+        {...props}
+        addresses={written.split('\n').filter((line) => line !== '')}
+        isList={isList}
+        isPrivate={type === 'PrivateFile'}
+        onChange={(addresses) => onWrite(addresses.join('\n'))}
       />
     );
   const choices = type === 'Boolean' ? ['true', 'false'] : values;

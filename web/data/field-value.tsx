@@ -6,6 +6,7 @@ import { formatTime } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { ExactTime } from '../parts/time.tsx';
 import { labelOf, type Labelled, type Property } from './entity-types.ts';
+import { FileLinks, isFileType } from './file-field.tsx';
 
 const none = <span className="faint">–</span>;
 
@@ -24,6 +25,8 @@ export function FieldValue({ property, value }: FieldValueProps): ReactNode {
   if (value === null || value === undefined) return property.isGuarded === true ? <Unreadable /> : none;
   if (property.type === 'Picture' || property.type === 'PrivatePicture')
     return <PicturesInValue value={value}>{stringOrJson(value)}</PicturesInValue>;
+  // An enum of the app may be called File too.
+  if (isFileType(property.type) && stringOrJson(value).includes('files/')) return <FileLinks value={value} />;
   if (property.isList && Array.isArray(value)) {
     const texts = value.map(stringOrJson).map((text) => (property.type === 'DateTime' ? formatTime(text) : text));
     return <span className="written">{texts.join(', ')}</span>;

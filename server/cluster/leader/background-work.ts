@@ -37,6 +37,12 @@ export interface LeaderTools {
   commit(name: string, input: PropertyChanges): Promise<void>;
 }
 
+/** Lets a task sleep until it has work. */
+export interface KeyWatch {
+  /** Resolves when an entry that this node applies after the call may have changed the key, or when the signal aborts. */
+  untilChanged(key: CacheKey, signal: AbortSignal): Promise<unknown>;
+}
+
 /** Work that makes log entries without a command: schema changes, steps of large deletions, the expiry of idempotency keys. */
 export interface OwnEntries {
   /** Data of the next entry. Null: there is nothing to do now, and it is asked again after `schedule`. Must not wait. */

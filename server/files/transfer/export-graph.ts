@@ -113,7 +113,7 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
     );
     if (stage.form.holdsPictures)
       for (const address of pictureAddressesIn(JSON.stringify(items)))
-        if (!stage.hasPicture(address)) stage.addPicture(address, await reader.picture(address));
+        if (!stage.hasPicture(address)) await stage.addPicture(address, (take) => reader.picture(address, take));
     const lists = items.flatMap(({ id }) => entity.associations.map((each) => ({ ...each, from: id, after: null })));
     await exportLists(lists, reader, stage);
     done += items.length;

@@ -6,7 +6,7 @@ import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/decla
 import { fittingPage } from '#server/files/seed/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
-import { fetchPicture } from '#server/modules/pictures/exported-pictures.ts';
+import { fetchPicture, type TakeParts } from '#server/modules/pictures/exported-pictures.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ReadEntity {
@@ -180,17 +180,17 @@ export class ExportReader implements GraphPages<ReadEdge> {
     });
   }
 
-  /** A picture in base64. Null: it is gone, or no node has its file. Other nodes are asked while one does not answer. */
-  async picture(address: string): Promise<string | null> {
+  /** Downloads a picture or a file. Null: it is gone, or no node has it. Other nodes are asked while one does not answer, and `take` then begins again. */
+  async picture(address: string, take: TakeParts): Promise<'found' | 'taken-down' | null> {
     const { connection } = this.client;
     const lacking = new Set<string>();
     let failedAtMs: number | undefined;
     for (let { origin } = connection; !lacking.has(origin); origin = connection.after(origin).origin) {
       let reason: string;
       try {
-        const { body, isFileMissing, status } = await fetchPicture(this.client, origin, address);
-        if (status === 200) return body.toString('base64');
-        if (status === 404) return null;
+        const { isFileMissing, isTakenDown, status } = await fetchPicture(this.client, { origin, address }, take);
+        if (status === 200) return 'found';
+        if (status === 404) return isTakenDown ? 'taken-down' : null;
         if (status === 403) throw new UsageError('Only operators may export private pictures.');
         if (isFileMissing) {
           lacking.add(origin);

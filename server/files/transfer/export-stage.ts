@@ -2,13 +2,16 @@ import { open, rm } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { pictureAddressesIn } from '#server/modules/pictures/exported-pictures.ts';
+import { pictureAddressesIn, type TakeParts } from '#server/modules/pictures/exported-pictures.ts';
 import { pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
+import { inParts } from '#server/store/backup-pictures.ts';
 import { readLine, writeLine, graphFileVersion, type AssociationLine, type EntityLine } from './graph-file.ts';
 import { DiskMap } from './disk-map.ts';
 import { cannotWrite, openExportTarget, type ExportTarget } from './export-target.ts';
 
 const linesPerWrite = 1_000;
+/** Of a file, in one line. A picture always has one line. */
+const partBytes = 2 ** 20;
 const compressed = promisify<string, Buffer>(gzip);
 
 /**
@@ -59,9 +62,24 @@ export class GraphStage {
     return this.#parts.entities.get(address) !== null;
   }
 
-  /** `data`: the file in base64. Null: it is missing, or the picture was removed after its entity was read. */
-  addPicture(address: string, data: string | null): void {
-    this.#parts.entities.set(address, data ?? '');
+  /** Keeps the lines of a picture or a file, and their number under its address. It has none if it is missing, or was removed after its entity was read. */
+  async addPicture(
+    address: string,
+    download: (take: TakeParts) => Promise<'found' | 'taken-down' | null>,
+  ): Promise<void> {
+    const { entities } = this.#parts;
+    let count = 0;
+    const add = (line: Parameters<typeof writeLine>[0]): void => entities.set(`${address} ${count++}`, writeLine(line));
+    const outcome = await download(async (parts, file) => {
+      count = 0;
+      for await (const part of inParts(parts, file === null ? Infinity : partBytes)) {
+        const data = part.toString('base64');
+        add(file === null ? { kind: 'picture', address, data } : { kind: 'file', address, ...file, part: count, data });
+      }
+    });
+    if (outcome !== 'found') count = 0;
+    if (outcome === 'taken-down') add({ kind: 'taken-down', address });
+    entities.set(address, String(count));
   }
 
   async addAssociations(lines: readonly AssociationLine[]): Promise<void> {
@@ -105,16 +123,20 @@ export class GraphStage {
     await this.#append(lines);
   }
 
-  /** The small pictures that no line before this one has. A large one is written at once, in a line of its own, since lines have a limit. */
+  /** The small pictures that no line before this one has. Large ones and files are written at once, in lines of their own, since lines have a limit. */
   async #takePictures({ properties }: EntityLine): Promise<readonly (readonly [address: string, data: string])[]> {
     const { entities } = this.#parts;
     const small: [string, string][] = [];
     for (const address of pictureAddressesIn(JSON.stringify(properties))) {
-      const data = entities.get(address) ?? '';
-      if (data === '') continue;
-      entities.set(address, '');
-      if (Buffer.byteLength(data, 'base64') <= pictureBytesMax) small.push([address, data]);
-      else await this.#append(writeLine({ kind: 'picture', address, data }));
+      const count = Number(entities.get(address));
+      if (count > 0) entities.set(address, '0');
+      for (let part = 0; part < count; part++) {
+        const text = entities.get(`${address} ${part}`) ?? '';
+        const line = text.length < 2 * pictureBytesMax ? readLine(text) : null;
+        if (line?.kind === 'picture' && Buffer.byteLength(line.data, 'base64') <= pictureBytesMax)
+          small.push([address, line.data]);
+        else await this.#append(text);
+      }
     }
     return small;
   }

@@ -2,6 +2,7 @@
  * A graph as lines of JSON: a header, the entities, the associations, and at the end how many there are. Associations refer to entities by
  * the ids in the file; a cluster that imports them assigns new ids. Each association is written once, without its inverse, which the
  * cluster creates. A small picture is in the line of the first entity that refers to it, and a large one has its own line.
+ * Any other file has a line for each of its parts.
  */
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import {
@@ -19,7 +20,7 @@ import {
   type DryRun,
   type ExportContent,
   type ImportRecord,
-  type PicturesOfLine,
+  type FileLine,
 } from './import-records.ts';
 import { linesOfSource, inFile, type ImportOptions, type ImportSource } from './import-source.ts';
 import { DiskMap } from './disk-map.ts';
@@ -29,7 +30,7 @@ export const graphFileVersion = 1;
 type GraphLine =
   | { readonly kind: 'graph'; readonly version: number; readonly cluster: string; readonly index: string }
   | EntityLine
-  | { readonly kind: 'picture'; readonly address: string; readonly data: string }
+  | FileLine
   | AssociationLine
   | EndLine;
 
@@ -47,6 +48,8 @@ const fieldsOf: Readonly<Record<string, Readonly<Record<string, 'text' | 'number
   entity: { id: 'text', type: 'text', properties: 'object' },
   association: { from: 'text', type: 'text', to: 'text', time: 'text', properties: 'object' },
   picture: { address: 'text', data: 'text' },
+  file: { address: 'text', name: 'text', type: 'text', part: 'number', data: 'text' },
+  'taken-down': { address: 'text' },
   end: { entities: 'number', associations: 'number' },
 };
 
@@ -161,15 +164,19 @@ async function* picturesAt(
   lines: ReadonlySet<number>,
   source: ImportSource,
   file: string,
-): AsyncGenerator<PicturesOfLine> {
+): AsyncGenerator<FileLine & { readonly line: number }> {
   if (lines.size === 0) return;
   let line = 0;
   for await (const texts of linesOfSource(source, file))
     for (const text of texts) {
       line += 1;
       const read = lines.has(line) ? readLine(text) : null;
-      if (read?.kind === 'picture') yield { line, pictures: { [read.address]: read.data } };
+      if (read !== null && isFileLine(read)) yield { ...read, line };
     }
+}
+
+function isFileLine(line: GraphLine): line is FileLine {
+  return line.kind === 'picture' || line.kind === 'file' || line.kind === 'taken-down';
 }
 
 interface NotedContent extends ExportContent {
@@ -213,7 +220,7 @@ class ExportLines {
       if (wrong !== null) return [{ ...origin, kind: 'unread', cause: wrong }];
       this.#note(line);
       if (line.kind === 'graph') return [null];
-      if (line.kind === 'picture') return [];
+      if (isFileLine(line)) return [];
       if (line.kind === 'entity') {
         this.#entities += 1;
         const { id: name, pictures: files, properties, type, createdAt } = line;
@@ -237,7 +244,7 @@ class ExportLines {
     const { content } = this.#of;
     const { entityTypes, associationTypes } = content;
     if (line.kind === 'graph') content.cluster = line.cluster;
-    else if (line.kind === 'picture') content.pictureLines.add(this.#line);
+    else if (isFileLine(line)) content.pictureLines.add(this.#line);
     else if (line.kind === 'entity' && entityTypes.size < typesMax) entityTypes.add(line.type);
     else if (line.kind === 'association' && associationTypes.size < typesMax && !associationTypes.has(line.type))
       associationTypes.set(line.type, this.#line);

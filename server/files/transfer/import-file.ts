@@ -12,7 +12,7 @@ import { openTarget, type GraphImport } from './import-batches.ts';
 import { EntityNames } from './entity-names.ts';
 import { findKeyless } from './keyless-entities.ts';
 import { GraphSender } from './send-graph.ts';
-import { sendPictures } from './send-pictures.ts';
+import { sendFileLines } from './send-pictures.ts';
 
 /** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
 export type FileFormat = 'edges' | 'jsonl';
@@ -70,7 +70,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     if (kinds !== null) await findKeyless(graph, { client, kinds, known });
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, { client, file: options.file, known });
-    for await (const line of graph.largePictures?.() ?? []) await sendPictures(client, options.file, line);
+    if (graph.largePictures) await sendFileLines(client, options.file, graph.largePictures());
     const sender = new GraphSender(graph, of, known);
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);

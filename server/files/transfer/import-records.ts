@@ -70,11 +70,24 @@ export interface CheckedGraph {
   readonly progress: { readonly stage: string; readonly total: number };
   /** Reads the file again, to send it. Each reading yields the same records. */
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
-  /** Reads the pictures that have their own lines in an export. */
-  readonly largePictures?: () => AsyncIterable<PicturesOfLine>;
+  /** Reads the pictures and files that have their own lines in an export. */
+  readonly largePictures?: () => AsyncIterable<FileLine & { readonly line: number }>;
   /** Removes what the first reading has noted in temporary files. */
   readonly close: () => void;
 }
+
+/** A line of an export. `data` is in base64. The parts of a file are in a row, and count from 0. */
+export type FileLine = { readonly address: string } & (
+  | { readonly kind: 'picture'; readonly data: string }
+  | {
+      readonly kind: 'file';
+      readonly name: string;
+      readonly type: string;
+      readonly part: number;
+      readonly data: string;
+    }
+  | { readonly kind: 'taken-down' }
+);
 
 export interface PicturesOfLine {
   readonly line: number;

@@ -8,6 +8,8 @@ import type { GraphView } from './graph-view.ts';
 export interface GraphModule {
   /** Operations that only the module sends, by their names. */
   readonly operations?: Readonly<Record<string, ModuleOperation>>;
+  /** Members of `graph.operator` in an app's functions, by their names. Each takes addresses, and sends its operation with each as `address`. */
+  readonly functionCalls?: Readonly<Record<string, FunctionCall>>;
   /** Checks the operations of a client's mutation, at the node that was asked, and those that a function makes with its caller's rights. Throws GraphError. */
   checkMutation?(operations: readonly Operation[]): void;
   /** Whether clients that rules bind must not give such an association a time in the future. */
@@ -16,6 +18,11 @@ export interface GraphModule {
   beforeCommand?(command: Command, view: GraphView, declarations: Declarations): Command;
   /** Adds what follows from the changes of a command, or throws Refusal. `command` null: it is a step of a large deletion. */
   afterCommand?(draft: GraphDraft, before: GraphView, command: Command | null): void;
+}
+
+export interface FunctionCall {
+  readonly operation: string;
+  readonly description: string;
 }
 
 /** The methods let each operation declare the type of the input that `check` accepts. */
@@ -36,6 +43,10 @@ declare module '../declarations.ts' {
 
 export function moduleOperation({ modules = [] }: Declarations, name: string): ModuleOperation | undefined {
   return modules.find(({ operations = {} }) => Object.hasOwn(operations, name))?.operations?.[name];
+}
+
+export function functionCallsOf({ modules = [] }: Declarations): ReadonlyMap<string, FunctionCall> {
+  return new Map(modules.flatMap(({ functionCalls = {} }) => Object.entries(functionCalls)));
 }
 
 export function beforeCommand(command: Command, view: GraphView, declarations: Declarations): Command {

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { fromBackup } from './backed-up-pictures.ts';
@@ -22,6 +23,7 @@ test('unreadable files keep no others out, but a store that fails three times in
     [3, null],
   ] as const) {
     for (let nth = 0; nth < failures; nth++) expect(await source('bad')).toBeNull();
-    expect(await source('good')).toEqual(next);
+    const read = await source('good');
+    expect(read && (await buffer(read()))).toEqual(next);
   }
 });

@@ -1,5 +1,6 @@
 /** Keeps pictures as long as something refers to them, and checks new references. See `stored-pictures.ts`. */
 import type { CacheKey } from '#server/graph/cache-key.ts';
+import type { AssociationDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
 import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
@@ -7,18 +8,26 @@ import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
+import { propertyName } from '#server/graph/schema-names.ts';
+import { checkFile } from './file-limits.ts';
 import { senderName } from './private-pictures.ts';
 import {
   contentOf,
+  factsOf,
+  isFileKey,
   isPrivateKey,
+  isTakenDown,
   leasesId,
+  objectName,
   pictureAddress,
   pictureKey,
-  pictureKinds,
   pictureLease,
   picturesIn,
+  pictureTombstone,
   pictureType,
   pictureUse,
+  storedKinds,
+  urgentTombstone,
 } from './stored-pictures.ts';
 
 /** A lease names so many of those who have sent the same private picture. */
@@ -31,7 +40,11 @@ const sendersMax = 16;
  */
 export function followPictures(draft: GraphDraft, view: GraphView, command: Command | null): void {
   const changes = draft.effects.map((effect) => changeOf(effect, draft, view)).filter((change) => change !== null);
-  if (changes.length === 0) return;
+  if (changes.length > 0) followChanges(draft, changes, command);
+  removeDiscarded(draft);
+}
+
+function followChanges(draft: GraphDraft, changes: readonly Change[], command: Command | null): void {
   const pictures = new Map(
     identify(
       draft,
@@ -67,7 +80,61 @@ export function followPictures(draft: GraphDraft, view: GraphView, command: Comm
       draft.putEdge(edge, { time: draft.now, properties: dimensionsOf(draft, picture), isNew: true });
     if (!isAdded && isThere) draft.removeEdge(edge);
   }
-  for (const picture of dropped) if (draft.count(picture.id, pictureUse.type) === 0) putLease(draft, picture);
+  for (const picture of dropped)
+    if (draft.count(picture.id, pictureUse.type) === 0)
+      putLease(draft, picture, { isDiscarded: hasDiscardedLease(draft, picture.id) });
+}
+
+/** A lease is written when its picture is discarded, and when that loses its last use. So the effects name all that may be due. */
+function removeDiscarded(draft: GraphDraft): void {
+  const keys: string[] = [];
+  for (const effect of draft.effects) {
+    if (effect.kind !== 'association-put' || effect.association.type !== pictureLease.type) continue;
+    const { hash, isDiscarded } = effect.association.properties;
+    if (isDiscarded === true && typeof hash === 'string') keys.push(hash);
+  }
+  if (keys.length === 0) return;
+  const pictures = identify(draft, keys);
+  draft.need(pictures.map(({ id }) => usesOf(id)));
+  for (const picture of pictures) {
+    if (!hasDiscardedLease(draft, picture.id) || draft.count(picture.id, pictureUse.type) > 0) continue;
+    draft.removeEdge({ from: leasesId, declaration: pictureLease, to: picture.id });
+    removePicture(draft, picture, [urgentTombstone, pictureTombstone]);
+  }
+}
+
+function hasDiscardedLease(draft: GraphDraft, id: EntityId): boolean {
+  return draft.association(leasesId, pictureLease.type, id)?.properties['isDiscarded'] === true;
+}
+
+export function removePicture(draft: GraphDraft, picture: Picture, lists: readonly AssociationDeclaration[]): void {
+  removeObjectsOf(draft, picture, lists);
+  draft.removeKey(pictureType, picture.key);
+  draft.removeEntity({ id: picture.id, type: pictureType });
+}
+
+/**
+ * Leaves tombstones in these lists, unless the graph has the bytes. An urgent one comes with an ordinary one, since an upload or a smaller size may
+ * reach the store after the first removal.
+ */
+export function removeObjectsOf(
+  draft: GraphDraft,
+  { id, key }: Picture,
+  lists: readonly AssociationDeclaration[],
+): void {
+  draft.need([
+    { kind: 'entity', id },
+    ...lists.flatMap(({ type }): CacheKey[] => [
+      { kind: 'count', from: leasesId, type },
+      { kind: 'association', from: leasesId, type, to: id },
+    ]),
+  ]);
+  if (draft.entity(id)?.properties['data'] !== undefined) return;
+  for (const declaration of lists) {
+    const isNew = draft.association(leasesId, declaration.type, id) === null;
+    const properties = { name: objectName(key, id) };
+    draft.putEdge({ from: leasesId, declaration, to: id }, { time: draft.now, properties, isNew });
+  }
 }
 
 function dimensionsOf(draft: GraphDraft, { id }: Picture): Entity['properties'] {
@@ -76,12 +143,20 @@ function dimensionsOf(draft: GraphDraft, { id }: Picture): Entity['properties'] 
 }
 
 /** Keeps a picture for `unusedPictureMs` from now on, whether anything refers to it or not. */
-export function putLease(draft: GraphDraft, { id, key }: Picture, sender?: string): void {
+export function putLease(
+  draft: GraphDraft,
+  { id, key }: Picture,
+  { sender, isDiscarded = false }: { readonly sender?: string | undefined; readonly isDiscarded?: boolean } = {},
+): void {
   const isNew = draft.association(leasesId, pictureLease.type, id) === null;
   const others = sendersOf(draft, id).filter((each) => each !== sender);
   const senders = sender === undefined ? others : [sender, ...others].slice(0, sendersMax);
   const edge = { from: leasesId, declaration: pictureLease, to: id };
-  draft.putEdge(edge, { time: draft.now, properties: { hash: key, ...(senders.length > 0 && { senders }) }, isNew });
+  draft.putEdge(edge, {
+    time: draft.now,
+    properties: { hash: key, ...(senders.length > 0 && { senders }), ...(isDiscarded && { isDiscarded }) },
+    isNew,
+  });
 }
 
 function sendersOf(draft: GraphDraft, id: EntityId): readonly JsonValue[] {
@@ -125,8 +200,8 @@ function hasOtherPictures(entity: Entity | null, other: Entity | null): boolean 
 /** A picture that a property has got as its value, or as an item of its list. */
 interface Written {
   readonly key: string;
-  /** Whether the schema declares the property as a picture. */
-  readonly isDeclared: boolean;
+  /** Null: the schema does not declare the property as a picture or a file. */
+  readonly property: PropertyDeclaration | null;
 }
 
 function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft): readonly Written[] {
@@ -134,8 +209,9 @@ function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft
   const declared = declarations.entities.get(now.type)?.properties;
   return Object.entries(now.properties).flatMap(([name, value]) => {
     if (!Array.isArray(value) && pictureKey(value) === null) return [];
-    const isDeclared = pictureKinds.has(declared?.get(name)?.kind ?? '');
-    return [...keysIn(value).difference(keysIn(old?.properties[name]))].map((key) => ({ key, isDeclared }));
+    const found = declared?.get(name);
+    const property = found && storedKinds.has(found.kind) ? found : null;
+    return [...keysIn(value).difference(keysIn(old?.properties[name]))].map((key) => ({ key, property }));
   });
 }
 
@@ -147,17 +223,24 @@ function refuseMissing(draft: GraphDraft, written: readonly Written[], command: 
   const { actor: subject, session } = command ?? {};
   const sender = subject === undefined ? null : senderName({ subject, person: session?.person });
   const needsSender = (key: string): boolean => sender !== null && isPrivateKey(key);
-  const keys = written.filter(({ key, isDeclared }) => isDeclared || needsSender(key)).map(({ key }) => key);
+  const keys = written.filter(({ key, property }) => property !== null || needsSender(key)).map(({ key }) => key);
   const pictures = identify(draft, keys);
   draft.need(pictures.flatMap(({ id }) => [leaseOf(id), { kind: 'entity', id }]));
-  const usable = pictures.filter(({ id, key }) => {
-    const entity = draft.entity(id);
-    return entity && contentOf(key, entity) && (!needsSender(key) || sendersOf(draft, id).includes(sender));
-  });
-  const [missing] = new Set(keys).difference(new Set(usable.map(({ key }) => key)));
-  if (missing === undefined) return;
-  const which = needsSender(missing) ? 'that you have sent within a day' : '(any more)';
-  throw new Refusal('NOT_FOUND', `there is no picture ${pictureAddress(missing)} ${which}: send it again to /pictures`);
+  const ids = new Map(pictures.map(({ id, key }) => [key, id]));
+  for (const { key, property } of written) {
+    if (property === null && !needsSender(key)) continue;
+    const id = ids.get(key);
+    const entity = id === undefined ? null : draft.entity(id);
+    // An import or `undelete` brings entities that still have such an address.
+    if (sender === null && isTakenDown(entity)) continue;
+    if (!entity || !contentOf(key, entity) || (needsSender(key) && !sendersOf(draft, entity.id).includes(sender))) {
+      const which = needsSender(key) ? 'that you have sent within a day' : '(any more)';
+      const kind = isFileKey(key) ? 'file' : 'picture';
+      throw new Refusal('NOT_FOUND', `there is no ${kind} ${pictureAddress(key)} ${which}: send it again to /${kind}s`);
+    }
+    const file = factsOf(entity.properties);
+    if (file && property) checkFile(file, propertyName(property), property.constraint);
+  }
 }
 
 interface Picture {

@@ -12,7 +12,11 @@ test('the download of an export goes on while bytes arrive, and ends after a min
     return new Response(readable);
   });
   const [origin, onError] = ['http://127.0.0.1:1', vi.fn<(error: unknown) => void>()];
-  const ended = fetchPicture(connect([origin]), origin, `pictures/${'a'.repeat(43)}`).catch(onError);
+  const ended = fetchPicture(
+    connect([origin]),
+    { origin, address: `pictures/${'a'.repeat(43)}` },
+    async (parts) => void (await Array.fromAsync(parts)),
+  ).catch(onError);
   for (let part = 0; part < 5; part++) {
     await node.write(Uint8Array.of(part));
     await vi.advanceTimersByTimeAsync(50_000);

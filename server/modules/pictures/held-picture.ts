@@ -3,8 +3,9 @@ import { oncePerRun } from '#server/gateway/context/once-per-run.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Dimensions } from './picture-sizes.ts';
+import { readPicture } from './picture-files.ts';
 import { addressPeriodMs, readSecret, signedAddress } from './private-pictures.ts';
-import { isPrivateKey, pictureAddress, pictureType, pictureUse } from './stored-pictures.ts';
+import { factsOf, isPrivateKey, pictureAddress, pictureType, pictureUse, type FileFacts } from './stored-pictures.ts';
 
 const secretOfRun = oncePerRun((_: null, { unfiltered }) => readSecret(unfiltered));
 
@@ -35,6 +36,11 @@ export class HeldPicture {
       this.#untilMs = untilMs;
       return (this.#address = signedAddress({ key: this.#key, holder: this.#holder, untilMs }, secret));
     });
+  }
+
+  /** Null: the file is not there. They are read each time, so that answers follow when it is taken down. */
+  facts({ unfiltered }: OperationContext): MaybePromise<FileFacts | null> {
+    return andThen(readPicture(unfiltered, this.#key), (file) => file && factsOf(file.properties));
   }
 
   /** Null: they were not stored with the picture. */

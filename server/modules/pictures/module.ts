@@ -1,38 +1,69 @@
+import { withTraits } from '#server/gateway/resolvers/resolver.ts';
+import type { ReferenceScalar } from '#server/graph/declarations.ts';
 import type { Module } from '../module.ts';
 import { followPictures } from './evaluate-pictures.ts';
-import { objectRemoval, pictureExpiry } from './picture-expiry.ts';
+import { objectRemoval, pictureExpiry, urgentRemoval } from './picture-expiry.ts';
 import { detailsResolvers, pictureResolvers, withPictureDetails } from './picture-fields.ts';
 import { pictureOperations } from './picture-operations.ts';
 import { PictureRoutes } from './picture-route.ts';
 import { storageOf } from './picture-storage.ts';
-import { isPrivateKey, pictureKey } from './stored-pictures.ts';
+import { isFileKey, isPrivateKey, pictureKey } from './stored-pictures.ts';
 
 export const pictures: Module = {
-  laterFiles: ['picture', 'status-pictures', 'user-picture'].map((name) => `server/modules/pictures/${name}.graphql`),
+  laterFiles: ['picture', 'file', 'take-down', 'discard', 'status-pictures', 'user-picture'].map(
+    (name) => `server/modules/pictures/${name}.graphql`,
+  ),
   scalars: {
-    Picture: { isValid: isAddress({ isPrivate: false }), wanted: 'an address that POST /pictures has answered' },
-    PrivatePicture: {
-      isValid: isAddress({ isPrivate: true }),
-      wanted: 'the address of a picture that was sent as private',
-      // A client may send back what it has read, such as a list in another order.
-      stored: (value) => (typeof value === 'string' ? value.split('?')[0] : value),
-    },
+    Picture: addresses({ isFile: false, isPrivate: false }, 'an address that POST /pictures has answered'),
+    PrivatePicture: addresses({ isFile: false, isPrivate: true }, 'the address of a picture that was sent as private'),
+    File: addresses({ isFile: true, isPrivate: false }, 'an address that POST /files has answered'),
+    PrivateFile: addresses({ isFile: true, isPrivate: true }, 'the address of a file that was sent as private'),
   },
   extendSchema: withPictureDetails,
-  resolvers: detailsResolvers,
+  resolvers: {
+    ...detailsResolvers,
+    Mutation: { takeDownFile: removing('take-down-file'), discardFile: removing('discard-file') },
+  },
   derivedResolvers: pictureResolvers,
   operations: pictureOperations,
   afterCommand: followPictures,
-  leaderTasks: (leader, { config, log }) => [
-    pictureExpiry(leader),
-    ...(config.pictures ? [objectRemoval(leader, storageOf(config, log).store, config.archive?.keptHours)] : []),
-  ],
+  functionCalls: {
+    takeDownFile: {
+      operation: 'take-down-file',
+      description: 'Removes pictures or files at once, also for all other entities that refer to them.',
+    },
+    discardFile: {
+      operation: 'discard-file',
+      description: 'Removes pictures or files as soon as no entity refers to them, and not a day later.',
+    },
+  },
+  leaderTasks: (leader, { config, log }) => {
+    if (!config.pictures) return [pictureExpiry(leader)];
+    const { store } = storageOf(config, log);
+    return [
+      pictureExpiry(leader),
+      objectRemoval(leader, store, config.archive?.keptHours),
+      urgentRemoval(leader, store),
+    ];
+  },
   open: (host) => new PictureRoutes(host),
 };
 
-function isAddress({ isPrivate }: { readonly isPrivate: boolean }): (value: unknown) => boolean {
-  return (value) => {
+function addresses({ isFile, isPrivate }: Record<'isFile' | 'isPrivate', boolean>, wanted: string): ReferenceScalar {
+  const isValid = (value: unknown): boolean => {
     const key = pictureKey(value);
-    return key !== null && isPrivateKey(key) === isPrivate;
+    return key !== null && isFileKey(key) === isFile && isPrivateKey(key) === isPrivate;
   };
+  // A client may send back what it has read, such as a list in another order.
+  const stored = (value: unknown): unknown => (typeof value === 'string' ? value.split('?')[0] : value);
+  return { isValid, wanted, ...(isPrivate && { stored }) };
+}
+
+function removing(name: string) {
+  return withTraits({ role: 'operate' }, (_, { address }: { readonly address: string }, context, info) =>
+    context.once(info, async () => {
+      const operations = [{ kind: 'module', name, input: { address } }] as const;
+      return (await context.mutate(info, { operations }, null)).commit;
+    }),
+  );
 }

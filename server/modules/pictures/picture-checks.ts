@@ -7,7 +7,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import { tryDecoder } from './decoder.ts';
 import { tryFolder } from './store/folder-store.ts';
 import { openObjectStore } from './store/open-object-store.ts';
-import { pictureKinds } from './stored-pictures.ts';
+import { fileKinds, storedKinds } from './stored-pictures.ts';
 
 export interface PictureCheck {
   readonly part: 'decoder' | 'store';
@@ -26,13 +26,16 @@ export function pictureChecks(
   { pictures, schema }: Pick<Config, 'pictures' | 'schema'>,
   { entities }: Declarations,
 ): readonly PictureCheck[] {
-  const names = [...entities].flatMap(([type, { properties }]) =>
-    [...properties.values()].flatMap(({ kind, name }) => (pictureKinds.has(kind) ? `${type}.${name}` : [])),
+  const stored = [...entities].flatMap(([type, { properties }]) =>
+    [...properties.values()].flatMap(({ kind, name }) =>
+      storedKinds.has(kind) ? { kind, name: `${type}.${name}` } : [],
+    ),
   );
-  if (names.length === 0) return [];
-  if (pictures !== undefined) return [decoderCheck, storeCheck(pictures.store)];
-  const own = names.filter((name) => !(schema.social && builtInProperties.has(name)));
-  return own.length === 0 ? [decoderCheck] : [decoderCheck, missingStore(own)];
+  if (stored.length === 0) return [];
+  const ofDecoder = stored.every(({ kind }) => fileKinds.has(kind)) ? [] : [decoderCheck];
+  if (pictures !== undefined) return [...ofDecoder, storeCheck(pictures.store)];
+  const own = stored.map(({ name }) => name).filter((name) => !(schema.social && builtInProperties.has(name)));
+  return own.length === 0 ? ofDecoder : [...ofDecoder, missingStore(own)];
 }
 
 const decoderCheck: PictureCheck = {

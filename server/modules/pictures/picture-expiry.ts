@@ -1,13 +1,22 @@
-import type { LeaderTask, LeaderTools } from '#server/cluster/leader/background-work.ts';
+import type { KeyWatch, LeaderTask, LeaderTools } from '#server/cluster/leader/background-work.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { pictureSizes } from './picture-sizes.ts';
 import type { ObjectStore } from './store/object-store.ts';
-import { leasesId, pictureLease, pictureTombstone, sizedName, unusedPictureMs } from './stored-pictures.ts';
+import {
+  leasesId,
+  pictureLease,
+  pictureTombstone,
+  sizedName,
+  unusedPictureMs,
+  urgentTombstone,
+} from './stored-pictures.ts';
 
 /** How often the leader looks for leases that have ended. */
 const lookMs = 3_600_000;
 /** The pause after the database did not answer, and between two parts of a long list. */
 const pauseMs = 10_000;
+/** Files that are taken down one after the other are removed together. */
+const urgentPauseMs = 1_000;
 const picturesMax = 100;
 /** An object that the store refuses to remove must not keep the others. After so many, the store itself has failed. */
 const failuresMax = 10;
@@ -32,20 +41,50 @@ export function objectRemoval(leader: LeaderTools, store: Pick<ObjectStore, 'rem
   const run = async (): Promise<number> => {
     const before = leader.clock.nowMs() - Math.max(unusedPictureMs, archiveHours * 3_600_000);
     const edges = await edgesBefore(leader, pictureTombstone.type, before);
-    const ids: EntityId[] = [];
-    const failures: unknown[] = [];
-    for (const { properties, to } of edges) {
-      await removeObjects(store, properties['name']).then(
-        () => ids.push(to),
-        (error: unknown) => failures.push(error),
-      );
-      if (failures.length === failuresMax) break;
-    }
-    if (ids.length > 0) await leader.commit('forget-pictures', { ids });
-    if (failures.length > 0) throw failures[0];
+    await removeAll(edges, store, (ids) => leader.commit('forget-pictures', { ids }));
     return edges.length === picturesMax ? pauseMs : lookMs;
   };
   return { name: 'files of removed pictures', firstMs: lookMs / 12, retryMs: lookMs / 12, run };
+}
+
+/** Removes the objects of pictures that were taken down or discarded. The list is in the graph, so the next leader goes on with it. */
+export function urgentRemoval(leader: LeaderTools & KeyWatch, store: Pick<ObjectStore, 'remove'>): LeaderTask {
+  const { type } = urgentTombstone;
+  const run = async (signal: AbortSignal): Promise<number> => {
+    const done = new AbortController();
+    const changed = leader.untilChanged(
+      { kind: 'count', from: leasesId, type },
+      AbortSignal.any([signal, done.signal]),
+    );
+    try {
+      const edges = await edgesBefore(leader, type, null);
+      await removeAll(edges, store, (ids) => leader.commit('forget-urgent-pictures', { ids }));
+      if (edges.length === 0) await changed;
+      return urgentPauseMs;
+    } finally {
+      done.abort();
+    }
+  };
+  return { name: 'files that were taken down', firstMs: pauseMs, retryMs: pauseMs, run };
+}
+
+/** `forget` gets the tombstones whose objects are gone. */
+async function removeAll(
+  tombstones: Awaited<ReturnType<typeof edgesBefore>>,
+  store: Pick<ObjectStore, 'remove'>,
+  forget: (ids: readonly EntityId[]) => Promise<void>,
+): Promise<void> {
+  const ids: EntityId[] = [];
+  const failures: unknown[] = [];
+  for (const { properties, to } of tombstones) {
+    await removeObjects(store, properties['name']).then(
+      () => ids.push(to),
+      (error: unknown) => failures.push(error),
+    );
+    if (failures.length === failuresMax) break;
+  }
+  if (ids.length > 0) await forget(ids);
+  if (failures.length > 0) throw failures[0];
 }
 
 async function removeObjects(store: Pick<ObjectStore, 'remove'>, name: unknown): Promise<void> {
@@ -54,7 +93,7 @@ async function removeObjects(store: Pick<ObjectStore, 'remove'>, name: unknown):
   for (const each of [name, ...sizes.map((size) => sizedName(name, size))]) await store.remove(each);
 }
 
-async function edgesBefore(leader: LeaderTools, type: string, until: number) {
+async function edgesBefore(leader: LeaderTools, type: string, until: number | null) {
   const list = { from: leasesId, type, after: null, since: null, until };
   const page = await leader.query({ kind: 'page', ...list, length: picturesMax });
   return page?.kind === 'page' ? page.edges : [];

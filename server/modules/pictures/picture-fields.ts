@@ -1,4 +1,4 @@
-/** The fields of properties that hold pictures: signed addresses for private ones, and `NAMEDetails` for all. */
+/** The fields of properties that hold pictures or files: signed addresses for private ones, and `NAMEDetails` for all. */
 import { Kind, parse, type DocumentNode, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
 import { builtInName, presentName } from '#server/declarations/later-files.ts';
 import { isEntityType, itemOf, namedType } from '#server/declarations/type-nodes.ts';
@@ -13,7 +13,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
 import { HeldPicture } from './held-picture.ts';
 import { isPictureSize, pictureSizes, scaledTo, type Dimensions, type PictureSize } from './picture-sizes.ts';
-import { pictureKey, pictureKinds } from './stored-pictures.ts';
+import { fileKinds, pictureKey, storedKinds } from './stored-pictures.ts';
 
 /** The value of a property. */
 type Pictures = HeldPicture | null | (HeldPicture | null)[];
@@ -34,39 +34,50 @@ interface Details {
 function pictureProperties(known: KnownDefinitions) {
   const isPicture = (field: FieldDefinitionNode): boolean => {
     const type = namedType(field.type).name.value;
-    return pictureKinds.has(builtInName(type)) && known.isLeaf(type) && !known.isEnum(type) && !field.arguments?.length;
+    return storedKinds.has(builtInName(type)) && known.isLeaf(type) && !known.isEnum(type) && !field.arguments?.length;
   };
   return known.all
     .filter((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION)
     .filter((type) => isEntityType(type))
-    .flatMap((type) => (type.fields ?? []).filter(isPicture).map((field) => ({ type, field, name: field.name.value })));
+    .flatMap((type) =>
+      (type.fields ?? [])
+        .filter(isPicture)
+        .map((field) => ({ type, field, name: field.name.value, kind: builtInName(namedType(field.type).name.value) })),
+    );
 }
 
 /** A field of the app that has the same name stays as it is. */
 export function withPictureDetails(typeDefs: DocumentNode): DocumentNode {
   const known = new KnownDefinitions(typeDefs.definitions);
   const present = (name: string): string => presentName(known, name);
-  for (const { type, field, name } of pictureProperties(known)) {
+  for (const { type, field, name, kind } of pictureProperties(known)) {
     if (known.field(type.name.value, `${name}Details`) !== undefined) continue;
     const [item, details] = [itemOf(field.type), present('PictureDetails')];
     const result = item === null ? details : `[${details}${item.kind === Kind.NON_NULL_TYPE ? '!' : ''}]`;
-    const text = `type ${type.name.value} {
+    const ofFile = `type ${type.name.value} {
+      "The address, name, type and size of \`${name}\`, without files that were taken down."
+      ${name}Details: ${item === null ? present('FileDetails') : `[${present('FileDetails')}!]`}
+    }`;
+    const ofPicture = `type ${type.name.value} {
       "The address, width and height of \`${name}\`."
       ${name}Details("Default: the full size." size: ${present('PictureSize')}): ${result}
     }`;
-    const [added] = parse(text, { noLocation: true }).definitions;
+    const [added] = parse(fileKinds.has(kind) ? ofFile : ofPicture, { noLocation: true }).definitions;
     if (added?.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(added);
   }
   return { ...typeDefs, definitions: known.all };
 }
 
 export function pictureResolvers(known: KnownDefinitions): ResolverMap {
-  const ofProperties = pictureProperties(known).map(({ type, field, name }) => {
-    const isPrivate = builtInName(namedType(field.type).name.value) === 'PrivatePicture';
+  const ofProperties = pictureProperties(known).map(({ type, name, kind }) => {
+    const isPrivate = kind.startsWith('Private');
     const details = known.field(type.name.value, `${name}Details`);
     const resolvers = {
       ...(isPrivate && { [name]: eachPicture(type, name, ({ url }) => url) }),
-      ...(details && !details.loc && { [details.name.value]: eachPicture(type, name, (each) => each) }),
+      ...(details &&
+        !details.loc && {
+          [details.name.value]: fileKinds.has(kind) ? eachFile(type, name) : eachPicture(type, name, (each) => each),
+        }),
     };
     return { [type.name.value]: resolvers };
   });
@@ -80,8 +91,19 @@ export const detailsResolvers: ResolverMap = {
   },
 };
 
+function eachFile(type: ObjectTypeDefinitionNode, name: string): Resolver {
+  const all = eachPicture(type, name, ({ picture, url }, context) =>
+    andThen(picture.facts(context), (facts) => facts && { ...facts, url }),
+  );
+  return (...given) => andThen(all(...given), (files) => (Array.isArray(files) ? files.filter(Boolean) : files));
+}
+
 /** Reads the property with its usual resolver, so that rules, defaults and former names apply. */
-function eachPicture(type: ObjectTypeDefinitionNode, name: string, show: (details: Details) => unknown): Resolver {
+function eachPicture(
+  type: ObjectTypeDefinitionNode,
+  name: string,
+  show: (details: Details, context: OperationContext) => unknown,
+): Resolver {
   const usual = oncePer((declarations: Declarations) => {
     const declaration = typeNamed(declarations.entities, type.name.value);
     return declaration ? entityResolvers(type, declaration, declarations)[name] : undefined;
@@ -100,7 +122,7 @@ function eachPicture(type: ObjectTypeDefinitionNode, name: string, show: (detail
       picture &&
       andThen(picture.address(context), (address) => {
         const url = size === null ? address : `${address}${address.includes('?') ? '&' : '?'}size=${size}`;
-        return show({ picture, size, url });
+        return show({ picture, size, url }, context);
       });
     return andThen(known.get(entity) ?? read(entity, context, info), (pictures) =>
       Array.isArray(pictures) ? allOf(pictures.map(one)) : one(pictures),

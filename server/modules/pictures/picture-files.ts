@@ -1,4 +1,5 @@
 import { createWriteStream } from 'node:fs';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { LRUCache } from 'lru-cache';
 import type { NodeService, ReadOptions } from '#server/cluster/node-service.ts';
@@ -10,12 +11,13 @@ import { GraphError } from '#server/graph/errors.ts';
 import { decoder } from './decoder.ts';
 import type { CopySize } from './picture-sizes.ts';
 import { isGranted, type SignedGrant } from './private-pictures.ts';
-import type { ObjectStore, StoredObject } from './store/object-store.ts';
+import type { ByteRange, ObjectStore, StoredObject } from './store/object-store.ts';
 import type { ScratchFolder } from './store/scratch-folder.ts';
 import { WorkQueue } from './store/work-queue.ts';
 import {
   contentOf,
   fileMissing,
+  isTakenDown,
   pictureMediaType,
   pictureType,
   sizedName,
@@ -46,7 +48,10 @@ export async function readAs<Value>(
 
 export interface PictureFile {
   readonly type: string;
-  readonly content: Buffer | StoredObject;
+  readonly bytes: number;
+  /** Call it at most once. The caller must read or destroy a stream. */
+  read(range?: ByteRange): Promise<Buffer | Readable>;
+  close(): void;
 }
 
 /** Finds the files of pictures, and makes their copies. The methods reject with GraphError. */
@@ -75,18 +80,38 @@ export class PictureFiles {
     return (await readAs(service, 'SESSION', read)) ?? (await readAs(service, 'LINEARIZABLE', read));
   }
 
+  async isTakenDown(key: string): Promise<boolean> {
+    return isTakenDown(await readAs(this.#storage.service, 'SESSION', (reader) => readPicture(reader, key)));
+  }
+
   /** `size` null: the original, with its metadata. */
   async open(picture: PictureContent, size: CopySize | null): Promise<PictureFile> {
     const type = mediaTypeOf(picture, size);
-    if (size !== null) return { type, content: await this.#copy(picture, size) };
-    if (picture.kind === 'large') return { type, content: await this.#original(picture.name) };
-    return { type, content: Buffer.from(picture.data, 'base64') };
+    if (size !== null) return { type, ...(await this.#copy(picture, size)) };
+    if (picture.kind === 'small') return { type, ...inMemory(Buffer.from(picture.data, 'base64')) };
+    // The graph has the size of a file, so a range takes only one request to the store.
+    const whole = picture.file ? { bytes: picture.file.size } : await this.#original(picture.name);
+    return { type, ...this.#inStore(picture.name, whole) };
   }
 
-  async #copy(picture: PictureContent, size: CopySize): Promise<PictureFile['content']> {
+  async #copy(picture: PictureContent, size: CopySize): Promise<Omit<PictureFile, 'type'>> {
     const name = sizedName(picture.name, size);
     const stored = picture.kind === 'large' ? await this.#storage.store.get(name) : null;
-    return stored ?? this.#resized.forceFetch(name, { context: () => this.#resize(picture, size) });
+    if (stored !== null) return this.#inStore(name, stored);
+    return inMemory(await this.#resized.forceFetch(name, { context: () => this.#resize(picture, size) }));
+  }
+
+  /** `body`: that of the whole object, if it is open already. */
+  #inStore(name: string, { bytes, body }: { readonly bytes: number; readonly body?: Readable }) {
+    const read = async (range?: ByteRange): Promise<Readable> => {
+      if (body && !range) return body;
+      body?.destroy();
+      const found = await this.#storage.store.get(name, range);
+      if (found?.bytes === (range ? range.end - range.start + 1 : bytes)) return found.body;
+      found?.body.destroy();
+      throw missingFile();
+    };
+    return { bytes, read, close: () => void body?.destroy() };
   }
 
   async #resize(picture: PictureContent, size: CopySize): Promise<Buffer> {
@@ -111,6 +136,11 @@ export class PictureFiles {
     if (found === null) throw missingFile();
     return found;
   }
+}
+
+function inMemory(whole: Buffer): Omit<PictureFile, 'type'> {
+  const read = async (range?: ByteRange) => (range ? whole.subarray(range.start, range.end + 1) : whole);
+  return { bytes: whole.length, read, close: () => undefined };
 }
 
 function mediaTypeOf(picture: PictureContent, size: CopySize | null): string {

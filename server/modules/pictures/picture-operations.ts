@@ -1,4 +1,5 @@
 /** The operations that add and remove pictures, at the leader. See `stored-pictures.ts`. */
+import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
@@ -6,13 +7,14 @@ import type { EvaluationContext } from '#server/graph/evaluation/evaluation-cont
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { identify, leaseOf, leases, putLease, usesOf } from './evaluate-pictures.ts';
+import { identify, leaseOf, leases, putLease, removeObjectsOf, removePicture, usesOf } from './evaluate-pictures.ts';
 import type { Dimensions } from './picture-sizes.ts';
 import {
   checkedMediaType,
+  factsOf,
+  isTakenDown,
   keyOfPicture,
   leasesId,
-  objectName,
   pictureAddress,
   pictureBytesMax,
   pictureKey,
@@ -22,6 +24,9 @@ import {
   pictureUse,
   privateKeyOf,
   signingKey,
+  takenDown,
+  urgentTombstone,
+  type FileFacts,
 } from './stored-pictures.ts';
 
 export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
@@ -30,7 +35,12 @@ export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
   'add-private-picture': { check: checkSmall, evaluate: addSmall(privateKeyOf) },
   'begin-picture': { check: checkLarge, evaluate: beginLarge },
   'finish-picture': { check: checkFinished, evaluate: finishLarge },
-  'forget-pictures': { check: checkIds, evaluate: removeTombstones },
+  'forget-pictures': { check: checkIds, evaluate: removeTombstones(pictureTombstone) },
+  'begin-file': { check: checkLarge, evaluate: beginLarge },
+  'finish-file': { check: checkFinishedFile, evaluate: finishLarge },
+  'take-down-file': { check: checkAddress, evaluate: takeDown },
+  'discard-file': { check: checkAddress, evaluate: discard },
+  'forget-urgent-pictures': { check: checkIds, evaluate: removeTombstones(urgentTombstone) },
 };
 
 /** Given for a private picture. */
@@ -55,6 +65,23 @@ function checkFinished(input: PropertyChanges): void {
   const { id, type, width, height } = input;
   if (typeof type !== 'string' || ![id, width, height].every(Number.isSafeInteger))
     throw new GraphError('BAD_INPUT', 'the mutation must describe a picture');
+}
+
+function checkFinishedFile(input: PropertyChanges): void {
+  checkLarge(input);
+  if (!Number.isSafeInteger(input['id']) || factsOf(input) === null)
+    throw new GraphError('BAD_INPUT', 'the mutation must describe a file');
+}
+
+function checkAddress({ address }: PropertyChanges): void {
+  keyInUrl(address);
+}
+
+/** People copy an address from a page, with its origin, size and signature. */
+function keyInUrl(url: unknown): string {
+  const key = typeof url === 'string' ? pictureKey(url.split(/[?#]/)[0]?.split('/').slice(-2).join('/')) : null;
+  if (key !== null) return key;
+  throw new GraphError('BAD_INPUT', 'this is not the address of a picture or a file', { field: 'address' });
 }
 
 function checkExpiry({ before, hashes }: PropertyChanges): void {
@@ -82,12 +109,16 @@ function beginLarge(input: { readonly key: string } & Privacy, context: Evaluati
 
 /** The bytes are durable, so entities may refer to the picture from now on. */
 function finishLarge(
-  { key, id, type, width, height }: { readonly key: string; readonly id: EntityId; readonly type: string } & Dimensions,
+  {
+    key,
+    id,
+    ...properties
+  }: { readonly key: string; readonly id: EntityId } & (FileFacts | ({ readonly type: string } & Dimensions)),
   { draft }: EvaluationContext,
 ): void {
   const begun = draft.unique(pictureType, key) === id ? draft.entity(id) : null;
   if (begun === null) throw new Refusal('NOT_FOUND', 'the picture was removed during its upload: send it again');
-  const properties = { type, width, height };
+  if (isTakenDown(begun)) throw refusedAgain();
   draft.putEntity({ ...begun, properties, updatedAt: draft.now, version: draft.index }, { created: false });
 }
 
@@ -99,8 +130,35 @@ function add(
 ): void {
   if (secret !== undefined) createIfMissing(signingKey, { secret }, context);
   const id = createIfMissing({ type: pictureType, key }, properties, context);
-  context.draft.need([leases, leaseOf(id)]);
-  putLease(context.draft, { id, key }, sender);
+  context.draft.need([leases, leaseOf(id), { kind: 'entity', id }]);
+  if (isTakenDown(context.draft.entity(id))) throw refusedAgain();
+  putLease(context.draft, { id, key }, { sender });
+}
+
+function refusedAgain(): Refusal {
+  return new Refusal('FORBIDDEN', 'this file was taken down').about({ reason: takenDown });
+}
+
+/** Empties the entity of a picture. It is created if it is missing, so that an import can carry the decision. */
+function takeDown({ address }: { readonly address: string }, context: EvaluationContext): void {
+  const { draft } = context;
+  const [key, properties] = [keyInUrl(address), { isTakenDown: true }];
+  const id = createIfMissing({ type: pictureType, key }, properties, context);
+  draft.need([leases, leaseOf(id), { kind: 'entity', id }]);
+  const picture = draft.entity(id);
+  if (picture !== null && !isTakenDown(picture)) {
+    removeObjectsOf(draft, { id, key }, [urgentTombstone, pictureTombstone]);
+    draft.putEntity({ ...picture, properties, updatedAt: draft.now, version: draft.index }, { created: false });
+  }
+  putLease(draft, { id, key });
+}
+
+/** Marks the lease. `followPictures` removes the picture, since only the end of a commit shows what refers to it. */
+function discard({ address }: { readonly address: string }, { draft }: EvaluationContext): void {
+  for (const picture of identify(draft, [keyInUrl(address)])) {
+    draft.need([leases, leaseOf(picture.id), { kind: 'entity', id: picture.id }]);
+    if (!isTakenDown(draft.entity(picture.id))) putLease(draft, picture, { isDiscarded: true });
+  }
 }
 
 function createIfMissing(
@@ -132,19 +190,15 @@ function expirePictures(
   const unused = ended.filter(({ id }) => draft.count(id, pictureUse.type) === 0);
   draft.need(unused.map(({ id }) => ({ kind: 'entity', id })));
   for (const { id } of ended) draft.removeEdge({ from: leasesId, declaration: pictureLease, to: id });
-  for (const { id, key } of unused) {
-    if (draft.entity(id)?.properties['data'] === undefined) {
-      const edge = { from: leasesId, declaration: pictureTombstone, to: id };
-      draft.putEdge(edge, { time: draft.now, properties: { name: objectName(key, id) }, isNew: true });
-    }
-    draft.removeKey(pictureType, key);
-    draft.removeEntity({ id, type: pictureType });
-  }
+  for (const picture of unused) removePicture(draft, picture, [pictureTombstone]);
 }
 
-function removeTombstones({ ids }: { readonly ids: readonly EntityId[] }, { draft }: EvaluationContext): void {
-  draft.need([tombstones, ...ids.map((to) => ({ ...tombstones, kind: 'association', to }) as const)]);
-  for (const to of ids)
-    if (draft.association(leasesId, pictureTombstone.type, to) !== null)
-      draft.removeEdge({ from: leasesId, declaration: pictureTombstone, to });
+function removeTombstones(declaration: AssociationDeclaration) {
+  return ({ ids }: { readonly ids: readonly EntityId[] }, { draft }: EvaluationContext): void => {
+    const list = { from: leasesId, type: declaration.type };
+    draft.need([{ ...list, kind: 'count' }, ...ids.map((to) => ({ ...list, kind: 'association', to }) as const)]);
+    for (const to of ids)
+      if (draft.association(leasesId, declaration.type, to) !== null)
+        draft.removeEdge({ from: leasesId, declaration, to });
+  };
 }

@@ -38,7 +38,7 @@ test('answers a picture at its address, as an image and nothing else, for ever',
   expect(found.headers).toMatchObject({
     'content-type': 'image/gif',
     'content-length': String(gif.length),
-    'cache-control': 'public, max-age=31536000, immutable',
+    'cache-control': 'public, max-age=31536000, s-maxage=3600, immutable',
     'content-security-policy': "default-src 'none'; sandbox",
     'x-content-type-options': 'nosniff',
   });

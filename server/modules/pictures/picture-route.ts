@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
@@ -9,12 +10,22 @@ import { dropBody } from '#server/gateway/http/request-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import { askedRange } from './byte-range.ts';
+import { fileHeaders, sandbox } from './file-headers.ts';
+import { labelOf } from './file-limits.ts';
 import { PictureFiles, type PictureFile } from './picture-files.ts';
 import { isPictureSize, pictureSizes } from './picture-sizes.ts';
 import { storageOf } from './picture-storage.ts';
 import { PictureUploads } from './picture-uploads.ts';
 import { grantIn } from './private-pictures.ts';
-import { isPrivateKey, pictureKey } from './stored-pictures.ts';
+import {
+  isFileKey,
+  isPrivateKey,
+  pictureKey,
+  takenDown,
+  type FileLabel,
+  type PictureContent,
+} from './stored-pictures.ts';
 
 /** A client that reads nothing for so long is disconnected. */
 const stalledMsMax = 30_000;
@@ -22,12 +33,15 @@ const stalledMsMax = 30_000;
 const operationsPerPicture = 20;
 
 /** Types that a page of another site cannot send without asking first (CSRF). */
-const sentType = /^(image\/[\w.+-]+|application\/octet-stream) *(;|$)/i;
+const pictureTypes = /^(image\/[\w.+-]+|application\/octet-stream) *(;|$)/i;
+const fileTypes = /^(?!text\/plain|multipart\/form-data|application\/x-www-form-urlencoded)[\w.+-]+\/[^,]+$/i;
 
-/** Answered for a picture, and nothing else: even a file that is also a page or a script does nothing when it is opened. */
+/** An address names its content. Shared caches still ask again after an hour, since it may have been taken down. */
+const publicCaching = 'public, max-age=31536000, s-maxage=3600, immutable';
+
 const pictureHeaders = {
-  'cache-control': 'public, max-age=31536000, immutable',
-  'content-security-policy': "default-src 'none'; sandbox",
+  'accept-ranges': 'bytes',
+  'content-security-policy': sandbox,
   // Pages of other nodes and of other sites may show it: they know its address from the graph.
   'cross-origin-resource-policy': 'cross-origin',
 };
@@ -40,13 +54,15 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
   BAD_INPUT: 415,
 };
 
-/** Takes and answers pictures as files. Everything else about them is in the graph. */
+/** Takes and serves the bytes of pictures and files. Everything else about them is in the graph. */
 export class PictureRoutes implements ModuleService {
   readonly routes: readonly Route[] = [
-    { method: 'POST', path: '/pictures', operations: operationsPerPicture, serve: refusing(this.#add.bind(this)) },
+    { method: 'POST', path: '/pictures', operations: operationsPerPicture, serve: this.#adding('picture') },
+    { method: 'POST', path: '/files', operations: operationsPerPicture, serve: this.#adding('file') },
     { method: 'POST', path: '/pictures/export', operations: 1, serve: refusing(this.#export.bind(this)) },
     // No token is needed, since a page cannot send one for an image: nobody can guess the address.
     { method: 'GET', prefix: '/pictures/', serve: refusing(this.#serve.bind(this)) },
+    { method: 'GET', prefix: '/files/', serve: refusing(this.#serve.bind(this)) },
   ];
   readonly #files: PictureFiles;
   readonly #uploads: PictureUploads;
@@ -74,88 +90,145 @@ export class PictureRoutes implements ModuleService {
       const message = `size must be one of ${Object.keys(pictureSizes).join(', ')}`;
       return refuse(exchange, { status: 400, code: 'BAD_INPUT', message });
     }
-    const size = asked ?? this.#defaultSize;
+    if (asked !== null && isFileKey(key))
+      return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'only pictures have sizes' });
+    const size = isFileKey(key) ? null : (asked ?? this.#defaultSize);
     const grant = isPrivateKey(key) ? (grantIn(key, query) ?? missing()) : null;
-    const etag = size === null ? `"${key}"` : `"${key}.${size}"`;
-    // Whoever has a picture has the right one, since its address names its content.
-    if (grant === null && hasEntityTag(exchange.request, etag))
-      return reply(exchange, { status: 304, headers: { ...pictureHeaders, etag } });
-    const file = await this.#files.open((await this.#files.find(key, grant)) ?? missing(), size);
-    if (grant === null) return replyFile(exchange, file, { etag });
-    const seconds = Math.max(0, Math.floor((grant.untilMs - Date.now()) / 1_000));
-    return replyFile(exchange, file, { 'cache-control': `private, max-age=${seconds}` });
+    const picture = (await this.#files.find(key, grant)) ?? missing();
+    const seconds = grant && Math.max(0, Math.floor((grant.untilMs - Date.now()) / 1_000));
+    const caching = seconds === null ? publicCaching : `private, max-age=${seconds}`;
+    const headers = {
+      etag: size === null ? `"${key}"` : `"${key}.${size}"`,
+      // Ranges count the bytes as they are stored, so no proxy may compress them.
+      'cache-control': isFileKey(key) ? `${caching}, no-transform` : caching,
+    };
+    if (hasEntityTag(exchange.request, headers.etag)) return reply(exchange, { status: 304, headers });
+    return replyFile(exchange, await this.#files.open(picture, size), { ...headers, ...headersOf(picture) });
   }
 
-  /** Gives an operator the original of any picture by what entities store of it. */
+  /** Gives an operator the original of any picture or file by what entities store of it. */
   async #export(exchange: Exchange, { role }: KnownClient): Promise<void> {
     if (role !== 'operate')
       throw new GraphError('FORBIDDEN', 'only operators may export private pictures and originals');
     const key = pictureKey(queryOf(exchange).get('address')) ?? missing();
-    const file = await this.#files.open((await this.#files.find(key, null)) ?? missing(), null);
-    return replyFile(exchange, file, { 'cache-control': 'no-store' });
+    const picture = await this.#files.find(key, null);
+    if (picture === null && (await this.#files.isTakenDown(key)))
+      throw new GraphError('NOT_FOUND', 'the file was taken down', { reason: takenDown });
+    const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...headersOf(picture ?? missing()) };
+    return replyFile(exchange, await this.#files.open(picture ?? missing(), null), headers);
+  }
+
+  #adding(kind: 'picture' | 'file') {
+    return refusing((exchange, client: KnownClient, requestId: string) =>
+      this.#add(exchange, client, { kind, requestId }),
+    );
   }
 
   /** The client may write, and has not sent too much. */
-  async #add(exchange: Exchange, client: KnownClient, requestId: string): Promise<void> {
+  async #add(
+    exchange: Exchange,
+    client: KnownClient,
+    { kind, requestId }: { readonly kind: 'picture' | 'file'; readonly requestId: string },
+  ): Promise<void> {
     const { request } = exchange;
     const { role, session } = client;
-    if (!sentType.test(request.headers['content-type'] ?? ''))
-      throw new GraphError(
-        'BAD_INPUT',
-        'send the file itself as the body, with its type as content-type, such as image/jpeg',
-      );
     const retryAfterSeconds =
       session === undefined || role === 'operate' ? 0 : this.#ofPerson.take(String(session.person));
     if (retryAfterSeconds > 0) return dropBody(exchange).then(() => refuseHaste(exchange, retryAfterSeconds));
     allowSlowBody(exchange);
     const chunks = request.iterator({ destroyOnReturn: false });
-    const adding = this.#uploads.add(chunks, {
-      isPrivate: queryOf(exchange).has('private'),
-      client: client.name,
-      actor: this.#actors.of(client),
-      session,
-      requestId,
-      traceparent: traceparentOf(request.headers),
-    });
-    const picture = await adding.catch(async (error: unknown) => {
+    const add = async () =>
+      this.#uploads.add(chunks, {
+        file: labelIn(exchange, kind),
+        isPrivate: queryOf(exchange).has('private'),
+        client: client.name,
+        actor: this.#actors.of(client),
+        session,
+        requestId,
+        traceparent: traceparentOf(request.headers),
+      });
+    const address = await add().catch(async (error: unknown) => {
       await chunks.return?.();
       await dropBody(exchange);
       throw error;
     });
     reply(exchange, {
       status: 201,
-      headers: { 'content-type': 'application/json; charset=utf-8', location: picture },
-      body: `${JSON.stringify({ data: { picture } })}\n`,
+      headers: { 'content-type': 'application/json; charset=utf-8', location: address },
+      body: `${JSON.stringify({ data: { [kind]: address } })}\n`,
     });
   }
 }
 
+/** Null: it is a picture, whose bytes tell its type. */
+function labelIn(exchange: Exchange, kind: 'picture' | 'file'): FileLabel | null {
+  const sentType = exchange.request.headers['content-type'] ?? '';
+  if (!(kind === 'file' ? fileTypes : pictureTypes).test(sentType)) {
+    const example =
+      kind === 'file'
+        ? 'application/pdf. For text/plain, send application/octet-stream and add type=text/plain to the address'
+        : 'image/jpeg';
+    throw new GraphError(
+      'BAD_INPUT',
+      `send the file itself as the body, with its type as content-type, such as ${example}`,
+    );
+  }
+  const query = queryOf(exchange);
+  return kind === 'file' ? labelOf(query.get('name'), query.get('type') ?? sentType) : null;
+}
+
 function queryOf({ request }: Exchange): URLSearchParams {
-  return new URLSearchParams(request.url?.split('?')[1]);
+  return new URLSearchParams(request.url?.replace(/^[^?]*/, ''));
 }
 
 function missing(): never {
-  throw new GraphError('NOT_FOUND', 'there is no such picture, or its address has expired');
+  throw new GraphError('NOT_FOUND', 'there is no such picture or file, or its address has expired');
 }
+
+function headersOf(picture: PictureContent): Headers {
+  return picture.kind === 'large' && picture.file ? fileHeaders(picture.file) : {};
+}
+
+type Headers = Readonly<Record<string, string>>;
 
 async function replyFile(
   exchange: Exchange,
-  { type, content }: PictureFile,
-  own: Readonly<Record<string, string>>,
+  file: PictureFile,
+  own: Headers & { readonly etag: string },
 ): Promise<void> {
-  const { request, response } = exchange;
-  const headers = { ...pictureHeaders, ...own, 'content-type': type };
-  if (Buffer.isBuffer(content)) return reply(exchange, { status: 200, headers, body: content });
-  response.writeHead(200, { ...commonHeaders, ...headers, 'content-length': content.bytes });
+  const { bytes, type } = file;
+  try {
+    const range = askedRange(exchange.request, { bytes, etag: own.etag });
+    if (range === 'unsatisfiable') {
+      const headers = { 'content-range': `bytes */${bytes}`, 'cache-control': 'no-store' };
+      return refuse(exchange, { status: 416, code: 'BAD_INPUT', message: `the file has ${bytes} bytes`, headers });
+    }
+    const headers = {
+      ...pictureHeaders,
+      'content-type': type,
+      'content-length': String(range ? range.end - range.start + 1 : bytes),
+      ...(range && { 'content-range': `bytes ${range.start}-${range.end}/${bytes}` }),
+      ...own,
+    };
+    const [status, body] = [range ? 206 : 200, await file.read(range ?? undefined)];
+    if (Buffer.isBuffer(body)) return reply(exchange, { status, headers, body });
+    exchange.response.writeHead(status, { ...commonHeaders, ...headers });
+    await sendBody(exchange, body);
+  } finally {
+    file.close();
+  }
+}
+
+async function sendBody({ request, response }: Exchange, body: Readable): Promise<void> {
   response.setTimeout(stalledMsMax);
   try {
     if (request.method === 'HEAD') response.end();
-    else await pipeline(content.body, response);
+    else await pipeline(body, response);
   } catch {
     // The client has left, or sees by the length that the file is incomplete.
     response.destroy();
   } finally {
-    content.body.destroy();
+    body.destroy();
   }
 }
 

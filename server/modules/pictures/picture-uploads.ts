@@ -6,10 +6,12 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import { sendingPictures } from '#server/graph/rules/actions.ts';
 import { decoder } from './decoder.ts';
+import { uploadBytesMax } from './file-limits.ts';
 import { readAs, readPicture, type PictureStorage } from './picture-files.ts';
 import { senderName } from './private-pictures.ts';
 import {
   checkedMediaType,
+  keyOfFile,
   keyOfPicture,
   largePictureBytesMax,
   objectName,
@@ -17,6 +19,7 @@ import {
   pictureBytesMax,
   privateKeyOf,
   sizedName,
+  type FileLabel,
 } from './stored-pictures.ts';
 
 /** How many small pictures a gateway sends to the leader at once. Each takes its size several times until it is in the log. */
@@ -27,6 +30,8 @@ const uploadsMax = { all: 512, ofClient: 128 };
 const largeUploadsMax = { all: 64, ofClient: 16 };
 
 export interface Upload {
+  /** Null: it is a picture. */
+  readonly file: FileLabel | null;
   readonly isPrivate: boolean;
   /** The name under which the uploads of a client are counted. */
   readonly client: string;
@@ -37,10 +42,18 @@ export interface Upload {
   readonly traceparent: string | null;
 }
 
+/** `input`: the path of the scratch file. `facts`: the properties of its entity. */
+interface Received {
+  readonly key: string;
+  readonly input: string;
+  readonly tiny?: Uint8Array;
+  readonly facts: PropertyChanges;
+}
+
 type UploadHost = PictureStorage & Parameters<typeof authorizeAction>[0];
 type Chunks = AsyncIterator<Uint8Array>;
 
-/** Adds pictures: small ones to the log, and large ones to the store. */
+/** Adds small pictures to the log, and large pictures and all other files to the store. */
 export class PictureUploads {
   readonly #storage: UploadHost;
   readonly #all = new Set<Upload>();
@@ -56,6 +69,7 @@ export class PictureUploads {
     await authorizeAction(this.#storage, upload.actor, sendingPictures);
     admit(upload, this.#all, uploadsMax);
     try {
+      if (upload.file !== null) return pictureAddress(await this.#addFile(upload.file, chunks, upload));
       const head = await readHead(chunks);
       checkedMediaType(head);
       const isSmall = head.length <= pictureBytesMax;
@@ -81,29 +95,45 @@ export class PictureUploads {
     return key;
   }
 
-  /** The graph learns of an object before it is written, so that it can remove what an interrupted upload has left. */
-  async #addLarge(head: Buffer, rest: Chunks, upload: Upload): Promise<string> {
-    const { scratch, service, store } = this.#storage;
-    if (scratch === null)
-      throw new GraphError(
-        'TOO_LARGE',
-        `pictures of more than ${pictureBytesMax} bytes need a store that all nodes share: set INSTAFACE_PICTURE_STORE`,
-      );
-    admit(upload, this.#large, largeUploadsMax);
-    return scratch.withFile(async (input) => {
-      const hash = await receive(head, rest, input);
+  #addLarge(head: Buffer, rest: Chunks, upload: Upload): Promise<string> {
+    const what = `pictures of more than ${pictureBytesMax} bytes`;
+    return this.#withScratchFile(upload, what, async (input) => {
+      const { hash } = await receive(head, rest, { path: input, what: 'a picture', bytesMax: largePictureBytesMax });
       const key = upload.isPrivate ? privateKeyOf(hash) : hash;
       // Only decoding all of it shows whether a file is damaged.
       const { original, copy } = await decoder.decode({ input, size: 'tiny' });
-      await this.#commit('begin-picture', { key, ...(upload.isPrivate && privateInput(upload)) }, upload);
-      const begun = await readAs(service, 'LINEARIZABLE', (reader) => readPicture(reader, key));
-      if (begun === null) throw new GraphError('BUSY', 'the picture was removed during its upload: send it again');
-      const name = objectName(key, begun.id);
-      await store.put(name, input);
-      await store.put(sizedName(name, 'tiny'), copy);
-      await this.#commit('finish-picture', { key, id: begun.id, type: checkedMediaType(head), ...original }, upload);
-      return key;
+      return this.#store({ key, input, tiny: copy, facts: { type: checkedMediaType(head), ...original } }, upload);
     });
+  }
+
+  #addFile(label: FileLabel, chunks: Chunks, upload: Upload): Promise<string> {
+    const bytesMax = uploadBytesMax(this.#storage.declarations, label, upload.isPrivate);
+    return this.#withScratchFile(upload, 'files', async (input) => {
+      const { hash, size } = await receive(Buffer.alloc(0), chunks, { path: input, what: 'such a file', bytesMax });
+      return this.#store({ key: keyOfFile(hash, label, upload.isPrivate), input, facts: { ...label, size } }, upload);
+    });
+  }
+
+  #withScratchFile(upload: Upload, what: string, add: (path: string) => Promise<string>): Promise<string> {
+    const { scratch } = this.#storage;
+    if (scratch === null)
+      throw new GraphError('TOO_LARGE', `${what} need a store that all nodes share: set INSTAFACE_PICTURE_STORE`);
+    admit(upload, this.#large, largeUploadsMax);
+    return scratch.withFile(add);
+  }
+
+  /** The graph learns of an object before it is written, so that it can remove what an interrupted upload has left. */
+  async #store({ key, input, tiny, facts }: Received, upload: Upload): Promise<string> {
+    const { service, store } = this.#storage;
+    const kind = upload.file === null ? 'picture' : 'file';
+    await this.#commit(`begin-${kind}`, { key, ...(upload.isPrivate && privateInput(upload)) }, upload);
+    const begun = await readAs(service, 'LINEARIZABLE', (reader) => readPicture(reader, key));
+    if (begun === null) throw new GraphError('BUSY', `the ${kind} was removed during its upload: send it again`);
+    const name = objectName(key, begun.id);
+    await store.put(name, input);
+    if (tiny) await store.put(sizedName(name, 'tiny'), tiny);
+    await this.#commit(`finish-${kind}`, { key, id: begun.id, ...facts }, upload);
+    return key;
   }
 
   async #commit(name: string, input: PropertyChanges, { session, requestId, traceparent }: Upload): Promise<void> {
@@ -115,7 +145,7 @@ export class PictureUploads {
 function admit(upload: Upload, running: Set<Upload>, max: typeof uploadsMax): void {
   const ofClient = [...running].filter(({ client }) => client === upload.client);
   if (running.size >= max.all || ofClient.length >= max.ofClient)
-    throw new GraphError('OVERLOADED', 'too many pictures are being sent at once');
+    throw new GraphError('OVERLOADED', 'too many files are being sent at once');
   running.add(upload);
 }
 
@@ -136,19 +166,22 @@ async function readHead(chunks: Chunks): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-/** Writes the picture into a file, and returns its hash. */
-async function receive(head: Uint8Array, rest: Chunks, path: string): Promise<string> {
+/** Writes the upload into a file. */
+async function receive(
+  head: Uint8Array,
+  rest: Chunks,
+  { path, what, bytesMax }: { readonly path: string; readonly what: string; readonly bytesMax: number },
+): Promise<{ readonly hash: string; readonly size: number }> {
   const hash = createHash('sha256');
+  let size = 0;
   async function* counted(): AsyncGenerator<Uint8Array> {
-    let bytes = 0;
     for (let next: IteratorResult<Uint8Array> = { value: head }; next.done !== true; next = await rest.next()) {
-      bytes += next.value.length;
-      if (bytes > largePictureBytesMax)
-        throw new GraphError('TOO_LARGE', `a picture may have at most ${largePictureBytesMax} bytes`);
+      size += next.value.length;
+      if (size > bytesMax) throw new GraphError('TOO_LARGE', `${what} may have at most ${bytesMax} bytes`);
       hash.update(next.value);
       yield next.value;
     }
   }
   await writeFile(path, counted(), { mode: 0o600 });
-  return hash.digest('base64url');
+  return { hash: hash.digest('base64url'), size };
 }

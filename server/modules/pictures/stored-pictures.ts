@@ -4,6 +4,8 @@
  *
  * A picture is itself an entity that no schema declares, with its hash as the key. So the log, the caches, the database and backups hold it like any
  * other. The bytes of a large picture are in an object store instead.
+ *
+ * Any other file is kept like a large picture. Its address is `files/HASH`, its key begins with `file-`, and its hash also covers its name and type.
  */
 import { hash } from 'node:crypto';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
@@ -19,6 +21,8 @@ export const unusedPictureMs = 24 * 3_600_000;
 
 /** The `reason` of PICTURES_UNAVAILABLE if the store works, but lacks the file of a picture. */
 export const fileMissing = 'FILE_MISSING';
+/** The `reason` of an error about a picture that was taken down. */
+export const takenDown = 'TAKEN_DOWN';
 
 /** No type that begins with `__` can be declared. `contentOf` reads its properties. */
 export const pictureType: EntityType = '__Picture';
@@ -26,14 +30,18 @@ export const pictureType: EntityType = '__Picture';
 export const pictureUse = hidden('__PictureUse');
 /**
  * From `leasesId` to each picture that was sent lately, or to which nothing refers any more, at the time when that happened. Its property `hash` is
- * the key of the picture, and `senders` says who has sent a private one.
+ * the key of the picture, and `senders` says who has sent a private one. With `isDiscarded`, the picture is removed once nothing refers to it.
  */
 export const pictureLease = hidden('__PictureLease');
 /** From `leasesId` to each removed picture whose objects are still in the store. Its property `name` is that of the original. */
 export const pictureTombstone = hidden('__PictureTombstone');
+/** Like a tombstone, for objects that must leave the store now. */
+export const urgentTombstone = hidden('__PictureUrgentTombstone');
 /** The entity whose property `secret` signs the addresses of private pictures. In the graph, all nodes have it without a setting. */
 export const signingKey = { type: '__PictureSecret', key: 'addresses' } as const;
-export const pictureKinds: ReadonlySet<string> = new Set(['Picture', 'PrivatePicture']);
+export const fileKinds: ReadonlySet<string> = new Set(['File', 'PrivateFile']);
+/** The scalars of this module. */
+export const storedKinds: ReadonlySet<string> = new Set(['Picture', 'PrivatePicture', ...fileKinds]);
 /** No entity has this id: the first entry creates larger ones. */
 export const leasesId = 1 as EntityId;
 
@@ -41,17 +49,33 @@ function hidden(type: string): AssociationDeclaration {
   return { type, inverse: null, fromType: pictureType, toType: '', single: false };
 }
 
-const addressForm = /^pictures\/((?:private-)?[\w-]{43})$/;
+const addressForm = /^(pictures|files)\/((?:private-)?[\w-]{43})$/;
 const hashLength = 43;
+const filePrefix = 'file-';
 
 export function pictureAddress(key: string): string {
-  return `pictures/${key}`;
+  return isFileKey(key) ? `files/${key.slice(filePrefix.length)}` : `pictures/${key}`;
 }
 
-/** The hash in the address of a picture. Null: the value is no such address. */
+/** The key in the address of a picture or a file. Null: the value is no such address. */
 export function pictureKey(value: unknown): string | null {
-  if (typeof value !== 'string' || !value.startsWith('pictures/')) return null;
-  return addressForm.exec(value)?.[1] ?? null;
+  if (typeof value !== 'string' || !(value.startsWith('pictures/') || value.startsWith('files/'))) return null;
+  const [, folder, name] = addressForm.exec(value) ?? [];
+  return name === undefined ? null : folder === 'files' ? filePrefix + name : name;
+}
+
+/** What the sender of a file says about it. `type`: its media type. */
+export type FileLabel = { readonly name: string; readonly type: string };
+export type FileFacts = FileLabel & { readonly size: number };
+
+/** The same bytes under another name are another file, so no sender sees the name that another has given. No file has the key of a picture. */
+export function keyOfFile(hashOfBytes: string, { name, type }: FileLabel, isPrivate: boolean): string {
+  const whole = hash('sha256', JSON.stringify([hashOfBytes, name, type]), 'base64url');
+  return filePrefix + (isPrivate ? privateKeyOf(whole) : whole);
+}
+
+export function isFileKey(key: string): boolean {
+  return key.length > hashLength && key.startsWith(filePrefix);
 }
 
 export function keyOfPicture(bytes: Uint8Array): string {
@@ -64,7 +88,7 @@ export function privateKeyOf(hashOfBytes: string): string {
 }
 
 export function isPrivateKey(key: string): boolean {
-  return key.length > hashLength;
+  return key.slice(0, -hashLength).endsWith('private-');
 }
 
 /** A picture that is sent again after its removal has a new id. So removing the old object, however late, never hits the new one. */
@@ -76,17 +100,27 @@ export function sizedName(name: string, size: string): string {
   return size === 'full' ? `${name}.full` : `${name}.${size}.webp`;
 }
 
-/** `data`: the bytes in base64. `type`: the media type of the object with this name. */
+/** `data`: the bytes in base64. `type`: the media type of the object with this name. `file` null: it is a picture. */
 export type PictureContent =
   | { readonly kind: 'small'; readonly name: string; readonly data: string }
-  | { readonly kind: 'large'; readonly name: string; readonly type: string };
+  | { readonly kind: 'large'; readonly name: string; readonly type: string; readonly file: FileFacts | null };
 
-/** Null: its upload has begun, and the store may not have the bytes. */
+/** Null: it was taken down, or its upload has begun and the store may not have the bytes. */
 export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | 'properties'>): PictureContent | null {
   const { data, type } = properties;
   const name = objectName(key, id);
   if (typeof data === 'string') return { kind: 'small', name, data };
-  return typeof type === 'string' ? { kind: 'large', name, type } : null;
+  return typeof type === 'string' ? { kind: 'large', name, type, file: factsOf(properties) } : null;
+}
+
+/** Null: these are not the properties of a usable file. */
+export function factsOf({ name, type, size }: Properties): FileFacts | null {
+  return typeof name === 'string' && typeof type === 'string' && typeof size === 'number' ? { name, type, size } : null;
+}
+
+/** The entity of such a picture has no content. It stays while others refer to it, so that no upload makes their address work again. */
+export function isTakenDown(picture: Pick<Entity, 'properties'> | null): boolean {
+  return picture?.properties['isTakenDown'] === true;
 }
 
 /**

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { access, constants, copyFile, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncFolder } from '#consensus/storage/disk.ts';
-import type { ObjectStore, StoredObject } from './object-store.ts';
+import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredObject } from './object-store.ts';
 import { withScratchFile } from './scratch-folder.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -17,9 +17,11 @@ export class FolderStore implements ObjectStore {
     this.#folder = folder;
   }
 
-  put(name: string, content: Uint8Array | string): Promise<void> {
+  put(name: string, content: Content): Promise<void> {
     const write = async (path: string): Promise<void> => {
-      await (typeof content === 'string' ? copyFile(content, path) : writeFile(path, content, { mode: 0o600 }));
+      await (typeof content === 'string'
+        ? copyFile(content, path)
+        : writeFile(path, streamOf(content), { mode: 0o600 }));
       const file = await open(path, 'r+');
       try {
         await file.sync();
@@ -34,13 +36,16 @@ export class FolderStore implements ObjectStore {
     return this.#writes.run(() => withScratchFile(join(this.#folder, unfinishedFolder), write));
   }
 
-  async get(name: string): Promise<StoredObject | null> {
+  async get(name: string, range?: ByteRange): Promise<StoredObject | null> {
     const file = await open(join(this.#folder, name)).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return null;
       throw error;
     });
     try {
-      return file && { bytes: (await file.stat()).size, body: file.createReadStream() };
+      if (file === null) return null;
+      const { size } = await file.stat();
+      const bytes = range ? Math.max(0, Math.min(size, range.end + 1) - range.start) : size;
+      return { bytes, body: file.createReadStream(range) };
     } catch (error) {
       await file?.close();
       throw error;

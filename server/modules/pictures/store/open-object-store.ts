@@ -34,7 +34,7 @@ export function openObjectStore(
   };
   return {
     put: (name, content) => use((store) => store.put(name, content)),
-    get: (name) => getResuming(() => use((store) => store.get(name)), beforeRetry),
+    get: (name, range) => getResuming(() => use((store) => store.get(name, range)), beforeRetry),
     remove: (name) => use((store) => store.remove(name)),
   };
 }

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import {
   DeleteObjectCommand,
@@ -9,7 +8,7 @@ import {
   S3ServiceException,
 } from '@aws-sdk/client-s3';
 import type { PictureStoreAddress } from '#server/config/config.ts';
-import type { ObjectStore, StoredObject } from './object-store.ts';
+import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredObject } from './object-store.ts';
 
 type Bucket = Extract<PictureStoreAddress, { kind: 's3' }>;
 
@@ -42,10 +41,9 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  async put(name: string, content: Uint8Array | string): Promise<void> {
-    const read = (): Readable => (typeof content === 'string' ? createReadStream(content) : Readable.from([content]));
-    const headers = await lengthAndChecksum(read());
-    const body = read().on('error', ignore);
+  async put(name: string, content: Content): Promise<void> {
+    const headers = await lengthAndChecksum(streamOf(content));
+    const body = streamOf(content).on('error', ignore);
     try {
       await this.#client.send(new PutObjectCommand({ ...this.#locate(name), ...headers, Body: body }));
     } finally {
@@ -53,9 +51,10 @@ export class S3Store implements ObjectStore {
     }
   }
 
-  async get(name: string): Promise<StoredObject | null> {
+  async get(name: string, range?: ByteRange): Promise<StoredObject | null> {
+    const asked = { ...this.#locate(name), ...(range && { Range: `bytes=${range.start}-${range.end}` }) };
     try {
-      const { Body: body, ContentLength: bytes } = await this.#client.send(new GetObjectCommand(this.#locate(name)));
+      const { Body: body, ContentLength: bytes } = await this.#client.send(new GetObjectCommand(asked));
       if (body instanceof Readable && bytes !== undefined) return { body, bytes };
       throw new Error(`the answer for ${name} has no body or no length`);
     } catch (error) {

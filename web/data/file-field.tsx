@@ -1,0 +1,113 @@
+import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { GraphError } from '#server/client/client.ts';
+import { graph } from '../connection/page-client.ts';
+import { pageRoot } from '../connection/page-root.ts';
+import { Problem } from '../parts/states.tsx';
+
+export function isFileType(type: string): boolean {
+  return type === 'File' || type === 'PrivateFile';
+}
+
+/** The files that this page has sent. A private one has no address that works until it is saved. */
+const sentLabels = new Map<string, string>();
+
+function labelOf(name: string, bytes: number): string {
+  const [unit, scale] = bytes < 1e3 ? ['bytes', 1] : bytes < 1e6 ? ['kB', 1e3] : ['MB', 1e6];
+  return `${name} (${Number((bytes / scale).toPrecision(3))} ${unit})`;
+}
+
+/** Links to the files in the value of a property. */
+export function FileLinks({ value }: { readonly value: unknown }): ReactNode {
+  const addresses = [value].flat().filter((each) => typeof each === 'string');
+  return addresses.map((address, index) => (
+    <span key={`${index} ${address}`} className="written">
+      {index === 0 ? null : ', '}
+      <FileLink address={address} />
+    </span>
+  ));
+}
+
+/** The headers of a file have its name and size, so that every query of the page can stay as it is. */
+function FileLink({ address }: { readonly address: string }): ReactNode {
+  const url = `${pageRoot}/${address}`;
+  const [found, setFound] = useState<{ readonly label: string } | 'missing' | null>(null);
+  useEffect(() => {
+    const left = new AbortController();
+    const show = ({ headers, status }: Response): void => {
+      const name = new URLSearchParams(headers.get('instaface-file') ?? '').get('name');
+      if (name !== null) setFound({ label: labelOf(name, Number(headers.get('content-length'))) });
+      else if (status === 404) setFound('missing');
+    };
+    fetch(url, { method: 'HEAD', cache: 'no-store', signal: left.signal }).then(show, () => undefined);
+    return () => left.abort();
+  }, [url]);
+  if (found === 'missing') return <bdi className="faint">{sentLabels.get(address) ?? 'taken down, or missing'}</bdi>;
+  return (
+    <a href={url} target="_blank" rel="noreferrer">
+      <bdi>{found?.label ?? 'file'}</bdi>
+    </a>
+  );
+}
+
+interface FileInputProps {
+  readonly id?: string;
+  readonly describedBy?: string | undefined;
+  readonly addresses: readonly string[];
+  readonly isList: boolean;
+  readonly isPrivate: boolean;
+  readonly onChange: (addresses: readonly string[]) => void;
+}
+
+/** A field for files. Each is sent when it is chosen, so that the form only has its address. */
+export function FileInput({ addresses, describedBy, id, isList, isPrivate, onChange }: FileInputProps): ReactNode {
+  const input = useRef<HTMLInputElement>(null);
+  const [isSending, setIsSending] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const send = async (file: File): Promise<void> => {
+    setIsSending(true);
+    setProblem(null);
+    try {
+      const address = await graph.sendFile(file, { private: isPrivate });
+      sentLabels.set(address, labelOf(file.name, file.size));
+      onChange(isList ? [...addresses, address] : [address]);
+    } catch (error) {
+      if (!(error instanceof GraphError)) throw error;
+      setProblem(`Not sent: ${error.message}`);
+    } finally {
+      setIsSending(false);
+    }
+  };
+  return (
+    <div className="tools">
+      <FileLinks value={addresses} />
+      <button
+        type="button"
+        id={id}
+        className="button"
+        // Its label is the name of the field, which would replace what it does.
+        aria-labelledby={id}
+        aria-describedby={describedBy}
+        aria-disabled={isSending}
+        onClick={() => isSending || input.current?.click()}
+      >
+        {isSending ? 'Sending' : isList ? 'Add a file' : 'Choose a file'}
+      </button>
+      {addresses.length === 0 ? null : (
+        <button type="button" className="act" onClick={() => onChange(addresses.slice(0, -1))}>
+          {addresses.length === 1 ? 'Remove' : 'Remove the last'}
+        </button>
+      )}
+      <input
+        ref={input}
+        type="file"
+        hidden
+        onChange={({ target }) => {
+          const file = target.files?.[0];
+          if (file) void send(file);
+          target.value = '';
+        }}
+      />
+      <Problem text={problem} />
+    </div>
+  );
+}
