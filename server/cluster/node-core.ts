@@ -14,7 +14,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import type { Clock } from './clock.ts';
-import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
+import type { KeyWatch, LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
 import type { IndexRange, UsageReport } from './node-service.ts';
 import type { BackupNoteFile } from './telemetry/backup-watch.ts';

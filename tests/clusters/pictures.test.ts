@@ -35,7 +35,7 @@ vi.mock('#server/modules/pictures/picture-expiry.ts', async (importOriginal) => 
 });
 
 const boundMs = 120_000;
-const upload = { isPrivate: false, client: 'test', actor: undefined, requestId: 'test', traceparent: null };
+const upload = { file: null, isPrivate: false, client: 'test', actor: undefined, requestId: 'test', traceparent: null };
 const storage = (service: InstafaceNode) => ({ service, declarations, ...storageOf({}, { warn: () => undefined }) });
 const addPicture = (node: InstafaceNode, file: Buffer): Promise<string> =>
   new PictureUploads(storage(node)).add(ReadableStream.from([file]).values(), upload);

@@ -1,7 +1,6 @@
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { GraphError } from '#server/client/client.ts';
-import { graph } from '../connection/page-client.ts';
-import { pageRoot } from '../connection/page-root.ts';
+import { graph, pageRoot } from '../connection/page-client.ts';
 import { Problem } from '../parts/states.tsx';
 
 export function isFileType(type: string): boolean {

@@ -1,3 +1,4 @@
+import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import { fetchPicture } from './exported-pictures.ts';
@@ -15,7 +16,7 @@ test('the download of an export goes on while bytes arrive, and ends after a min
   const ended = fetchPicture(
     connect([origin]),
     { origin, address: `pictures/${'a'.repeat(43)}` },
-    async (parts) => void (await Array.fromAsync(parts)),
+    async (parts) => void (await buffer(parts)),
   ).catch(onError);
   for (let part = 0; part < 5; part++) {
     await node.write(Uint8Array.of(part));

@@ -16,10 +16,11 @@ const media = /^(video\/(mp4|webm|ogg|quicktime)|audio\/(mpeg|mp4|x-m4a|aac|ogg|
 /** The name and the type as they are stored, in the form of a query. An export needs them to send the file again. */
 export const labelHeader = 'instaface-file';
 
-export function fileHeaders({ name, type }: FileLabel): Headers {
+/** `isDownload`: the address asks that the file be saved. */
+export function fileHeaders({ name, type }: FileLabel, isDownload: boolean): Headers {
   const served = (disposition: string, contentType: string, policy = sandbox): Headers => ({
     'content-type': contentType,
-    'content-disposition': `${disposition}; ${nameParameters(name)}`,
+    'content-disposition': `${isDownload ? 'attachment' : disposition}; ${nameParameters(name)}`,
     'content-security-policy': policy,
     [labelHeader]: new URLSearchParams({ name, type }).toString(),
   });

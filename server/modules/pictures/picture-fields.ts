@@ -56,7 +56,7 @@ export function withPictureDetails(typeDefs: DocumentNode): DocumentNode {
     const result = item === null ? details : `[${details}${item.kind === Kind.NON_NULL_TYPE ? '!' : ''}]`;
     const ofFile = `type ${type.name.value} {
       "The address, name, type and size of \`${name}\`, without files that were taken down."
-      ${name}Details: ${item === null ? present('FileDetails') : `[${present('FileDetails')}!]`}
+      ${name}Details("Whether the address makes browsers save the file, and not show it." download: Boolean = false): ${item === null ? present('FileDetails') : `[${present('FileDetails')}!]`}
     }`;
     const ofPicture = `type ${type.name.value} {
       "The address, width and height of \`${name}\`."
@@ -116,12 +116,18 @@ function eachPicture(
       if (pictures !== null) known.set(entity, pictures);
       return pictures;
     });
-  return (entity: Entity, args: { readonly size?: string | null }, context, info) => {
+  return (
+    entity: Entity,
+    args: { readonly size?: string | null; readonly download?: boolean | null },
+    context,
+    info,
+  ) => {
     const size = sizes.get(args.size) ?? null;
+    const parameter = size !== null ? `size=${size}` : args.download === true ? 'download' : null;
     const one = (picture: HeldPicture | null): unknown =>
       picture &&
       andThen(picture.address(context), (address) => {
-        const url = size === null ? address : `${address}${address.includes('?') ? '&' : '?'}size=${size}`;
+        const url = parameter === null ? address : `${address}${address.includes('?') ? '&' : '?'}${parameter}`;
         return show({ picture, size, url }, context);
       });
     return andThen(known.get(entity) ?? read(entity, context, info), (pictures) =>

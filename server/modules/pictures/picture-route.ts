@@ -103,7 +103,10 @@ export class PictureRoutes implements ModuleService {
       'cache-control': isFileKey(key) ? `${caching}, no-transform` : caching,
     };
     if (hasEntityTag(exchange.request, headers.etag)) return reply(exchange, { status: 304, headers });
-    return replyFile(exchange, await this.#files.open(picture, size), { ...headers, ...headersOf(picture) });
+    return replyFile(exchange, await this.#files.open(picture, size), {
+      ...headers,
+      ...headersOf(picture, query.has('download')),
+    });
   }
 
   /** Gives an operator the original of any picture or file by what entities store of it. */
@@ -112,10 +115,12 @@ export class PictureRoutes implements ModuleService {
       throw new GraphError('FORBIDDEN', 'only operators may export private pictures and originals');
     const key = pictureKey(queryOf(exchange).get('address')) ?? missing();
     const picture = await this.#files.find(key, null);
-    if (picture === null && (await this.#files.isTakenDown(key)))
+    if (picture === null) {
+      if (!(await this.#files.isTakenDown(key))) missing();
       throw new GraphError('NOT_FOUND', 'the file was taken down', { reason: takenDown });
-    const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...headersOf(picture ?? missing()) };
-    return replyFile(exchange, await this.#files.open(picture ?? missing(), null), headers);
+    }
+    const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...headersOf(picture) };
+    return replyFile(exchange, await this.#files.open(picture, null), headers);
   }
 
   #adding(kind: 'picture' | 'file') {
@@ -185,8 +190,8 @@ function missing(): never {
   throw new GraphError('NOT_FOUND', 'there is no such picture or file, or its address has expired');
 }
 
-function headersOf(picture: PictureContent): Headers {
-  return picture.kind === 'large' && picture.file ? fileHeaders(picture.file) : {};
+function headersOf(picture: PictureContent, isDownload = false): Headers {
+  return picture.kind === 'large' && picture.file ? fileHeaders(picture.file, isDownload) : {};
 }
 
 type Headers = Readonly<Record<string, string>>;
