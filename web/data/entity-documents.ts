@@ -20,7 +20,7 @@ export interface ListVariables {
 }
 
 /** What tells entities of these types from others. Each type has its own name for the label, since the fields may differ. */
-function labelFields(names: readonly string[], types: readonly EntityType[], partsMax = 2): string {
+export function labelFields(names: readonly string[], types: readonly EntityType[], partsMax = 2): string {
   const labels = names.flatMap((name) => {
     const type = types.find((each) => each.type === name);
     if (type === undefined) return [];

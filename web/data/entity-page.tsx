@@ -5,6 +5,7 @@ import { useSteadyQuery } from '../connection/steady-query.ts';
 import { formatCount } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
+import { AccountSection } from './account/account-section.tsx';
 import { AskWhy } from './app/ask-why.tsx';
 import { AssociationLists, type EntityProps } from './association-lists.tsx';
 import { Deletion } from './deletion.tsx';
@@ -66,6 +67,7 @@ function KnownEntity(
       {/* Some fields may have failed, for example those from before a change of the schema. */}
       {result.error === undefined ? null : <ErrorPanel error={result.error} onRetry={readAgain} />}
       <Fields type={type} entity={entity} rights={rights} />
+      <AccountSection entity={entity} onChange={readAgain} />
       <AssociationLists {...{ type, types, entity, rights, list, readAgain }} />
     </>
   );

@@ -104,8 +104,13 @@ export function searchedOf(type: EntityType): readonly Property[] {
     : [];
 }
 
-/** The argument `where`. Undefined: there are no conditions. Those that do not fit the type are left out. */
-export function whereOf(type: EntityType, conditions: readonly Condition[], text = ''): object | undefined {
+/** The argument `where`. Undefined: there are no conditions. Those that do not fit the type are left out. `ids`: only these entities. */
+export function whereOf(
+  type: EntityType,
+  conditions: readonly Condition[],
+  text = '',
+  ids?: readonly string[],
+): object | undefined {
   const isTaken = (name: string): boolean =>
     type.properties.some((property) => property.name === name) || type.associations.some(({ field }) => field === name);
   const fields = conditionFields(type);
@@ -119,6 +124,7 @@ export function whereOf(type: EntityType, conditions: readonly Condition[], text
   });
   const searched = text === '' ? [] : searchedOf(type).map(({ name }) => ({ [name]: { contains: text } }));
   if (searched.length > 0) joined.push({ [operatorName('or', isTaken)]: searched });
+  if (ids !== undefined) joined.push({ id: { in: ids } });
   if (joined.length === 0) return undefined;
   return joined.length === 1 ? joined[0] : { [operatorName('and', isTaken)]: joined };
 }

@@ -4,17 +4,18 @@ import { useEffect, useMemo, useState, type FormEvent, type ReactNode } from 're
 import { stringifyDocument } from 'urql';
 import { useLive, useLiveList } from '#server/client/react.ts';
 import { graph } from '../connection/page-client.ts';
-import { useHasAccounts } from '../connection/session.ts';
 import { useMay } from '../connection/token.ts';
 import { IconButton } from '../parts/icon-button.tsx';
 import { useTitle } from '../parts/window.ts';
 import { addressOf } from '../playground/operation-address.ts';
+import { useSeesAccounts } from './account/sees-accounts.ts';
 import { AskWhy } from './app/ask-why.tsx';
 import { useApp } from './app/use-app.ts';
 import { Deletion } from './deletion.tsx';
 import { listDocument, type Entity } from './entity-documents.ts';
 import { EntityTable, ListEnd, Total, type Row } from './entity-table.tsx';
 import { labelOf, type EntityType } from './entity-types.ts';
+import { useExactMatches } from './exact-matches.ts';
 import { ListFilters } from './list-filters.tsx';
 import { orderOf, searchedOf, whereOf, type ListSearch } from './list-conditions.ts';
 import { NewEntity } from './new-entity.tsx';
@@ -45,9 +46,13 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
   const isScan = q !== '' && !isSearch && searchedOf(type).length === 0;
   const variables = { ...matching, first: isScan ? 500 : 20, ...(!isSearch && { orderBy: orderOf(type, sort) }) };
   const list = useLiveList(graph, query, variables, { list: (data) => data.list });
-  const rows = isScan
+  const exact = useExactRows(type, types, search);
+  const found = isScan
     ? list.edges.filter(({ node }) => textIn(node).toLowerCase().includes(q.toLowerCase()))
     : list.edges;
+  const rows = [...exact.rows, ...without(found, exact.rows)];
+  // The count of the node knows only what the words find.
+  const isCounted = !isScan && without(exact.rows, found).length === 0;
   const selection = useSelection(type, rows);
   const added = useAccountColumn(type, rows);
   const openQuery = async (): Promise<void> => {
@@ -58,7 +63,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
     <>
       <header className="page-head">
         <h1>
-          {type.type} {isScan ? null : <Total type={type} {...matching} />}
+          {type.type} {isCounted ? <Total type={type} {...matching} /> : null}
         </h1>
         <div className="tools">
           <AskWhy type={type} types={types} />
@@ -93,13 +98,30 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         added={added}
         control={mayWrite ? selection.checkbox : undefined}
       />
-      {isScan && list.hasMore ? <p className="faint">Only the first {list.edges.length} rows were searched.</p> : null}
+      {isScan && list.hasMore ? (
+        <p className="faint">Only the first {list.edges.length} rows were searched for these words.</p>
+      ) : null}
       <ListEnd
-        list={{ ...list, edges: rows }}
+        list={{ ...list, edges: rows, isLoading: list.isLoading || (exact.isLoading && rows.length === 0) }}
         empty={matching.where === undefined && q === '' ? 'None yet.' : 'No matches.'}
       />
     </>
   );
+}
+
+/** The rows that have the searched text as their id or as a unique value, and meet the conditions. */
+function useExactRows(type: EntityType, types: readonly EntityType[], { q = '', where = [] }: ListSearch) {
+  const among = useMemo(() => [type], [type]);
+  const { entities, isSearching } = useExactMatches(q, among, types);
+  const ids = entities.map(({ id }) => id);
+  const query = useMemo(() => listDocument(type, types, false), [type, types]);
+  const variables = { where: whereOf(type, where, '', ids), first: ids.length, after: null };
+  const { data, error } = useLive(graph, ids.length === 0 ? null : query, variables);
+  return { rows: data?.list?.edges ?? [], isLoading: isSearching || (ids.length > 0 && !data && !error) };
+}
+
+function without(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
+  return rows.filter(({ node }) => !others.some((other) => other.node?.id === node?.id));
 }
 
 type SearchChange = { readonly [Name in keyof ListSearch]: ListSearch[Name] | undefined };
@@ -160,7 +182,7 @@ function useSelection(type: EntityType, rows: readonly Row[]) {
 
 /** Operators see who has an account. */
 function useAccountColumn({ type }: EntityType, rows: readonly Row[]) {
-  const isShown = [useHasAccounts(), useMay('operate'), useApp().subject?.type === type].every(Boolean);
+  const isShown = [useSeesAccounts(), useApp().subject?.type === type].every(Boolean);
   const people = rows.slice(-IDS_MAX).flatMap(({ node }) => node?.id ?? []);
   const query = isShown ? 'query ($people: [ID!]!) { roles: rolesOfAccounts(people: $people) }' : null;
   const { data } = useLive<{ readonly roles: readonly ('write' | 'operate' | null)[] | null }>(graph, query, {

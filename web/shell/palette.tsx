@@ -49,8 +49,9 @@ function useChoices(text: string) {
   const { people, isSearching } = usePersonSearch(isSocial ? text : '');
   const { types } = useEntityTypes();
   const among = useMemo(() => types.filter(isFoundHere).slice(0, TYPES_MAX), [types]);
-  const search = { among, types, first: FOUND_OF_EACH, isPaused: among.length === 0 || text.trim() === '' };
-  const { entities, isSearching: isFinding } = useEntitySearch(text, search);
+  const search = { among, named: types, types, first: FOUND_OF_EACH, isPaused: text.trim() === '' };
+  const { entities: found, isSearching: isFinding } = useEntitySearch(text, search);
+  const entities = found.filter(({ id }) => !people.some((person) => person.id === id));
   const commands = commandsFor(text, useCommands(types));
   const all = [
     ...commands.map(({ title, keys, run }) => ({

@@ -97,9 +97,11 @@ test('a download has what the deletion removes, each thing once, and nothing tha
 });
 
 test('a list of several pages is whole', async () => {
-  const { ada, create, download } = await serve();
-  const ids: string[] = [];
-  for (let nth = 0; nth < 450; nth++) ids.push(await create('Trip', { title: `${nth}`, owner: ada.id }));
+  const { ada, data, download } = await serve();
+  const operations = Array.from({ length: 450 }, (_, nth) => ({ createTrip: { title: `${nth}`, owner: ada.id } }));
+  const query = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+  const made = await data(query, ada, { operations });
+  const ids = operations.map((_, nth) => textAt(made, 'batch', 'ids', nth));
   const lines = linesIn(await download(ada));
   expect(ofKind(lines, 'entity').map(({ id }) => id)).toEqual([ada.id, ...ids.toReversed()]);
   expect(lines.at(-1)).toEqual({ kind: 'end', entities: 451, associations: 450 });

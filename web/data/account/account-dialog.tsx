@@ -1,0 +1,148 @@
+import { useState, type FormEvent, type ReactNode } from 'react';
+import { GraphError } from '#server/client/client.ts';
+import { graph } from '../../connection/page-client.ts';
+import { Field, FormEnd } from '../../parts/form-parts.tsx';
+import { Modal } from '../../parts/modal.tsx';
+import { showToast } from '../../parts/toasts.ts';
+
+export interface AccountState {
+  readonly name: string | null;
+  readonly role: 'write' | 'operate';
+  readonly email: string | null;
+  readonly providers: readonly string[];
+  readonly passkeys: number;
+}
+
+export type Task = 'create' | 'password' | 'address' | 'promote' | 'demote';
+
+interface TaskForm {
+  readonly title: (name: string) => string;
+  readonly note: string;
+  /** The text of the button that sends the form. */
+  readonly does: string;
+  readonly done: string;
+  readonly hasPassword?: true;
+  readonly hasAddress?: true;
+  readonly operates?: boolean;
+}
+
+const forms: Readonly<Record<Task, TaskForm>> = {
+  create: {
+    title: (name) => `Create an account for ${name}`,
+    note: 'Give a password, an address, or both. The address counts as confirmed, so the person can choose a password by a reset.',
+    does: 'Create',
+    done: 'Account created',
+    hasPassword: true,
+    hasAddress: true,
+  },
+  password: {
+    title: (name) => `Set a password for ${name}`,
+    note: 'The address, the passkeys and the providers are removed, in case somebody else has added them.',
+    does: 'Set the password',
+    done: 'Password set',
+    hasPassword: true,
+  },
+  address: {
+    title: (name) => `Set the address of ${name}`,
+    note: 'It counts as confirmed, so whoever reads its mail can reset the password. Leave it empty to remove it.',
+    does: 'Save',
+    done: 'Address saved',
+    hasAddress: true,
+  },
+  promote: {
+    title: (name) => `Make ${name} an operator?`,
+    note: 'No rules apply to an operator. They read and change all data, manage accounts, and may unplug nodes.',
+    does: 'Make an operator',
+    done: 'Now an operator',
+    operates: true,
+  },
+  demote: {
+    title: (name) => `Remove ${name} as operator?`,
+    note: 'The rules then apply to this person again.',
+    does: 'Remove as operator',
+    done: 'No longer an operator',
+    operates: false,
+  },
+};
+
+const SET_ACCOUNT = `mutation SetAccount($name: String!, $password: String, $email: String, $operates: Boolean) {
+  setAccount(name: $name, password: $password, email: $email, operates: $operates) }`;
+
+interface AccountDialogProps {
+  readonly task: Task;
+  /** The id of the person. */
+  readonly id: string;
+  readonly name: string;
+  readonly account: AccountState | null;
+  /** A new address may have renamed the person. */
+  readonly onChange: () => void;
+  readonly onClose: () => void;
+}
+
+/** Says what a change of an account does, and makes it. */
+export function AccountDialog({ task, id, name, account, onChange, onClose }: AccountDialogProps): ReactNode {
+  const { title, note, does, done, hasPassword = false, hasAddress = false, operates } = forms[task];
+  const [password, setPassword] = useState('');
+  const [email, setEmail] = useState(account?.email ?? '');
+  const [attempt, setAttempt] = useState<{ readonly isSending?: true; readonly problem?: string }>({});
+  const send = async (event: FormEvent): Promise<void> => {
+    event.preventDefault();
+    if (attempt.isSending) return;
+    setAttempt({ isSending: true });
+    try {
+      await graph.mutate(SET_ACCOUNT, { name, operates, password: password || null, ...(hasAddress && { email }) });
+      showToast({ text: done, tone: 'ok', note: '', retry: null });
+      onClose();
+      onChange();
+    } catch (error) {
+      setAttempt({ problem: problemOf(error) });
+    }
+  };
+  const isOwn = graph.session?.person?.id === id;
+  return (
+    <Modal title={title(name)} isWrittenIn={hasPassword || hasAddress} onClose={onClose}>
+      <p className="faint">{note}</p>
+      {account && <p>{isOwn ? 'This is your own account. You' : 'The person'} will be signed out everywhere.</p>}
+      <form className="edit" onSubmit={(event) => void send(event)}>
+        {(hasPassword || hasAddress) && (
+          <div className="fields">
+            {hasPassword && (
+              <Field
+                label="New password"
+                type="password"
+                autoComplete="new-password"
+                minLength={8}
+                required={!hasAddress || email === ''}
+                value={password}
+                onWrite={setPassword}
+              />
+            )}
+            {hasAddress && (
+              <Field
+                label="Address"
+                inputMode="email"
+                autoComplete="off"
+                required={false}
+                value={email}
+                onWrite={setEmail}
+              />
+            )}
+          </div>
+        )}
+        <FormEnd
+          does={does}
+          problem={attempt.problem ?? null}
+          isSending={attempt.isSending ?? false}
+          onCancel={onClose}
+        />
+      </form>
+    </Modal>
+  );
+}
+
+function problemOf(error: unknown): string {
+  if (error instanceof GraphError && !error.isFinal)
+    return 'No reply. It may have taken effect: check before you try again.';
+  const message = error instanceof Error ? error.message : String(error);
+  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
+}
