@@ -74,6 +74,17 @@ test.each([
   expect([first, second]).toEqual([expect.any(String), first]);
 });
 
+test.each([
+  ['mutation { like(input: { idempotencyKey: "0198" }) }', {}],
+  ['mutation { like(idempotencyKey: "0198") }', {}],
+  ['mutation ($key: String) { like(input: { idempotencyKey: $key }) }', { key: '0198' }],
+  [post, { input: { idempotencyKey: '0198' } }],
+])('%s has its own key, and gets no other', async (document, variables) => {
+  const node = await scriptedNode('n1');
+  await connect([node.url], options).mutate(document, variables);
+  expect(node.requests.map(({ headers }) => headers['idempotency-key'])).toEqual([undefined]);
+});
+
 test('the key does not change if the key of another field is refused', async () => {
   const node = await scriptedNode('n1', { replies: [failed('KEY_EXPIRED', { logTimeMs: Date.now() }), done] });
   await expect(connect([node.url], options).mutate(two)).rejects.toMatchObject({ code: 'KEY_EXPIRED' });
