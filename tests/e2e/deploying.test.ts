@@ -390,20 +390,19 @@ async function signUp(urls: readonly string[]): Promise<Client> {
 
 /** Gives the nodes a provider. The returned function goes there and back, and returns the arguments for the next mutation. */
 async function addProvider({ local, run }: App) {
-  const { openId, register, visit } = await serveProvider();
+  const { register, variables, visit } = await serveProvider();
   const returnTo = `${local(proxy)}/`;
-  register(returnTo);
-  await run(`for folder in secrets/n{1,2,3}; do
-    echo '${openId.secret}' > $folder/client-secret
-    chmod a+r $folder/client-secret
-    printf 'INSTAFACE_OIDC_%s\\n' ISSUER=${openId.issuer} CLIENT_ID=${openId.clientId} SECRET_FILE=/run/secrets/client-secret >> $folder/env
-  done`);
+  const redirectUri = `${returnTo}open-id/via/own/${returnTo.replace('://', '/')}`;
+  register(redirectUri);
+  const lines = Object.entries(variables('OWN')).map(([name, value]) => `${name}=${value}`);
+  await run(`echo '${lines.join('\n')}' >> secrets/app.env`);
   return async (client: Client, own?: string): Promise<string> => {
     const { request } = await client.mutate<{ request: { url: string; attempt: string } }>(
       `mutation ($own: String) { request: openIdRequest(returnTo: "${returnTo}", password: $own) }`,
       { own },
     );
-    return `attempt: "${request.attempt}", answer: "${await visit(request.url)}"`;
+    const { headers } = await fetch(redirectUri + (await visit(request.url)), { redirect: 'manual' });
+    return `attempt: "${request.attempt}", answer: "${new URL(headers.get('location') ?? '').search}"`;
   };
 }
 

@@ -25,7 +25,9 @@ describeWithService('a person without their password', findChromium(), (chromium
     writeFileSync(join(folder, 'functions.mjs'), functions);
     const { openId, register } = await serveProvider();
     writeFileSync(join(folder, 'secret'), openId.secret);
+    const second = await serveProvider();
     const env = {
+      ...second.variables('SECOND'),
       INSTAFACE_OIDC_ISSUER: openId.issuer,
       INSTAFACE_OIDC_CLIENT_ID: openId.clientId,
       INSTAFACE_OIDC_SECRET_FILE: join(folder, 'secret'),
@@ -50,25 +52,33 @@ describeWithService('a person without their password', findChromium(), (chromium
       await page.getByRole('link', { name: `Your profile: ${name}` }).waitFor();
       await page.getByRole('link', { name: 'Settings' }).click();
     };
-    const mailed = async (nth: number): Promise<string> => {
+    const mailed = async (nth: number, asked = home): Promise<string> => {
       const read = (): string => readFileSync(join(folder, 'links'), 'utf8').split(' ')[nth] ?? '';
-      await expect.poll(read, { timeout: 30_000 }).toContain(home);
+      await expect.poll(read, { timeout: 30_000 }).toContain(asked);
       return read();
     };
 
-    await connect([home]).mutate(
-      `mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "${password}") { name } }`,
-    );
     await page.goto(home);
     await openSignIn();
-    await send('Sign in', { 'Handle or email address': 'ada', Password: password });
+    await send('Create an account');
+    const email = 'ada@example.org';
+    await send('Create the account', {
+      Name: 'Ada',
+      Handle: 'ada',
+      'Email address (optional)': email,
+      Password: password,
+    });
     await openAccount('Ada');
-    await forms.getByText('Set your email address').click();
-    expect(await axeViolations(page)).toEqual([]);
-    await send('Send me a link', { 'New address': 'ada@example.org', Password: password });
     // At another node, she has not signed in yet.
     await page.goto((await mailed(0)).replace(home, other));
-    await send('Sign in', { 'Handle or email address': 'ada', Password: password });
+    await send('Sign in', { 'Handle or email address': email, Password: password });
+    await openAccount('Ada');
+    await forms.getByText('Set your email address').click();
+    await forms.getByText(`Your address is ${email}.`).waitFor();
+    expect(await axeViolations(page)).toEqual([]);
+    await send('Send me a link', { 'New address': 'lovelace@example.org', Password: password });
+    await page.goto(home);
+    await page.goto(await mailed(1, other));
     await send('Confirm');
     await page.getByText('Your address is confirmed.').waitFor();
 
@@ -87,8 +97,8 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send('Sign out');
     await openSignIn();
     await send('Reset your password');
-    await send('Send me a link', { 'Handle or email address': 'ada@example.org' });
-    const link = await mailed(1);
+    await send('Send me a link', { 'Handle or email address': 'lovelace@example.org' });
+    const link = await mailed(2);
     const leader = await cluster.leader();
     await leader.kill();
     // The form gives up after ten seconds.
@@ -113,7 +123,17 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send(withProvider);
     await send('Create the account', { Name: 'Augusta', Handle: 'augusta' });
     await openAccount('Augusta');
-    // She has no password, so the provider confirms her deletion.
+    // She has no password, so her first provider confirms the second one, and her deletion.
+    second.register(`${home}/open-id/via/second/${home.replace('://', '/')}/`);
+    await forms.getByText('Sign in with Second').click();
+    await send(withProvider.replace('Sign in', 'Confirm'));
+    await page.getByText('Your account is connected.').waitFor();
+    await openAccount('Augusta');
+    await send('Sign out');
+    await openSignIn();
+    await send('Sign in with Second');
+    await openAccount('Augusta');
+    await forms.getByText('Sign in with Second (connected)').waitFor();
     await page.getByText('Delete your account').click();
     await page.getByRole('button', { name: withProvider.replace('Sign in', 'Delete') }).click();
     await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();

@@ -32,16 +32,20 @@ async function addPasskey(graph: Client): Promise<void> {
 
 test('an account goes through its life although each answer is lost once', async () => {
   const codes: string[] = [];
-  const say = (line: string): void => void codes.push(line.replace(/.*=/, ''));
+  const say = (line: string): void => {
+    if (line.startsWith('Link for')) codes.push(line.replace(/.*=/, ''));
+  };
   const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_SITE_URL: origin };
   const cluster = await startSteadyCluster({ nodes: 2, env, overrides: () => ({ say }) });
   onTestFinished(() => cluster.stop());
   dropFirstAnswers();
   const graph = connect(cluster.urls);
   await graph.signInWith(
-    `mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "${first}") { ${sessionFields} } }`,
+    `mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "${first}", email: "ada@example.org") { ${sessionFields} } }`,
   );
   await addPasskey(graph);
+  await expect.poll(() => codes).toHaveLength(1);
+  await graph.mutate(`mutation { confirmEmail(code: "${codes.pop()}", password: "${first}") }`);
   await graph.mutate(`mutation { requestEmailConfirmation(email: "ada@example.org", password: "${first}") }`);
   await expect.poll(() => codes).toHaveLength(1);
   await graph.mutate(`mutation { confirmEmail(code: "${codes[0]}") removePasskeys requestPasswordReset(name: "ada") }`);

@@ -67,6 +67,8 @@ export const kinds = {
     'an identity with an account',
     'an identity without an account',
     'an account without a password',
+    'a sign-up with an address',
+    'a sign-in by address',
     'a session that the client renews',
     'a session that the client drops',
     'a lost answer about an account',

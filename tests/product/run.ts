@@ -57,10 +57,12 @@ export class Run {
   sessions: Session[] = [];
   /** The password of each person who has an account. */
   passwords = new Map<string, string>();
+  /** The tags of the people who have confirmed their address. */
+  confirmed = new Set<string>();
   /** For users of the provider of OpenID Connect, the tags of their people. */
   identities = new Map<string, string>();
   backup:
-    | (Pick<Run, 'graph' | 'sessions' | 'passwords' | 'identities' | 'formerlyPrivate'> &
+    | (Pick<Run, 'graph' | 'sessions' | 'passwords' | 'confirmed' | 'identities' | 'formerlyPrivate'> &
         Pick<Site, 'ids' | 'clusters'>)
     | undefined;
   /** Asked again and again, so that they are answered from caches while the graph changes. */

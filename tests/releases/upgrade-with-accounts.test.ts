@@ -1,9 +1,13 @@
 // Goal: the accounts and sessions of the former release go on while its nodes are replaced, whichever version leads and whichever is asked. Method: the
 // original program continues with data that it wrote.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { Authenticator } from '#server/modules/accounts/testing/authenticator.ts';
+import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
 import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
@@ -58,31 +62,51 @@ async function usePasskeyTwice(url: string, handle: string): Promise<readonly un
   return [await use(), await use()];
 }
 
-/** `lines`: the links that the node has for the terminal of `up`. */
-async function useResetLinkTwice(url: string, handle: string, lines: string[]): Promise<readonly unknown[]> {
+/** Sends a mutation, and returns the code of its link. `lines`: the links that the nodes have for the terminal of `up`. */
+async function mailed(url: string, field: string, token: string, lines: string[]): Promise<string | undefined> {
+  await askForData(url, `mutation { ${field} }`, {}, bearing(token));
+  await waitFor('the link', () => lines.length > 0, stepMsMax);
+  return lines.pop()?.split('=').at(-1);
+}
+
+/** A new person tries to confirm an address. Returns their token, and the code of the error or `done`. */
+async function joinWithEmail(url: string, handle: string, email: string, lines: string[]) {
   const { token } = await begin(url, signUp(handle));
-  const mailed = async (field: string) => {
-    await askForData(url, `mutation { ${field} }`, {}, bearing(token));
-    await waitFor('the link', () => lines.length > 0, stepMsMax);
-    return lines.pop()?.split('=').at(-1);
-  };
-  const code = await mailed(`requestEmailConfirmation(email: "a@example.org", password: "${password}")`);
-  await askForData(
-    url,
-    `mutation { confirmEmail(code: "${code}") requestPasswordReset(name: "nobody") }`,
-    {},
-    bearing(token),
-  );
-  const next = await mailed(`requestPasswordReset(name: "${handle}")`);
-  const use = () => codeOf(url, `mutation { resetPassword(code: "${next}", password: "${password}!") { name } }`);
+  const code = await mailed(url, `requestEmailConfirmation(email: "${email}", password: "${password}")`, token, lines);
+  return { token, outcome: await codeOf(url, `mutation { confirmEmail(code: "${code}") }`, token) };
+}
+
+async function useResetLinkTwice(
+  url: string,
+  name: string,
+  token: string,
+  lines: string[],
+): Promise<readonly unknown[]> {
+  const code = await mailed(url, `requestPasswordReset(name: "${name}")`, token, lines);
+  const use = () => codeOf(url, `mutation { resetPassword(code: "${code}", password: "${password}!") { name } }`);
   return [await use(), await use()];
 }
 
 test('accounts go on while the nodes of the former release are replaced', { timeout: 480_000 }, async () => {
   const fixture = readFixture(formerRelease);
   const old = unpackProgram(fixture.program);
-  const env = { ...fixture.env, INSTAFACE_ACCOUNTS: '1' };
-  const cluster = new RollingCluster(await startSteadyCluster({ data: fixture.data, program: old.program, env }));
+  const { openId, register, visit } = await serveProvider();
+  const secretFile = join(testFolder(), 'secret');
+  writeFileSync(secretFile, openId.secret);
+  const env = {
+    ...fixture.env,
+    INSTAFACE_ACCOUNTS: '1',
+    INSTAFACE_OIDC_ISSUER: openId.issuer,
+    INSTAFACE_OIDC_CLIENT_ID: openId.clientId,
+    INSTAFACE_OIDC_SECRET_FILE: secretFile,
+  };
+  const lines: string[] = [];
+  const say = (line: string): void => {
+    if (line.includes('@example.org')) lines.push(line);
+  };
+  const cluster = new RollingCluster(
+    await startSteadyCluster({ data: fixture.data, program: old.program, env, overrides: () => ({ say }) }),
+  );
   onTestFinished(() => cluster.stop());
   const { urls } = cluster;
   const [first = '', , last = ''] = urls;
@@ -102,18 +126,31 @@ test('accounts go on while the nodes of the former release are replaced', { time
   await askForData(last, post, {}, bearing(noor.token));
   const befriend = `mutation { befriend(input: { user: "${noor.person.id}", friend: "${capitals.person.id}", properties: { met: 1 } }) { changed } }`;
 
-  const lines: string[] = [];
-  const keepLink = (line: string): void => {
-    if (line.includes('a@example.org')) lines.push(line);
+  register(`${last}/`);
+  const visitProvider = async (more: string, token: string): Promise<string> => {
+    const query = `mutation { it: openIdRequest(returnTo: "${last}/" ${more}) }`;
+    const { it } = await askForData<{ it: { url: string; attempt: string } }>(last, query, {}, bearing(token));
+    return `attempt: "${it.attempt}", answer: "${await visit(it.url)}"`;
   };
+  // The former release lets several accounts confirm one address.
+  const older = await joinWithEmail(last, 'older', 'shared@example.org', lines);
+  const newer = await joinWithEmail(last, 'newer', 'Shared@example.org', lines);
+  const added = `mutation { addOpenId(${await visitProvider(`password: "${password}"`, older.token)}) }`;
+  expect([older.outcome, newer.outcome, await codeOf(last, added, older.token)]).toEqual(['done', 'done', 'done']);
+
   await cluster.replaceEach(
-    (options) => ({ ...options, program: ownProgram, say: keepLink }),
+    (options) => ({ ...options, program: ownProgram }),
     async ({ options: { id } }) => {
       if (id !== 'n1') return;
-      for (const leader of ['n3', 'n1']) {
+      // The former release leads last, so that it stores an address after today's has looked at all.
+      for (const leader of ['n1', 'n3']) {
         await lead(leader);
         await changeAccountAtEach([first, last], `under.${leader}`);
-        expect(await useResetLinkTwice(first, `link.${leader}`, lines)).toEqual(['done', 'BAD_INPUT']);
+        // A leader of the former release would not keep the address unique.
+        const early = await joinWithEmail(first, `early.${leader}`, `early.${leader}@example.org`, lines);
+        expect(early.outcome).toBe(leader === 'n1' ? 'done' : 'SCHEMA_DIFFERS');
+        const { token } = await joinWithEmail(last, `link.${leader}`, `${leader}@example.org`, lines);
+        expect(await useResetLinkTwice(first, `link.${leader}`, token, lines)).toEqual(['done', 'BAD_INPUT']);
         expect(await codeOf(last, `mutation { ${signUp(`link.${leader}`)} { name } }`)).toBe('CONFLICT');
         expect(await usePasskeyTwice(first, `passkey.${leader}`)).toEqual(['done', 'UNAUTHENTICATED']);
         expect(await askForData(first, post, {}, bearing(noor.token))).toEqual({
@@ -131,6 +168,23 @@ test('accounts go on while the nodes of the former release are replaced', { time
     capitals.person.id,
   );
   expect(await codeOf(last, `mutation { ${signUp('ADAlovelace')} { name } }`)).toBe('CONFLICT');
+
+  const nameAt = async (field: string) =>
+    (await ask(last, `query @read(consistency: LINEARIZABLE) { it: ${field} { name } }`, {}, bearing(operator))).data;
+  const holders = { 'n1@example.org': 'link.n1', 'n3@example.org': 'link.n3', 'SHARED@example.org': 'older' };
+  for (const [email, name] of Object.entries(holders))
+    await expect
+      .poll(() => nameAt(`accountWithEmail(email: "${email}")`), { timeout: stepMsMax })
+      .toEqual({ it: { name } });
+  const byEmail = await begin(last, `signIn(name: "shared@example.org", password: "${password}")`);
+  expect((await begin(last, `signInWithOpenId(${await visitProvider('', older.token)})`)).person).toEqual(
+    byEmail.person,
+  );
+  expect(await askForData(last, '{ myOpenIdProviders }', {}, bearing(older.token))).toEqual({
+    myOpenIdProviders: [new URL(openId.issuer).host],
+  });
+  expect(await useResetLinkTwice(last, 'newer', newer.token, lines)).toEqual(['done', 'BAD_INPUT']);
+  expect((await joinWithEmail(last, 'third', 'shared@example.org', lines)).outcome).toBe('CONFLICT');
 
   // A node that is cut off still takes the token, but the leader does not.
   const [away] = await cluster.followers();

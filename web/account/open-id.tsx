@@ -36,13 +36,14 @@ async function goToProvider(provider: string, errand: Errand, proof: object = {}
 /** A provider without a name is known by its host. */
 const labelOf = (provider: string): string => (/[.:]/.test(provider) ? provider : capitalized(provider));
 
-/** A button of an `AccountForm` for each provider. */
+/** A button of an `AccountForm` for each of these providers that the cluster has. `unknown` may be any of them. */
 export function providerButtons(
   text: string,
   names: readonly string[],
   errand: Errand,
 ): Record<string, () => Promise<void>> {
-  return Object.fromEntries(names.map((name) => [`${text} ${labelOf(name)}`, () => goToProvider(name, errand)]));
+  const usable = providers.get().filter((name) => names.includes(name) || names.includes('unknown'));
+  return Object.fromEntries(usable.map((name) => [`${text} ${labelOf(name)}`, () => goToProvider(name, errand)]));
 }
 
 /** How often the reader has changed their providers on this page. */

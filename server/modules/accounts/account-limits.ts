@@ -47,6 +47,11 @@ export class AccountLimits {
     this.#count('recipients', foldedName(email), 'links to this email address');
   }
 
+  /** The same, but it returns false beyond the limit. */
+  takeRecipient(email: string): boolean {
+    return this.#limits.recipients.take(foldedName(email)) <= 0;
+  }
+
   /** Throws RATE_LIMITED. */
   countSignUp(address: string): void {
     this.#count('signUps', address, 'new accounts from this address');

@@ -67,8 +67,14 @@ test('a retry of signing up sends no second link, and a wrong address creates no
   const { codeTo, repeatable, signUpText, tried } = await serve('handle');
   expect(await tried(signUpText('ada', 'a@b.example,c@d.example'))).toBe('BAD_INPUT');
   const send = repeatable(`mutation { ${signUpText('ada', 'ada@example.org')} { name } }`);
-  expect([await send(), await send()]).toEqual(['done', 'done']);
+  expect([...(await Promise.all([send(), send()])), await send()]).toEqual(['done', 'done', 'done']);
   codeTo('ada@example.org');
+});
+
+test('links that strangers have asked for do not keep the owner of the address from signing up', async () => {
+  const { deliveries, signUp } = await serve('handle');
+  for (let nth = 0; nth <= 10; nth++) await signUp(`person${nth}`, 'ada@example.org');
+  expect(deliveries).toHaveLength(10);
 });
 
 test('an address belongs to whoever confirms it first, until they change it or leave', async () => {

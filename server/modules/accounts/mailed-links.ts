@@ -39,26 +39,29 @@ export class MailedLinks {
     await this.#send(caller, person, { purpose: 'confirm-email', email });
   }
 
-  /** The address that a new account is asked to confirm. Throws BAD_INPUT or RATE_LIMITED, so call it before the account is created. */
+  /** The address that a new account is asked to confirm. Throws BAD_INPUT, so call it before the account is created. */
   emailOfNew(name: string, given: string | null): string | null {
-    const { isNamedByEmail, limits } = this.#options;
+    const { isNamedByEmail } = this.#options;
     if (isNamedByEmail && given !== null && !isSameEmail(name, given))
       throw new GraphError('BAD_INPUT', 'the input has the address of the account: leave email out', {
         field: 'email',
       });
     const text = isNamedByEmail && isEmail(name) ? name : given;
-    if (text === null) return null;
-    const email = checkedEmail(text);
-    limits.countRecipient(email);
-    return email;
+    return text === null ? null : checkedEmail(text);
   }
 
   /** Sends the first link of a new account, unless an earlier attempt has. It does so also if the address is taken, which only its reader learns. */
   async welcome(caller: Caller, person: Entity, email: string): Promise<void> {
     const account = accountOf(person);
     if (account === null || typeof account.email === 'string' || validCodes(account, Date.now()).length > 0) return;
+    // Signing up goes on without the link, or strangers could prevent it by asking for links to this address.
+    if (!this.#options.limits.takeRecipient(email)) return;
     const session = this.#options.sessions.of(person);
-    await this.#send({ ...caller, session, idempotency: undefined }, person, { purpose: 'confirm-email', email });
+    await this.#send({ ...caller, session, idempotency: undefined }, person, {
+      purpose: 'confirm-email',
+      email,
+      ifFirst: true,
+    });
   }
 
   async confirm(caller: Caller, person: Entity, code: string): Promise<void> {
@@ -106,7 +109,11 @@ export class MailedLinks {
     return nameOfPerson(person, this.#options.subject);
   }
 
-  async #send(caller: Caller, person: Entity, about: Pick<StoredCode, 'claims' | 'email' | 'purpose'>): Promise<void> {
+  async #send(
+    caller: Caller,
+    person: Entity,
+    { ifFirst = false, ...about }: Pick<StoredCode, 'claims' | 'email' | 'purpose'> & Pick<AccountChange, 'ifFirst'>,
+  ): Promise<void> {
     const { email, purpose } = about;
     const { deliver, people, siteUrl, sessions, writer } = this.#options;
     const { name, number } = sessions.of(person);
@@ -117,7 +124,7 @@ export class MailedLinks {
     const delivery = { function: 'sendAccountLink', input, secret: code, line: `Link for ${name} <${email}>: ${link}` };
     const stored = { ...about, hash: hashOfCode(code), session: number };
     // `mutationStatus` would show a refusal, and so that the account has an address.
-    const change = { newCode: stored, ifRoom: purpose === 'reset-password' };
+    const change = { newCode: stored, ifFirst, ifRoom: purpose === 'reset-password' };
     const { index } = await writer.commit(caller, person.id, change).catch((error: unknown) => {
       // The code may be stored. A retry then sends nothing, since only this attempt knows it.
       if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN') deliver(delivery);

@@ -24,6 +24,8 @@ export type CodeChange = {
   readonly newCode?: Omit<StoredCode, 'untilMs'>;
   /** Beyond the limit, the new code is left out instead of refused. */
   readonly ifRoom?: boolean;
+  /** The new code is left out if the account has one. So two attempts of a sign-up that overlap send one link. */
+  readonly ifFirst?: boolean;
   /** The hash of a code that must still be valid. The other codes of the account end. */
   readonly usedCode?: string;
 };
@@ -66,7 +68,7 @@ export function findCode(holder: Holder | null, code: string, purpose: Purpose):
 /** The leader calls it on the latest state, so a code is used once in the whole cluster. Throws GraphError. */
 export function changedCodes(
   holder: Holder,
-  { ifRoom = false, newCode: added, usedCode }: CodeChange,
+  { ifFirst = false, ifRoom = false, newCode: added, usedCode }: CodeChange,
   nowMs: number,
 ): readonly StoredCode[] {
   const valid = validCodes(holder, nowMs);
@@ -76,7 +78,7 @@ export function changedCodes(
     // A reset through another address leaves the name unconfirmed, so its owner's codes stay.
     return used.purpose === 'reset-password' && !used.claims ? valid.filter(({ claims }) => claims) : [];
   }
-  if (added === undefined) return valid;
+  if (added === undefined || (ifFirst && valid.length > 0)) return valid;
   const isFull = valid.filter(({ purpose }) => purpose === added.purpose).length >= codesMax;
   if (isFull && ifRoom) return valid;
   if (isFull)

@@ -133,6 +133,6 @@ export async function job({ name, request, trouble }, client) {
   if (trouble === 'exits') process.exit(1);
 }
 
-export async function sendAccountLink({ purpose, code }) {
-  appendFileSync(new URL(`${purpose}.log`, import.meta.url), `${code}\n`);
+export async function sendAccountLink({ purpose, email, code }) {
+  appendFileSync(new URL(`${purpose}-${email}.log`, import.meta.url), `${code}\n`);
 }

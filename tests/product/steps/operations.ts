@@ -70,6 +70,7 @@ export const operationSteps = {
       // An export does not say which removed properties had a rule.
       run.formerlyPrivate = [];
       run.passwords.clear();
+      run.confirmed.clear();
       run.identities.clear();
       for (const session of run.sessions) session.isEnded = true;
       await moveInto(run, draws, imported);
@@ -84,13 +85,14 @@ export const operationSteps = {
       const {
         sessions,
         passwords,
+        confirmed,
         identities,
         site: { ids, clusters },
       } = run;
       run.backup = {
         graph: run.graph,
         formerlyPrivate: run.formerlyPrivate,
-        ...structuredClone({ sessions, passwords, identities, ids, clusters }),
+        ...structuredClone({ sessions, passwords, confirmed, identities, ids, clusters }),
       };
     },
   },
@@ -120,6 +122,7 @@ export const operationSteps = {
       });
       const ofLaterPeople = run.sessions.filter(({ tag }) => !backup.graph.entities.has(tag));
       run.sessions = [...ofLaterPeople, ...structuredClone(backup.sessions)];
+      run.confirmed = new Set(backup.confirmed);
       run.identities = new Map(backup.identities);
       run.formerlyPrivate = backup.formerlyPrivate;
       [run.passwords, site.ids] = [new Map(backup.passwords), new Map(backup.ids)];

@@ -1,17 +1,17 @@
 /** People come and go. With accounts they have sessions, which must never pass to somebody else. */
 import { deepStrictEqual } from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { v7 as newKey } from 'uuid';
 import type { GraphResult } from '#server/client/client.ts';
-import { waitFor } from '#tests/support/wait.ts';
 import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import { hasSecret } from '../model/app.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { itOf, visitor, type Run, type Session } from '../run.ts';
-import { waitMsMax, type Asking } from '../site/site.ts';
+import type { Asking } from '../site/site.ts';
 import { checkStoredSession } from './client-sessions.ts';
+import { checkEmail, confirmEmail, emailOf, mailedCode } from './emails.ts';
 import { sendTyped } from './mutations.ts';
 import { addIdentity, checkIdentity } from './open-id.ts';
 import { NotApplicable, type Steps } from './step.ts';
@@ -116,23 +116,33 @@ export async function join(run: Run, draws: Draws, handle: string): Promise<void
   const holder = graph.find(app.person, 'handle', handle);
   // A name is taken in whichever case.
   const input = holder && run.passwords.has(holder.tag) ? { ...values, handle: handle.toUpperCase() } : values;
-  const query = `mutation ($input: Create${app.person}Input!) { it: signUp(input: $input, password: "${password}") ${tokens} }`;
+  // Two of three people give an address. The tag decides, so that the draws of known seeds stay the same.
+  const email = tag.charCodeAt(tag.length - 1) % 3 === 0 ? null : emailOf(tag);
+  const query = `mutation ($input: Create${app.person}Input!) { it: signUp(input: $input, password: "${password}", email: ${JSON.stringify(email)}) ${tokens} }`;
   const result = await run.ask(visitor, { query, variables: { input } }, drawAsking(run, draws));
   const { after, faults, named } = write(graph, { handle }, [change]);
   if (faults.length > 0) return run.compareRefusal(result, faults, named);
   const session = begin(run, tag, password, result);
   await run.commit(after);
+  if (email !== null) {
+    await confirmEmail(run, session);
+    run.saw('a sign-up with an address');
+  }
   if (draws.aside.chance(0.4)) await addIdentity(run, draws.aside, session, handle);
 }
 
-/** An operator first gives a password to a person who has none, which removes their identity. */
+/** An operator first gives a password and an address to a person who has none, which removes their identity. */
 export async function signIn(run: Run, draws: Draws, tag: string): Promise<void> {
   const password = run.passwords.get(tag) ?? newPassword(draws);
-  const given = `name: "${run.graph.entities.get(tag)?.values['handle']}", password: "${password}"`;
+  const handle = run.graph.entities.get(tag)?.values['handle'];
   if (!run.passwords.has(tag)) {
-    deepStrictEqual((await run.ask(run.operator(), { query: `mutation { setAccount(${given}) }` })).errors, undefined);
+    const query = `mutation { setAccount(name: "${handle}", password: "${password}", email: "${emailOf(tag)}") }`;
+    deepStrictEqual((await run.ask(run.operator(), { query })).errors, undefined);
+    run.confirmed.add(tag);
     for (const user of usersOf(run, tag)) run.identities.delete(user);
   }
+  if (run.confirmed.has(tag)) run.saw('a sign-in by address');
+  const given = `name: "${run.confirmed.has(tag) ? emailOf(tag) : handle}", password: "${password}"`;
   begin(
     run,
     tag,
@@ -141,7 +151,7 @@ export async function signIn(run: Run, draws: Draws, tag: string): Promise<void>
   );
 }
 
-/** Its token and its renewal stand for its person, or for nobody. So does the identity of that person. */
+/** Its token and its renewal stand for its person, or for nobody. So do the address and the identity of that person. */
 export async function checkSession(run: Run, draws: Draws, session: Session): Promise<void> {
   const who = run.clientOf(session)();
   run.compare(await run.ask(who, { query: '{ it: me { tag } }' }, { node: draws.below(3) }), who, (view) =>
@@ -152,14 +162,16 @@ export async function checkSession(run: Run, draws: Draws, session: Session): Pr
   if (who.isRefused) run.compareRefusal(result, ['UNAUTHENTICATED']);
   else deepStrictEqual(result.errors, undefined);
   await checkStoredSession(run, session);
+  await checkEmail(run, session.tag);
   for (const user of usersOf(run, session.tag)) await checkIdentity(run, draws.aside, user);
 }
 
 /** Sets the same password again, and gives the session its new tokens. Only once in a run, since nodes send few links. */
 async function resetByLink(run: Run, draws: Draws, session: Session): Promise<void> {
   const password = run.passwords.get(session.tag);
-  const fileOf = (purpose: string): string => `${run.site.folder}/${purpose}.log`;
-  if (existsSync(fileOf('confirm-email'))) return;
+  const mark = `${run.site.folder}/reset-by-link`;
+  if (existsSync(mark)) return;
+  writeFileSync(mark, '');
   const mailed = async (purpose: string, fields: string): Promise<string> => {
     const { errors } = await run.ask(
       run.clientOf(session)(),
@@ -167,15 +179,14 @@ async function resetByLink(run: Run, draws: Draws, session: Session): Promise<vo
       { ...drawAsking(run, draws), isVerbatim: true },
     );
     deepStrictEqual(errors, undefined);
-    const read = (): string => (existsSync(fileOf(purpose)) ? readFileSync(fileOf(purpose), 'utf8') : '');
-    await waitFor('the link', () => read().endsWith('\n'), waitMsMax);
-    return read().split('\n')[0] ?? '';
+    return mailedCode(run, session.tag, purpose);
   };
   const code = await mailed(
     'confirm-email',
-    `requestEmailConfirmation(email: "a@example.org", password: "${password}")`,
+    `requestEmailConfirmation(email: "${emailOf(session.tag)}", password: "${password}")`,
   );
-  const name = run.graph.entities.get(session.tag)?.values['handle'];
+  run.confirmed.add(session.tag);
+  const name = emailOf(session.tag);
   const reset = await mailed('reset-password', `confirmEmail(code: "${code}") requestPasswordReset(name: "${name}")`);
   const query = `mutation { it: resetPassword(code: "${reset}", password: "${password}") ${tokens} }`;
   const result = await run.ask(visitor, { query }, { ...drawAsking(run, draws), isVerbatim: true });
