@@ -22,7 +22,7 @@ import { addTransferCommands, exitAtSignals } from './transfer-commands.ts';
 const wrongUsageCode = 2;
 
 const program = new Command('instaface')
-  .description('A social graph that any number of machines serve as one.')
+  .description('The backend of an app, which keeps serving when a machine fails.')
   .version(ownVersion(), '--version', 'print the version')
   .showHelpAfterError()
   // All commands inherit this. 0 is the code of --help and --version.

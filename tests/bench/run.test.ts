@@ -21,7 +21,7 @@ test('the pages name every benchmark, and no other', () => {
   const paths = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
   const named = paths.flatMap((path) => {
     const text = readFileSync(join(root, path), 'utf8');
-    const inLastColumn = path === 'docs/performance.md' ? text.matchAll(/\| `([a-z-]+)` +\|$/gm) : [];
+    const inLastColumn = path === 'tests/README.md' ? text.matchAll(/\| `([a-z-]+)` +\|$/gm) : [];
     return [...text.matchAll(/bench\s+--\s+([a-z][a-z-]*)/g), ...inLastColumn].map(([, name]) => name);
   });
   expect(new Set(named)).toEqual(new Set(names));

@@ -1,4 +1,4 @@
-// Goal: the commands that the manual gives for containers work as written, and lose nothing. Method: the shell blocks of two chapters,
+// Goal: the commands that server/operations/README.md gives work as written, and lose nothing. Method: its shell blocks,
 // one after the other, in a copy of the project that contains nothing else. A client writes and records every answer, also during the blocks
 // that must not interrupt it. After each block, every node must hold everything that was acknowledged.
 import { execFile } from 'node:child_process';
@@ -21,9 +21,7 @@ const buildBoundMs = 600_000;
 const blockBoundMs = 300_000;
 const stepBoundMs = 60_000;
 const outputBytesMax = 64 * 2 ** 20;
-const blocks = ['docs/operating.md', 'docs/backups.md'].flatMap((page) =>
-  codeBlocks(join(root, page), { chapter: 'Containers', language: 'sh' }),
-);
+const blocks = codeBlocks(join(root, 'server/operations/README.md'), { chapter: 'Containers', language: 'sh' });
 
 const reason = await dockerMissing();
 const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
@@ -33,7 +31,7 @@ interface Indexes {
   readonly database: { readonly available: boolean; readonly materializedIndex: string };
 }
 
-describeWithService('the containers chapters of the manual', engine, () => {
+describeWithService('the commands for the containers of a clone', engine, () => {
   let folder = '';
   let env: NodeJS.ProcessEnv = {};
   let urls: readonly string[] = [];

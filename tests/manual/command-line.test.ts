@@ -178,7 +178,6 @@ describePage('docs/command-line.md', (page) => {
   });
 
   test('names commands of other programs, and parts of commands', () => {
-    page.notRun('a program that the app installs', 'graphql-codegen --watch');
     page.notRun('the beginning of a command', 'npm run instaface -- COMMAND', 'check --data', 'check --url');
     page.runBy('tests/processes/own-schema.test.ts', 'npm --prefix');
   });

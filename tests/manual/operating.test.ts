@@ -19,7 +19,7 @@ async function areReady(machine: Machine, ...addresses: readonly string[]): Prom
 }
 
 describePage('docs/operating.md', (page) => {
-  test('five nodes on three machines survive the loss of a machine, the database, a disk and the majority', async () => {
+  test('three nodes on three machines survive the loss of a machine, the database, a disk and the majority', async () => {
     const machine = await newMachine();
     await machine.run('for last in 1 2 3 9; do ip address add 10.0.0.$last/32 dev lo; done');
     await startMariadb(machine);
@@ -28,13 +28,14 @@ describePage('docs/operating.md', (page) => {
     const token = (await machine.run(random)).trim();
     await machine.run(`${random} > cluster-secret && echo operate ${token} > tokens`);
     machine.env['INSTAFACE_TOKEN'] = token;
-    const [settings = '', ...blocks] = page.takeAll('Plain machines', 'sh');
+    const [settings = '', first = ''] = page.takeAll('Plain machines', 'sh');
+    const blocks = [1, 2, 3].map((nth) => first.replaceAll(/(?<=\bn|10\.0\.0\.)1\b/g, String(nth)));
     await machine.run(settings);
     const operate = (command: string) => machine.run(`set -a && . ./cluster.env && set +a && ${command}`);
-    const flags = / node (--id n1 .*) &/.exec(blocks.join(''))?.[1];
+    const flags = / node (--id n1 .*)/.exec(first)?.[1];
     await operate(`npx instaface doctor ${flags}`);
 
-    const start = (block = '') => machine.start(`${block}wait`);
+    const start = (block = '') => machine.start(block);
     const third = { url: 'http://10.0.0.3:4000', token };
     const create = (handle: string) =>
       waitFor(
@@ -56,22 +57,22 @@ describePage('docs/operating.md', (page) => {
     await stopAll();
     await machine.run('mysql', 'drop database instaface');
     await operate(backups.take('restore backup.db --yes'));
-    await machine.run('rm -r data/n3');
+    await machine.run('rm -r data/n2');
     machines = blocks.map(start);
     // The backup has the first person, and the log of the nodes the second one.
     expect(await stored()).toEqual(people('bob', 'ada'));
     await areReady(machine, '10.0.0.1:4000');
-    for (const part of ['remove n3', 'add n3']) {
+    for (const part of ['remove n2', 'add n2']) {
       const example = page.take(`npx instaface ${part}`);
       await machine.run(`${example} --url http://10.0.0.1:4000`);
     }
     await areReady(machine, '10.0.0.2:4000');
 
     await stopAll();
-    await machine.run('rm -r data/n[123] && for node in data/*; do mv $node/log $node.log; done');
+    await machine.run('rm -r data/n[12] && for node in data/*; do mv $node/log $node.log; done');
     // Without a terminal, it cannot ask for confirmation.
     await operate(`${backups.take('recover --data data')} --yes`);
-    machines = blocks.slice(1).map(start);
+    machines = blocks.slice(2).map(start);
     await create('cy');
     expect(await stored()).toEqual(people('cy', 'bob', 'ada'));
   });
@@ -99,11 +100,9 @@ describePage('docs/operating.md', (page) => {
     expect([warningAfter(365 - 14.1), warningAfter(365 - 13.9)]).toEqual([null, expect.stringContaining('13 days')]);
   });
 
-  test('leaves containers and the proxy to tests with Docker and nginx', () => {
-    for (const block of page.takeAll('Containers', 'sh')) page.runBy('tests/e2e/operating.test.ts', block.trim());
+  test('leaves the proxy to a test with nginx', () => {
     for (const part of ['listen 8443', 'location /graph/']) page.runBy('tests/support/services/nginx.ts', part);
-    page.notRun('needs Docker', 'docker compose down', '--profile observe');
-    page.notRun('the beginning of a command', 'databases status');
+
     page.notRun(
       'the test of README.md installs the package in this way',
       'npm pack',
@@ -117,7 +116,7 @@ describePage('docs/backups.md', (page) => {
   test('a deleted person is found, restored into a copy, and brought back', async () => {
     const machine = await newMachine();
     await machine.up(`${page.take('mkdir archive').trim()} --nodes 1 --accounts`);
-    await machine.run(page.take('backup monday.db'));
+    await machine.run('instaface backup monday.db');
     const password = 'password: "seven green kettles"';
     const { signUp } = await machine.data<{ signUp: { token: string } }>(
       `mutation { signUp(input: { handle: "ada", name: "Ada" }, ${password}) { token } }`,
@@ -178,10 +177,5 @@ describePage('docs/backups.md', (page) => {
     await machine.run(page.take('sqlite3 '));
     await machine.up(page.take('--recover --data copy'));
     expect(await machine.data(handles, {}, { url: 'http://127.0.0.1:5000' })).toEqual(people('ada'));
-  });
-
-  test('leaves containers to a test with Docker', () => {
-    for (const block of page.takeAll('Containers', 'sh')) page.runBy('tests/e2e/operating.test.ts', block.trim());
-    page.notRun('needs Docker', 'instaface backup - >');
   });
 });

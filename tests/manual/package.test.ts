@@ -1,8 +1,8 @@
 // Goal: the package runs outside the clone as README.md says: from a file, and on the oldest versions of Node that the manual
 // names. Method: npm installs it, and those versions, in empty folders.
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { copyFileSync, readFileSync } from 'node:fs';
+import { basename, delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -22,46 +22,44 @@ function installNode(machine: Machine, page: string, words: string): string {
 }
 
 describePage('README.md', (page) => {
-  test('installs and starts it with the oldest Node for npm, answers the first query, and stops at Ctrl-C', async () => {
+  test('creates and starts the app with the oldest Node for npm, runs its client, and stops at Ctrl-C', async () => {
     const machine = await newMachine({ installed: false });
     const PATH = `${installNode(machine, 'README.md', 'With Node')}${delimiter}${systemPath}`;
     machine.env['PATH'] = PATH;
-    page.split('npm install');
-    const install = page.take('npm install', { '/path/to/clone': dirname((await sharedPackage()).file) });
-    const env = { ...environmentOutsideNpm, PATH };
-    execFileSync('bash', ['-ec', `npm init -y\n${install}`], {
+    const { file } = await sharedPackage();
+    copyFileSync(file, join(machine.folder, basename(file)));
+    const commands = page.take('npx instaface init').trim().split('\n');
+    // The machine has no network, and npm needs the registry.
+    execFileSync('bash', ['-ec', commands.slice(0, -1).join('\n')], {
       cwd: machine.folder,
-      env,
+      env: { ...environmentOutsideNpm, PATH },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    const withoutComments = machine.read('instaface.graphql').replaceAll(/^ *[#"].*\n/gm, '');
+    expect(withoutComments).toBe(page.take('type Note'));
 
-    const up = await machine.up(page.take('npx instaface up'));
+    const up = await machine.up(commands.at(-1));
     await servesPages(machine);
-    await expect
-      .poll(() => machine.data(page.take('mostConnected')), { timeout: stepMsMax })
-      .toMatchObject({ mostConnected: [{ friends: { nodes: [{}, {}, {}] } }] });
+    const signUp = 'mutation { signUp(input: { handle: "bob" }, password: "correct horse battery") { token } }';
+    const { signUp: bob } = await machine.data<{ signUp: { token: string } }>(signUp);
+    await machine.data('mutation { addNote(text: "Only for Bob") { id } }', {}, bob);
+    machine.write('app.mjs', page.take("from 'instaface/client'"));
+    const app = machine.start(page.take('node app.mjs', { node: process.execPath }));
+    await app.prints("[ { text: 'Buy milk' } ]");
+    const signIn = 'mutation { signIn(name: "ada", password: "a long enough phrase") { token } }';
+    const { signIn: ada } = await machine.data<{ signIn: { token: string } }>(signIn);
+    await machine.data('mutation { addNote(text: "Call Bob") { id } }', {}, ada);
+    await app.prints("[ { text: 'Call Bob' }, { text: 'Buy milk' } ]");
+
     const pids = await machine.run('cat .instaface/n?/node.pid | xargs');
     expect(pids).toMatch(/^\d+ \d+ \d+\n$/);
     await up.stop();
     expect(await machine.run(`for pid in ${pids.trim()}; do [ ! -e /proc/$pid ] || echo $pid; done`)).toBe('');
     // As with pnpm, which does not give scripts the Node of the package.
-    await machine.run('npx instaface init && rm node_modules/.bin/node');
+    await machine.run('rm node_modules/.bin/node');
     expect(await machine.run('npm test')).toMatch(/ pass 1\n/);
-    page.split('npm test');
-    page.notRun('scripts of a clone: `npm start` is `up`, and CI runs the others', 'npm start', 'npm test', 'npm pack');
+    page.notRun('scripts of a clone: `npm start` is `up`, and CI runs the others', 'npm test', 'npm pack');
     page.notRun('asks the registry', 'npm audit');
-  });
-
-  test('runs the app that it shows', async () => {
-    const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Tool'));
-    machine.write('app.js', page.take("from 'instaface/client'"));
-    await machine.up();
-    const app = machine.start('node app.js');
-    await app.prints("[ { name: 'Saw', owner: null } ]");
-    const owner = await machine.create('User', { handle: 'ada', name: 'Ada' });
-    await machine.create('Tool', { name: 'Drill', owner });
-    await app.prints(/name: 'Drill', owner: \{ name: 'Ada' \} \},\s+\{ name: 'Saw'/);
   });
 
   test('runs a node and a graph on the oldest Node for the program, beside a node on a newer one', async () => {

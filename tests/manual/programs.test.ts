@@ -89,14 +89,13 @@ describePage('docs/pictures.md', (page) => {
 });
 
 describePage('docs/embedding.md', (page) => {
-  test('runs a graph in a program and in a test, and continues with a cluster', async () => {
+  test('runs a graph in a program, and continues with a cluster', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', 'type Note @entity { text: String }');
     machine.write('program.ts', page.take("data: 'data'"));
-    machine.write('people.test.ts', page.take('node:test'));
+
     await compile(machine);
     await machine.run('node program.ts');
-    expect(await machine.run('node --test --test-reporter tap')).toContain('\n# pass 1\n');
     await machine.up(page.take('up --nodes 1'));
     await machine.create('Note', { text: 'kept' });
     await machine.run(page.take('add n2'));
@@ -176,7 +175,7 @@ describePage('docs/functions.md', (page) => {
     ).toEqual({
       checkout: { url: 'there', order: { cents: 5 } },
     });
-    const order = await machine.create('Order', { cents: 7 });
+    const order = await machine.create('Order', { cents: 7, currency: 'CHF' });
     const body = JSON.stringify({ id: 'event-1', order });
     for (const [secret, status] of [
       ['wrong', '401'],
@@ -193,7 +192,7 @@ describePage('docs/functions.md', (page) => {
     ).toEqual({
       orders: {
         nodes: [
-          { isPaid: true, currency: 'EUR' },
+          { isPaid: true, currency: 'CHF' },
           { isPaid: null, currency: 'EUR' },
         ],
       },

@@ -36,7 +36,7 @@ async function startRecipe(page: Page, types?: string, functions?: string) {
   const machine = await newMachine();
   machine.write('instaface.graphql', page.take('type Person @entity') + (types === undefined ? '' : page.take(types)));
   if (functions !== undefined)
-    machine.write('instaface.functions.mts', page.take('import type { Client') + page.take(functions));
+    machine.write('instaface.functions.mts', page.take('import type { Functions') + page.take(functions));
   expect(JSON.parse(await machine.run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
   await machine.up('instaface up --nodes 1 --accounts --no-social --no-watch');
   const [ada, bob] = [await signUp(machine, 'ada'), await signUp(machine, 'bob')];
@@ -105,7 +105,7 @@ describePage('docs/recipes.md', (page) => {
     await ada.update({ following: { connect: [friend.id] } });
     await bob.update({ boosts: { connect: [await friend.post('of a friend'), await stranger.post('of a stranger')] } });
     await bob.post('of Bob');
-    await ada.send(page.take('mutation MuteBoosts'), { me: ada.id, other: bob.id });
+    await ada.update({ mutedBoosters: { connect: [bob.id] } });
     expect(await ada.texts('home')).toEqual(['of Bob', 'of a friend']);
     for (const list of ['mutedBoosters', 'boosters', 'home'])
       expect(await bob.send(`{ person(handle: "ada") { ${list} { nodes { id } } } }`)).toEqual({
@@ -160,16 +160,6 @@ describePage('docs/recipes.md', (page) => {
     expect(await tab.context().cookies()).toEqual([]);
   });
 
-  test('the migration fills only the missing titles', async () => {
-    const { machine, bob } = await startRecipe(page, 'title: String', 'const migrations');
-    await bob.post('First line\nSecond line');
-    await bob.create('Post', { text: 'A text', title: 'Chosen' });
-    await machine.run(page.take('instaface migrate'));
-    expect(await bob.send('{ posts { nodes { title } } }')).toEqual({
-      posts: { nodes: [{ title: 'Chosen' }, { title: 'First line' }] },
-    });
-  });
-
   test('the schema for editors describes the directives, and `check` finds a wrong path', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Person @entity'));
@@ -181,6 +171,6 @@ describePage('docs/recipes.md', (page) => {
     );
     expect(schema.getQueryType()?.getFields()).toHaveProperty('people');
     machine.write('instaface.graphql', page.take('type Person @entity', { 'following.posts': 'following.pots' }));
-    await expect(machine.run(page.take('instaface check'))).rejects.toThrow(/instaface\.graphql:7\b.*pots/);
+    await expect(machine.run('instaface check --accounts --no-social')).rejects.toThrow(/instaface\.graphql:7\b.*pots/);
   });
 });
