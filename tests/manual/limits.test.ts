@@ -25,6 +25,7 @@ import * as stored from '#server/graph/limits.ts';
 import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import { picturePixelsMax } from '#server/modules/pictures/picture-sizes.ts';
+import { defaultFileBytesMax } from '#server/modules/pictures/file-limits.ts';
 import { largePictureBytesMax, pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { root } from './examples.ts';
@@ -346,6 +347,8 @@ test.each<[string, string, number]>([
   ['types', 'fit into # MiB when', stored.keptJobsBytesMax / 2 ** 20],
   ['types', 'more than # associations', stored.smallDeletionEdgesMax],
   ['limits', '(pictures.md) | # MiB', largePictureBytesMax / 2 ** 20],
+  ['limits', '# MiB by default; `maxBytes`', defaultFileBytesMax / 2 ** 20],
+  ['limits', 'may allow up to # GiB', stored.fileBytesMax / 2 ** 30],
   ['limits', '# megapixels', picturePixelsMax / 1e6],
   ['limits', 'must send # kB', bodyPaceMin.bytes / 1_000],
   ['limits', 'kB every # s', bodyPaceMin.withinMs / 1_000],

@@ -26,6 +26,7 @@ import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { pictureSteps } from './steps/private-pictures.ts';
+import { takeDownSteps } from './steps/taken-down-files.ts';
 import { roleSteps } from './steps/roles.ts';
 import { routeSteps } from './steps/routes.ts';
 import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
@@ -59,6 +60,7 @@ const closingSteps = {
   ...questionSteps,
   ...triggerSteps,
   ...myDataSteps,
+  ...takeDownSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -182,6 +184,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...keySteps,
     ...triggerSteps,
     ...myDataSteps,
+    ...takeDownSteps,
     ...(!draws.hasRoles && roleSteps),
     ...(!draws.hasQuestions && questionSteps),
   };

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import type { NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
+import { download } from '#server/modules/pictures/testing/photos.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { untilPreloaded } from '#tests/support/cluster/preloading.ts';
@@ -31,6 +32,15 @@ const stepMsMax = 60_000;
 
 function sendPicture(url: string): Promise<Response> {
   return fetch(`${url}/pictures`, { method: 'POST', headers: { 'content-type': 'image/gif' }, body: 'GIF89a' });
+}
+
+function newPicture(url: string, name: string): Promise<string> {
+  const client = connect([url]);
+  return client.sendPicture(Buffer.from(`GIF89a ${name}`)).finally(() => client.close());
+}
+
+function takeDown(url: string, address: string) {
+  return ask(url, 'mutation ($address: String!) { takeDownFile(address: $address) { index } }', { address });
 }
 
 function undeleteNothing(url: string, file: string): Promise<number> {
@@ -120,11 +130,16 @@ test('nodes of the former release are replaced one by one under load, and nothin
     ).toContainEqual(expect.stringMatching(sources ?? node.options.id));
     await lead(node.options.id);
     expect((await sendPicture(node.url)).status).toBe(201);
+    const picture = await newPicture(node.url, node.options.id);
+    expect((await takeDown(node.url, picture)).errors).toBeUndefined();
+    for (const url of urls) await expect.poll(() => download(url, picture), { timeout: stepMsMax }).toBe(404);
     expect(await silentMisses(urls)).toEqual([]);
     expect(await pagesOfUsers(urls)).toEqual(sortedUsers);
     await expectAllPrints(urls);
     // The last node to be replaced.
     await lead('n3');
+    if (node.options.id !== 'n3')
+      expect((await takeDown(node.url, picture)).errors).toMatchObject([{ extensions: { code: 'SCHEMA_DIFFERS' } }]);
     for (const url of urls) expect(await undeleteNothing(url, fixture.backup)).toBe(0);
     await expectAllPrints(urls);
     expect(await silentMisses(urls)).toEqual([]);

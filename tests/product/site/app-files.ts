@@ -26,6 +26,10 @@ export function schemaOf(app: App): string {
     `enum Shade { ${values.join(' ')} }`,
     standing,
     withNewNames(app, `extend type ${app.person} { portrait: ${builtInType(app, 'PrivatePicture')} }`),
+    withNewNames(
+      app,
+      `extend type ${app.person} { attachment: ${builtInType(app, 'PrivateFile')} @constraint(types: [".gpx"]) }`,
+    ),
     ...app.namesakes.map((each) => namesakeText(app, each)),
     fixedPart,
     withNewNames(app, `extend type Mutation { callUnderRule(calls: JSON!): Boolean${access({ call: app.call })} }`),
