@@ -1,6 +1,7 @@
 // Goal: a confirmed address signs in to one account, and nobody keeps its owner out or keeps a way into their account.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startMs } from '#server/gateway/testing/memory-node.ts';
+import { textAt } from '#server/gateway/testing/test-gateway.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { Authenticator } from './testing/authenticator.ts';
 import { password, serveWithAccounts, type Person } from './testing/gateway-with-accounts.ts';
@@ -138,8 +139,13 @@ test('a reset gives the owner the account that has taken their address, and ends
   const eve = await begin(signIn('chair@example.org'));
   await data(change('eve@example.net'), eve);
   const pending = codeTo('eve@example.net');
-  const { it } = await data(`mutation { it: passkeyOptions(site: "shop.example", password: "${password}") }`, eve);
-  const answer = new Authenticator().create(it as Parameters<Authenticator['create']>[0], 'https://shop.example');
+  const options = await data(`mutation { it: passkeyOptions(site: "shop.example", password: "${password}") }`, eve);
+  const made = {
+    challenge: textAt(options, 'it', 'challenge'),
+
+    user: { id: textAt(options, 'it', 'user', 'id') },
+  };
+  const answer = new Authenticator().create(made, 'https://shop.example');
   await data('mutation ($answer: JSON!) { addPasskey(answer: $answer) }', eve, { answer });
 
   const chair = await begin(reset(claim));

@@ -39,7 +39,7 @@ async function serve() {
     const ticket = String((await gateway.ask(signIn(await trip(provider)))).errors?.[0]?.extensions['ticket']);
     return gateway.begin(`signUpWithOpenId(input: { handle: "${handle}", name: "x" }, ticket: "${ticket}")`);
   };
-  const connected = async (who: Person) => (await gateway.data('{ it: myOpenIdProviders }', who))['it'];
+  const connected = (who: Person) => gateway.data('{ it: myOpenIdProviders }', who);
   return { ...gateway, first, trip, connect, join, connected };
 }
 
@@ -48,7 +48,7 @@ test('one account has two providers, and loses them one by one or all at once', 
   expect(await data('{ openIdProviders }')).toEqual({ openIdProviders: [first, 'second'] });
   const ada = await signUp('ada');
   for (const provider of [first, 'second']) await connect(provider, ada, byPassword);
-  expect(await connected(ada)).toEqual([first, 'second']);
+  expect(await connected(ada)).toEqual({ it: [first, 'second'] });
   for (const provider of [first, 'second'])
     expect(await data(signIn(await trip(provider)))).toEqual({ it: { name: 'ada' } });
   expect(await codeOf(remove('third', byPassword), ada)).toBe('BAD_INPUT');
@@ -70,7 +70,7 @@ test('a person without a password connects a second provider, and cannot remove 
   expect(await codeOf(remove(first, proof(await trip('second'))), ada)).toBe('done');
   expect(await codeOf(remove('second', proof(await trip('second'))), ada)).toBe('FORBIDDEN');
   expect(await codeOf(`mutation { removeOpenId(${proof(await trip('second'))}) }`, ada)).toBe('FORBIDDEN');
-  expect(await connected(ada)).toEqual(['second']);
+  expect(await connected(ada)).toEqual({ it: ['second'] });
 });
 
 test('the same subject and address at two issuers are two people, and a deletion frees both identities', async () => {
