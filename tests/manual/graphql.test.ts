@@ -340,7 +340,7 @@ describePage('docs/accounts.md', (page) => {
     };
     for (const end of [() => update('friendRequests: {', bob, ada), () => update('askedFriends: {', ada, bob)]) {
       await machine.data(ask, {}, ada);
-      expect(await list('me { friendRequests', bob)).toContain('[{"name":"ada"}]');
+      expect(await list('me { friendRequests', bob)).toContain('[{"name":"Ada"}]');
       await end();
       expect(await list('me { askedFriends', ada)).toContain('[]');
     }
