@@ -1,6 +1,7 @@
 import { print } from '@0no-co/graphql.web';
 import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutation } from '#schema/client-documents.ts';
 import { Connection, pauseAfter, reportOf, type Sink, type StreamRequest } from './connection.ts';
+import type { Receive } from './download.ts';
 import { newKey } from './idempotency-key.ts';
 import type { SessionStore } from './mirrored-store.ts';
 import { kindOf, ownKeysOf } from './operation-kind.ts';
@@ -550,9 +551,6 @@ export class Client implements Operations {
     if (cluster && this.#learnsAddresses) this.connection.learn(cluster.nodes);
   }
 }
-
-/** Reads a file. `onProgress` lets the timeout begin again. */
-type Receive = (response: Response, onProgress: () => void) => Promise<GraphResult>;
 
 interface RequestOptions {
   /** Default: `graphql`. */

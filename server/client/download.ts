@@ -1,7 +1,14 @@
 /** Receives the download of a person's data, and tells a whole one from one that is cut. */
 import type { CutLine, EndLine } from '#schema/graph-lines.ts';
-import type { Client } from './client.ts';
 import { dataOf, failure, type GraphResult } from './operations.ts';
+
+/** Reads a file. `onProgress` lets the timeout begin again. */
+export type Receive = (response: Response, onProgress: () => void) => Promise<GraphResult>;
+
+/** What `connect` returns. */
+interface Client {
+  getFile(path: string, receive: Receive, signal?: AbortSignal): Promise<GraphResult>;
+}
 
 /** The last line is shorter than this. */
 const tailBytes = 2_000;

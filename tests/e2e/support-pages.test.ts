@@ -27,6 +27,7 @@ const types = `
     number: String!
     title: String! @search
     scan: PrivatePicture
+    attachments: [PrivateFile!]
     owner: Member! @association(type: "paidby", inverse: "paid", onDelete: CASCADE)
   }`;
 const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
@@ -34,9 +35,10 @@ const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { opera
 async function writeMembers(url: string) {
   const graph = connect([url], { token: await operatorToken(secret) });
   const scan = await graph.sendPicture(await photo('receipt'), { private: true });
+  const attachments = [await graph.sendFile(new Blob(['42 euros']), { name: 'sum.txt', private: true })];
   const operations = [
     ...['Ada', 'Bob', 'Cyd'].map((name) => ({ createMember: { login: name.toLowerCase(), name, badge: `B-${name}` } })),
-    { createReceipt: { number: 'R-7', title: 'Running shoes', scan, owner: '#2' } },
+    { createReceipt: { number: 'R-7', title: 'Running shoes', scan, attachments, owner: '#2' } },
     // The page looks through only the latest 500 rows.
     ...Array.from({ length: 500 }, (_, nth) => ({ createMember: { login: `m${nth}`, name: 'Somebody' } })),
   ];
@@ -170,6 +172,7 @@ describeWithService('the pages for support', findChromium(), (chromium: Chromium
       { type: 'Receipt', properties: { title: 'Running shoes' } },
       { kind: 'end' },
     ]);
+    expect(await (await fetch(lines[3].properties.attachments[0])).text()).toBe('42 euros');
     const scan: string = lines[3].properties.scan;
     const statuses = [scan, scan.replace(/\?.*/, '')].map(async (url) => (await fetch(url, { method: 'HEAD' })).status);
     expect([await Promise.all(statuses), troubles]).toEqual([[200, 404], []]);
