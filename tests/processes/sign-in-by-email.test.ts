@@ -1,14 +1,13 @@
 // Goal: in an app whose names are addresses, an address has one account across nodes and a failover, and an operator gives them to many people.
 // Method: three processes with gateway threads, and a trigger that allows one domain.
-import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields, type Client } from '#server/client/client.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { CommandProcess } from '#tests/support/command-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const password = 'seven herons at dusk';
@@ -80,15 +79,12 @@ test('an address has one account, whichever node is asked and whichever leads', 
     );
   const file = join(folder, 'people.csv');
   writeFileSync(file, ['nobody,nobody@example.org', ...names.map((name) => `${name},${name}`)].join('\n'));
-  const outcome = await new Promise((resolve) =>
-    execFile(
-      process.execPath,
-      [ownProgram, 'account', '--emails', file, '--url', urls.join()],
-      { env: { ...process.env, INSTAFACE_TOKEN: token }, cwd: folder },
-      (error, ...output) => resolve([error?.code, ...output]),
-    ),
-  );
-  expect(outcome).toEqual([1, `addresses set: ${imported}, refused: 1\n`, 'line 1: there is no nobody\n']);
+  const words = ['account', '--emails', file, '--url', urls.join()];
+  expect(await new CommandProcess(words, { env: { INSTAFACE_TOKEN: token }, cwd: folder }).ended).toMatchObject({
+    code: 1,
+    stdout: `addresses set: ${imported}, refused: 1\n`,
+    stderr: 'line 1: there is no nobody\n',
+  });
   const newcomer = clientAt(1);
   await newcomer.mutate('mutation { requestPasswordReset(name: "p7@example.org") }');
   const code = await codeTo('p7@example.org');
