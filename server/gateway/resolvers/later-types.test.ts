@@ -19,7 +19,7 @@ test('a type may have the name of a built-in one that came later than the app', 
   });
 });
 
-test.each(['purgeType', 'purgeProperty', 'undeleteEntities', 'resetPassword'])(
+test.each(['purgeType', 'purgeProperty', 'undeleteEntities', 'resetPassword', 'takeDownFile', 'discardFile'])(
   'the function of an app answers its own mutation `%s`',
   (name) => {
     const text = `extend type Mutation { ${name}: Commit }`;

@@ -79,6 +79,8 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   updateStatuses: [`(input: { where: { id: { eq: "${status}" } }, set: { text: "x" } }) { commit { index } }`],
   deleteStatuses: [`(input: { where: { id: { eq: "${status}" } } }) { commit { index } }`],
   undeleteEntities: [`(rows: ${JSON.stringify('{"entities":[],"associations":[]}')}) { index }`],
+  takeDownFile: [`(address: "pictures/${'A'.repeat(43)}") { index }`],
+  discardFile: [`(address: "pictures/${'A'.repeat(43)}") { index }`],
   setBot: ['(input: { rate: 1 }) { id }'],
   reportBot: [`(input: { ${bot} }) { rate }`],
   setAccount: ['(name: "ada", password: "battery staple")', '(name: "bob", operates: true)'],
