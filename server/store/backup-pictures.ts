@@ -1,7 +1,6 @@
 /** Files and large pictures are in a table that only backups have. Each is split into rows, so that none has to fit into memory. */
 import { DatabaseSync } from 'node:sqlite';
 
-const partBytes = 2 ** 20;
 /** For stored data of 0.5.0: `picture_file` has each picture in one row. */
 const tables = ['picture_part', 'picture_file'] as const;
 
@@ -19,7 +18,7 @@ export async function* readBackupPicture(backup: string, name: string): AsyncGen
   }
 }
 
-/** Adds all of a file, or nothing. An empty file gets one empty row. */
+/** Adds all of a file, or nothing. Each part gets a row, so an empty file needs one empty part. */
 export async function addBackupPicture(backup: string, name: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
   using database = new DatabaseSync(backup);
   database.exec(
@@ -27,23 +26,8 @@ export async function addBackupPicture(backup: string, name: string, parts: Asyn
   );
   const insert = database.prepare('insert into picture_part values (?, ?, ?)');
   let position = 0;
-  for await (const part of inParts(parts, partBytes)) insert.run(name, position++, part);
+  for await (const part of parts) insert.run(name, position++, part);
   database.exec('commit');
-}
-
-/** Joins small parts until they have `bytesMin`. It yields at least once. */
-export async function* inParts(parts: AsyncIterable<Uint8Array>, bytesMin: number): AsyncGenerator<Buffer> {
-  let waiting: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const part of parts) {
-    if (bytes >= bytesMin) {
-      yield Buffer.concat(waiting);
-      [waiting, bytes] = [[], 0];
-    }
-    waiting.push(part);
-    bytes += part.length;
-  }
-  yield Buffer.concat(waiting);
 }
 
 /** For the copy of a backup that becomes a database. */

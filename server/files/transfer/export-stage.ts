@@ -4,14 +4,12 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { pictureAddressesIn, type TakeParts } from '#server/modules/pictures/exported-pictures.ts';
 import { pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
-import { inParts } from '#server/store/backup-pictures.ts';
+import { inParts, partBytes } from '#server/modules/pictures/in-parts.ts';
 import { readLine, writeLine, graphFileVersion, type AssociationLine, type EntityLine } from './graph-file.ts';
 import { DiskMap } from './disk-map.ts';
 import { cannotWrite, openExportTarget, type ExportTarget } from './export-target.ts';
 
 const linesPerWrite = 1_000;
-/** Of a file, in one line. A picture always has one line. */
-const partBytes = 2 ** 20;
 const compressed = promisify<string, Buffer>(gzip);
 
 /**
@@ -72,6 +70,7 @@ export class GraphStage {
     const add = (line: Parameters<typeof writeLine>[0]): void => entities.set(`${address} ${count++}`, writeLine(line));
     const outcome = await download(async (parts, file) => {
       count = 0;
+      // A picture has one line, whatever its size.
       for await (const part of inParts(parts, file === null ? Infinity : partBytes)) {
         const data = part.toString('base64');
         add(file === null ? { kind: 'picture', address, data } : { kind: 'file', address, ...file, part: count, data });

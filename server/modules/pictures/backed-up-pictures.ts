@@ -5,6 +5,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import { addBackupPicture, hasBackupPicture, readBackupPicture } from '#server/store/backup-pictures.ts';
 import { openBackupRows, type BackupRows } from '#server/store/backup-rows.ts';
 import { sendPartsAgain, sendPictureAgain, takeDownAgain } from './exported-pictures.ts';
+import { inParts } from './in-parts.ts';
 import type { ObjectStore, ReadParts } from './store/object-store.ts';
 import { contentOf, isTakenDown, pictureAddress, picturesIn, pictureType, takenDown } from './stored-pictures.ts';
 
@@ -21,7 +22,7 @@ export function fromBackup(backup: string, store: ObjectStore): PictureSource {
 
 /** Adds the large pictures of a backup's graph to its file. Returns how many are missing. */
 export async function backUpPictures(backup: string, store: ObjectStore): Promise<number> {
-  return copyPictures(backup, fromStore(store), (name, read) => addBackupPicture(backup, name, read()));
+  return copyPictures(backup, fromStore(store), (name, read) => addBackupPicture(backup, name, inParts(read())));
 }
 
 /** Copies the large pictures of the graph in a SQLite file, one at a time. Returns how many are missing. */
