@@ -65,17 +65,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         <h1>
           {type.type} {isCounted ? <Total type={type} {...matching} /> : null}
         </h1>
-        <div className="tools">
-          <AskWhy type={type} types={types} />
-          {type.mayCreate && mayWrite ? (
-            <NewEntity
-              type={type}
-              types={types}
-              isPrimary
-              onDone={(id) => void navigate({ to: '/data/$type/$id', params: { type: type.type, id } })}
-            />
-          ) : null}
-        </div>
+        <Acts type={type} types={types} />
       </header>
       {type.description === null ? null : <p className="faint">{type.description}</p>}
       <div className="tools list-tools">
@@ -106,6 +96,25 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         empty={matching.where === undefined && q === '' ? 'None yet.' : 'No matches.'}
       />
     </>
+  );
+}
+
+/** The buttons for what the reader may do with the type. */
+function Acts({ type, types }: Omit<EntitiesProps, 'search'>): ReactNode {
+  const navigate = useNavigate();
+  const mayWrite = useMay('write');
+  return (
+    <div className="tools">
+      <AskWhy type={type} types={types} />
+      {type.mayCreate && mayWrite ? (
+        <NewEntity
+          type={type}
+          types={types}
+          isPrimary
+          onDone={(id) => void navigate({ to: '/data/$type/$id', params: { type: type.type, id } })}
+        />
+      ) : null}
+    </div>
   );
 }
 
