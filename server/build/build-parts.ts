@@ -99,9 +99,19 @@ const publicFiles = [
   'server/client/urql-transport.ts',
   'server/embedded/library.ts',
   'server/embedded/start.ts',
-  ...['client', 'connection', 'graph-client', 'live-list', 'live-pages', 'operations', 'react', 'session'].map(
-    (name) => `server/client/${name}.ts`,
-  ),
+  ...[
+    'client',
+    'connection',
+    'download',
+    'graph-client',
+    'live-list',
+    'live-pages',
+    'mirrored-store',
+    'operations',
+    'react',
+    'session',
+    'uploads',
+  ].map((name) => `server/client/${name}.ts`),
 ];
 const options = '--declaration --emitDeclarationOnly --target es2024 --module nodenext --types node'.split(' ');
 
@@ -120,6 +130,9 @@ export async function buildTypes(outDir: string): Promise<void> {
   for (const file of publicFiles) {
     const name = basename(file, '.ts');
     const text = readFileSync(join(written, file.replace(/\.ts$/, '.d.ts')), 'utf8');
+    for (const [, imported] of text.matchAll(/^(?:import|export) .* from '[^']*?([\w-]+)\.ts'/gm))
+      if (!publicFiles.some((each) => basename(each, '.ts') === imported))
+        throw new Error(`the types of ${file} import ${imported}.ts: add that to publicFiles`);
     writeFileSync(join(output, `${name}.d.ts`), text.replaceAll(/ from '[^']*?([\w-]+)\.ts'/g, " from './$1.js'"));
   }
   rmSync(written, { recursive: true });
