@@ -18,7 +18,7 @@ const parts: readonly Part[] = [
   {
     name: 'types',
     output: 'dist/types',
-    sources: ['schema', 'server/embedded', 'server/client'],
+    sources: ['server/build', 'schema', 'server/embedded', 'server/client'],
     build: async (output) => (await import('./build-parts.ts')).buildTypes(output),
   },
   {
