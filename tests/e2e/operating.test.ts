@@ -21,7 +21,7 @@ const buildBoundMs = 600_000;
 const blockBoundMs = 300_000;
 const stepBoundMs = 60_000;
 const outputBytesMax = 64 * 2 ** 20;
-const blocks = codeBlocks(join(root, 'server/operations/README.md'), { chapter: 'Containers', language: 'sh' });
+const blocks = [...codeBlocks(join(root, 'server/operations/README.md'), { chapter: 'Containers', language: 'sh' })];
 
 const reason = await dockerMissing();
 const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
