@@ -101,7 +101,10 @@ test('a read that hangs is given up, and its late answer is still used', async (
 test('writes keep their order, and one that ends late does not undo a later one', async () => {
   useFakeTimers();
   const { storage, reading, writes, state } = slowStorage();
+  const [set, clear] = [vi.spyOn(globalThis, 'setTimeout'), vi.spyOn(globalThis, 'clearTimeout')];
+  onTestFinished(() => [set, clear].forEach((spy) => spy.mockRestore()));
   const store = new MirroredStore(storage, reading.promise, () => {});
+  reading.resolve(null);
   const end = (position: number) => (writes[position]?.end(), vi.advanceTimersByTimeAsync(0));
   for (const text of ['first', 'second', 'third']) store.setItem('key', text);
   expect(writes).toHaveLength(1);
@@ -110,7 +113,11 @@ test('writes keep their order, and one that ends late does not undo a later one'
   await vi.advanceTimersByTimeAsync(storageWaitMs);
   for (const position of [2, 1, 3]) await end(position);
   expect(writes.map(({ text }) => text)).toEqual(['first', 'third', null, null]);
-  expect([state.held, vi.getTimerCount()]).toEqual([null, 0]);
+  expect(state.held).toBeNull();
+  // The connections of earlier tests may still set timers, so only those of the store are counted.
+  const timers = set.mock.results.filter((_, nth) => set.mock.calls[nth]?.[1] === storageWaitMs);
+  expect(timers).toHaveLength(1 + writes.length);
+  for (const { value } of timers) expect(clear).toHaveBeenCalledWith(value);
 });
 
 test.each([
