@@ -36,6 +36,7 @@ import { strictWriteSteps } from './steps/strict-writes.ts';
 import { undeclaredPropertySteps } from './steps/undeclared-properties.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
 import { triggerSteps } from './steps/triggers.ts';
+import { secondProviderSteps } from './steps/two-providers.ts';
 import { shrink } from './shrink.ts';
 
 /** A run ends with these, in this order. There, the weight of each is its probability. */
@@ -61,6 +62,7 @@ const closingSteps = {
   ...triggerSteps,
   ...myDataSteps,
   ...takeDownSteps,
+  ...secondProviderSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -185,6 +187,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...triggerSteps,
     ...myDataSteps,
     ...takeDownSteps,
+    ...secondProviderSteps,
     ...(!draws.hasRoles && roleSteps),
     ...(!draws.hasQuestions && questionSteps),
   };

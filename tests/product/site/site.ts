@@ -47,6 +47,8 @@ export type Way = keyof typeof transports | 'start()';
 const secret = '6f1d0c9b7a5e43d28b90e7c4a1f35d62';
 /** Where the provider sends people back to. Nothing requests it. */
 export const pageOfApp = 'https://app.example/';
+export const secondProvider = 'second';
+type Provider = Awaited<ReturnType<typeof serveProvider>>;
 /** For whatever must happen. It is long, because the machine may be busy. */
 export const waitMsMax = 60_000;
 
@@ -70,7 +72,7 @@ export class Site {
 
   #app: App;
   #host: Host | undefined;
-  #provider: Awaited<ReturnType<typeof serveProvider>> | undefined;
+  #providers: readonly [Provider, Provider] | undefined;
   #database = '';
   #atLeast = 0;
 
@@ -241,25 +243,33 @@ export class Site {
     await this.ask(this.operator, { query: 'query @read(consistency: LINEARIZABLE) { nodes(ids: []) { id } }' });
   }
 
-  /** Signs in at the provider of OpenID Connect, and returns its answer. */
-  visitProvider(url: string, user: string): Promise<string> {
-    if (this.#provider === undefined) throw new Error('an app without accounts has no provider');
-    this.#provider.state.user = user;
-    return this.#provider.visit(url);
+  /** Signs in at the provider of OpenID Connect that the URL names, and returns the answer as the page gets it. */
+  async visitProvider(url: string, user: string): Promise<string> {
+    const { origin, searchParams } = new URL(url);
+    const provider = this.#providers?.find(({ openId }) => openId.issuer === origin);
+    if (provider === undefined) throw new Error(`${origin} is no provider of this app`);
+    provider.state.user = user;
+    const [answer, back] = [await provider.visit(url), searchParams.get('redirect_uri')];
+    if (back === pageOfApp) return answer;
+    const { headers } = await fetch(`${back}${answer}`, { redirect: 'manual' });
+    return new URL(headers.get('location') ?? '').search;
   }
 
-  /** All clusters of the app have the same provider. */
+  /** All clusters of the app have the same providers: one without a name, and `secondProvider`. */
   async #providerSettings(): Promise<Record<string, string>> {
     const file = join(this.folder, 'provider-secret');
-    if (this.#provider === undefined) {
-      this.#provider = await serveProvider();
-      this.#provider.register(pageOfApp);
-      writeFileSync(file, this.#provider.openId.secret);
+    if (this.#providers === undefined) {
+      this.#providers = [await serveProvider(), await serveProvider()];
+      this.#providers[0].register(pageOfApp);
+      this.#providers[1].register(pageOfApp, { isAnyAllowed: true });
+      writeFileSync(file, this.#providers[0].openId.secret);
     }
+    const [{ openId }, second] = this.#providers;
     return {
-      INSTAFACE_OIDC_ISSUER: this.#provider.openId.issuer,
-      INSTAFACE_OIDC_CLIENT_ID: this.#provider.openId.clientId,
+      INSTAFACE_OIDC_ISSUER: openId.issuer,
+      INSTAFACE_OIDC_CLIENT_ID: openId.clientId,
       INSTAFACE_OIDC_SECRET_FILE: file,
+      ...second.variables(secondProvider.toUpperCase()),
       INSTAFACE_ALLOWED_ORIGINS: new URL(pageOfApp).origin,
     };
   }

@@ -1,4 +1,7 @@
-/** People sign in through a real provider. It gives all its users the same address, which must never join two accounts. */
+/**
+ * People sign in through two real providers. They give all their users the same address, which must never join two accounts. A user of the second
+ * provider is written `NAME@second`, and has the same `sub` as `NAME` at the first.
+ */
 import { deepStrictEqual } from 'node:assert/strict';
 import type { GraphResult } from '#server/client/client.ts';
 import type { Draws } from '../draw/draws.ts';
@@ -26,6 +29,13 @@ export async function checkIdentity(run: Run, draws: Draws, user: string): Promi
   return result.errors?.[0]?.extensions['ticket'];
 }
 
+/** Disconnects the provider of this user. */
+export async function removeIdentity(run: Run, draws: Draws, session: Session, user: string): Promise<void> {
+  const given = `provider: "${user.split('@')[1]}", password: "${run.passwords.get(session.tag)}"`;
+  deepStrictEqual((await send(run, draws, run.clientOf(session)(), `removeOpenId(${given})`)).errors, undefined);
+  run.identities.delete(user);
+}
+
 function holderOf({ graph, identities }: Run, user: string) {
   return graph.entities.get(identities.get(user) ?? '');
 }
@@ -36,11 +46,12 @@ async function visitProvider(
   draws: Draws,
   { password, user, who }: { readonly who: Who; readonly user: string; readonly password?: string | undefined },
 ): Promise<string> {
-  const given = `returnTo: "${pageOfApp}", password: ${JSON.stringify(password ?? null)}`;
+  const [name = '', provider = null] = user.split('@');
+  const given = `returnTo: "${pageOfApp}", provider: ${JSON.stringify(provider)}, password: ${JSON.stringify(password ?? null)}`;
   const result = await send(run, draws, who, `openIdRequest(${given})`);
   deepStrictEqual(result.errors, undefined);
   const { attempt, url } = itOf(result) as { readonly attempt: string; readonly url: string };
-  return `attempt: "${attempt}", answer: "${await run.site.visitProvider(url, user)}"`;
+  return `attempt: "${attempt}", answer: "${await run.site.visitProvider(url, name)}"`;
 }
 
 function send(run: Run, draws: Draws, who: Who, field: string): Promise<GraphResult> {

@@ -20,8 +20,8 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
     clientId: 'app',
     secret: 'the secret of the client',
   };
-  /** It answers once the page of the client is known. */
-  const register = (returnTo: string): void => {
+  /** It answers once the page of the client is known. `isAnyAllowed` is for redirect URIs at nodes whose ports are not known yet. */
+  const register = (returnTo: string, { isAnyAllowed = false } = {}): void => {
     const provider = new Provider(openId.issuer, {
       clients: [
         {
@@ -48,6 +48,7 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
       }),
     });
     if (appleKey) provider.Client.prototype.compareClientSecret = (secret) => isSigned(secret, appleKey, openId);
+    if (isAnyAllowed) provider.Client.prototype.redirectUriAllowed = () => true;
     const answer = provider.callback();
     server.on('request', (request, response) => {
       if (state.isDown) return void response.writeHead(503).end();
