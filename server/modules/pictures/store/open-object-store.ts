@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
+import { growingPauseMs } from '#consensus/collections/retry.ts';
 import type { PictureStoreAddress } from '#server/config/config.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { FolderStore } from './folder-store.ts';
@@ -7,7 +8,7 @@ import type { ObjectStore, StoredObject } from './object-store.ts';
 
 /** Buckets now and then answer 500 or 503, or close a connection, and expect the request again. */
 const attemptsMax = 3;
-const firstPauseMs = 100;
+const pauses = { firstMs: 100, maxMs: 200 };
 
 /**
  * Opens a store that repeats what fails. It touches nothing before its first use. Its methods and bodies fail with
@@ -19,7 +20,7 @@ export function openObjectStore(
 ): ObjectStore {
   let opened: Promise<ObjectStore> | undefined;
   const beforeRetry: BeforeRetry = async (cause, failures) => {
-    if (failures < attemptsMax) return pause(firstPauseMs * 2 ** failures * (0.25 + Math.random() / 2));
+    if (failures < attemptsMax) return pause(growingPauseMs(failures - 1, pauses) * (0.5 + Math.random()));
     onFailure(cause);
     throw new GraphError('PICTURES_UNAVAILABLE', 'the store of large pictures cannot be used now');
   };
