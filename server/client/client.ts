@@ -143,7 +143,7 @@ export class Client implements Operations {
     this.onSession(() => this.connection.onToken(this.session?.token ?? null));
   }
 
-  /** Null: nobody is signed in. */
+  /** Who has signed in, or null if nobody has. */
   get session(): Session | null {
     return this.#sessions.current;
   }
@@ -585,7 +585,7 @@ interface ClusterNodes {
   readonly nodes: readonly { readonly id: string; readonly publicUrl: string }[];
 }
 
-/** Null: the text is not JSON. */
+/** The GraphQL result in a response. Null if the text is not JSON. */
 function resultIn(text: string): GraphResult | null {
   try {
     return JSON.parse(text) as GraphResult | null;

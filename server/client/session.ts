@@ -46,7 +46,7 @@ export class SessionKeeper {
     if (storage && typeof addEventListener === 'function') addEventListener('storage', () => this.#load());
   }
 
-  /** Null: nobody is signed in, or not any more. Rejects if the token is of no use, and the cluster cannot renew it now. */
+  /** The token of the session. Null if nobody is signed in, or not any more. Rejects if the token is of no use, and the cluster cannot renew it now. */
   async token(isRefused: boolean): Promise<string | null> {
     if (this.reading) await this.reading;
     const session = this.#load();

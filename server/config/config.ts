@@ -152,7 +152,7 @@ export interface OpenIdProvider {
   readonly name?: string;
   readonly issuer: string;
   readonly clientId: string;
-  /** Null: the client is public. */
+  /** The client secret. Null if the client is public. */
   readonly secret: string | null;
   /** If set, `secret` is a private key in PEM, and the provider gets a token that is signed with it. */
   readonly key?: { readonly id: string; readonly owner: string };

@@ -32,7 +32,7 @@ export function useOperation() {
 interface EntityDialogProps {
   readonly type: EntityType;
   readonly types: readonly EntityType[];
-  /** Null: a new one. */
+  /** The entity to edit, or null for a new one. */
   readonly entity: Entity | null;
   /** What a new entity begins with. */
   readonly given?: Written;

@@ -15,7 +15,7 @@ import { indexedOf, nextSort } from './list-conditions.ts';
 interface Column {
   readonly name: string;
   readonly description: string | null;
-  /** Null: the entity to which a single association leads. */
+  /** The property that the column shows. Null if it shows the entity to which a single association leads. */
   readonly property: Pick<Property, 'type' | 'isList'> | null;
 }
 
@@ -43,7 +43,7 @@ interface EntityTableProps {
   /** A field that is left out, since it leads back to the entity that has the list. */
   readonly known?: string | undefined;
   readonly sort?: string | undefined;
-  /** Absent: the table has the order of its list. */
+  /** Called when the reader sorts by a column. Without it, the table has the order of its list. */
   readonly onSort?: (sort: string | undefined) => void;
   /** Further columns after the label, by their names. */
   readonly added?: readonly (readonly [name: string, cell: (row: Row) => ReactNode])[];

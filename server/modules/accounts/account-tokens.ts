@@ -30,7 +30,7 @@ export class AccountTokens {
       .sign(this.#key);
   }
 
-  /** Null: the token is none of this cluster, is for something else, or has expired. */
+  /** The claims of a token. Null if the token is none of this cluster, is for something else, or has expired. */
   async read(token: string, use: TokenUse): Promise<JWTPayload | null> {
     try {
       const options = { issuer, audience: use, algorithms: ['HS512'], requiredClaims: ['exp', 'sub'] };

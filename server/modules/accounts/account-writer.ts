@@ -11,13 +11,13 @@ export interface Caller {
   readonly address: string;
   /** The header `Origin` of its request. */
   readonly origin: string | null;
-  /** Null: it has no token of an account. Its token may still have a subject. */
+  /** The caller's session. Null if it has no token of an account. Its token may still have a subject. */
   readonly session: Session | null;
   readonly subject: string | null;
   readonly isOperator: boolean;
   readonly requestId: string;
   readonly traceparent: string | null;
-  /** Absent: the mutation has no idempotency key. */
+  /** What identifies a retry of the mutation. Absent if the mutation has no idempotency key. */
   readonly idempotency?: Idempotency | undefined;
 }
 

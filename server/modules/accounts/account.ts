@@ -69,7 +69,7 @@ export const noPassword = '!';
 export const passkeysMax = 10;
 const challengesMax = 8;
 
-/** Null: there is no such person, they are being deleted, or they have no account. */
+/** The account of a person. Null if there is no such person, they are being deleted, or they have no account. */
 export function accountOf(person: Entity | null): Account | null {
   // Only this file makes its value.
   return person?.deletingKey === null

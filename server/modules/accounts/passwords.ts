@@ -50,7 +50,7 @@ export async function hashPassword(password: string): Promise<string> {
   return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${unpaddedBase64(nonce)}$${unpaddedBase64(tag)}`;
 }
 
-/** Null: there is no such account. This takes as long, so that nobody learns which accounts exist. */
+/** Whether the password fits the stored hash. That is null without an account, which takes as long, so that nobody learns which accounts exist. */
 export async function verifyPassword(password: string, stored: string | null): Promise<boolean> {
   if (password === '' || password.length > unitsMax) return false;
   const parts = /^\$argon2id\$v=19\$m=(\d+),t=(\d+),p=(\d+)\$([\w+/]+)\$([\w+/]+)$/.exec(stored ?? '');

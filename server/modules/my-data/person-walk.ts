@@ -35,7 +35,7 @@ interface ReadPage {
   readonly lines: readonly DataLine[];
   /** The entities that would be deleted with the owner of the list. */
   readonly deleted: readonly EntityId[];
-  /** Null: the list ends here. */
+  /** What is left to read. Null if the list ends here. */
   readonly rest: List | null;
 }
 

@@ -8,7 +8,7 @@ import { stripMetadata, withOrientation, withPngColours } from './strip-metadata
 export interface DecoderTask {
   /** The bytes, or the path of a file. */
   readonly input: Uint8Array | string;
-  /** Null: only the header is read, and the result has no bytes. */
+  /** The size of the copy. If it is null, only the header is read, and the result has no bytes. */
   readonly size: CopySize | null;
 }
 

@@ -172,7 +172,7 @@ interface Change {
   readonly written: readonly Written[];
 }
 
-/** Null: the effect changes no reference to a picture. */
+/** The pictures that an effect adds and drops. Null if the effect changes no reference to a picture. */
 function changeOf(effect: Effect, draft: GraphDraft, view: GraphView): Change | null {
   if (effect.kind !== 'entity-put' && effect.kind !== 'entity-removed') return null;
   const now = effect.kind === 'entity-put' ? effect.entity : null;
@@ -200,7 +200,7 @@ function hasOtherPictures(entity: Entity | null, other: Entity | null): boolean 
 /** A picture that a property has got as its value, or as an item of its list. */
 interface Written {
   readonly key: string;
-  /** Null: the schema does not declare the property as a picture or a file. */
+  /** The property's declaration. Null if the schema does not declare the property as a picture or a file. */
   readonly property: PropertyDeclaration | null;
 }
 

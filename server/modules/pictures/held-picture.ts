@@ -38,12 +38,12 @@ export class HeldPicture {
     });
   }
 
-  /** Null: the file is not there. They are read each time, so that answers follow when it is taken down. */
+  /** The name, type and size of a file, or null if it is not there. They are read each time, so that answers follow when it is taken down. */
   facts({ unfiltered }: OperationContext): MaybePromise<FileFacts | null> {
     return andThen(readPicture(unfiltered, this.#key), (file) => file && factsOf(file.properties));
   }
 
-  /** Null: they were not stored with the picture. */
+  /** The width and the height. Null if they were not stored with the picture. */
   dimensions({ unfiltered }: OperationContext): MaybePromise<Dimensions | null> {
     if (this.#dimensions !== null) return this.#dimensions;
     const use = andThen(unfiltered.unique(pictureType, this.#key), (id) =>

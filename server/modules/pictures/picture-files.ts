@@ -70,7 +70,10 @@ export class PictureFiles {
     this.#storage = storage;
   }
 
-  /** Null: there is no such picture, or the grant does not hold. A node that is behind may not have it yet, so it asks the leader before it says so. */
+  /**
+   * What a picture or a file holds. Null if there is no such picture, or the grant does not hold. A node that is behind may not have it yet, so it
+   * asks the leader before it says so.
+   */
   async find(key: string, grant: SignedGrant | null): Promise<PictureContent | null> {
     const read = (reader: Reader): MaybePromise<PictureContent | null> =>
       andThen(grant === null || isGranted(reader, grant), (isAllowed) =>

@@ -165,7 +165,7 @@ export class PictureRoutes implements ModuleService {
   }
 }
 
-/** Null: it is a picture, whose bytes tell its type. */
+/** The name and the type of an uploaded file. Null if it is a picture, whose bytes tell its type. */
 function labelIn(exchange: Exchange, kind: 'picture' | 'file'): FileLabel | null {
   const sentType = exchange.request.headers['content-type'] ?? '';
   if (!(kind === 'file' ? fileTypes : pictureTypes).test(sentType)) {

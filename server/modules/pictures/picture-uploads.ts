@@ -30,12 +30,12 @@ const uploadsMax = { all: 512, ofClient: 128 };
 const largeUploadsMax = { all: 64, ofClient: 16 };
 
 export interface Upload {
-  /** Null: it is a picture. */
+  /** The name and the type of a file. Null if it is a picture. */
   readonly file: FileLabel | null;
   readonly isPrivate: boolean;
   /** The name under which the uploads of a client are counted. */
   readonly client: string;
-  /** Undefined: no rules bind the client. */
+  /** The sender, as rules see them. Undefined if no rules bind the client. */
   readonly actor: Actor | undefined;
   readonly session?: Session | undefined;
   readonly requestId: string;

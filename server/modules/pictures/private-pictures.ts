@@ -21,7 +21,7 @@ export interface Grant {
 
 export type SignedGrant = Grant & { readonly signature: string };
 
-/** Null: no private picture was ever sent. */
+/** The secret that signs private addresses. Null if no private picture was ever sent. */
 export function readSecret(reader: Reader): MaybePromise<string | null> {
   const entity = andThen(reader.unique(signingKey.type, signingKey.key), (id) =>
     id === null ? null : reader.entity(id),
@@ -36,7 +36,7 @@ export function signedAddress(grant: Grant, secret: string): string {
   return `${pictureAddress(grant.key)}?grant=${grant.holder}.${grant.untilMs}.${signatureOf(grant, secret)}`;
 }
 
-/** Null: there is none, or it has expired. Its signature is not checked yet. */
+/** The grant in the query of an address. Null if there is none, or it has expired. Its signature is not checked yet. */
 export function grantIn(key: string, query: URLSearchParams): SignedGrant | null {
   const [, holder, until, signature] = /^(\d{1,16})\.(\d{1,16})\.([\w-]{43})$/.exec(query.get('grant') ?? '') ?? [];
   if (signature === undefined || Number(until) <= Date.now()) return null;

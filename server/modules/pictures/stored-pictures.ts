@@ -105,7 +105,7 @@ export type PictureContent =
   | { readonly kind: 'small'; readonly name: string; readonly data: string }
   | { readonly kind: 'large'; readonly name: string; readonly type: string; readonly file: FileFacts | null };
 
-/** Null: it was taken down, or its upload has begun and the store may not have the bytes. */
+/** Where the bytes of a picture or a file are. Null if it was taken down, or its upload has begun and the store may not have the bytes. */
 export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | 'properties'>): PictureContent | null {
   const { data, type } = properties;
   const name = objectName(key, id);
@@ -113,7 +113,7 @@ export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | '
   return typeof type === 'string' ? { kind: 'large', name, type, file: factsOf(properties) } : null;
 }
 
-/** Null: these are not the properties of a usable file. */
+/** The name, type and size of a file. Null if these are not the properties of a usable file. */
 export function factsOf({ name, type, size }: Properties): FileFacts | null {
   return typeof name === 'string' && typeof type === 'string' && typeof size === 'number' ? { name, type, size } : null;
 }

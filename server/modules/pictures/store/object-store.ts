@@ -28,7 +28,7 @@ export interface StoredObject {
 export interface ObjectStore {
   /** Resolves once the object is durable. Nobody sees a part of it. */
   put(name: string, content: Content): Promise<void>;
-  /** Null: there is no such object. */
+  /** Opens an object, or a range of it. Null if there is no such object. */
   get(name: string, range?: ByteRange): Promise<StoredObject | null>;
   /** It is no error if the object is missing. */
   remove(name: string): Promise<void>;
