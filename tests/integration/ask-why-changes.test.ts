@@ -95,6 +95,30 @@ test('a hidden end refuses an addition, but not taking back', async () => {
   expect(await why({ ...question, right: 'remove' })).toContain('Person "bob" may remove');
 });
 
+test('an inherited denial is explained at the end that it comes from', async () => {
+  const { graph, people, write } = await startWithRules(`extend schema @strict
+    extend type Person @access(read: ["everybody"])
+    type Tag @entity(key: "name") @access(read: ["everybody"]) @deny(read: ["everybody"], where: { level: { gt: 5 } }) {
+      name: String!
+      level: Int @index
+    }
+    type Note @entity(key: "name") @access(read: ["everybody"], write: ["owner"]) {
+      name: String!
+      level: Int @index
+      owner: Person @association(type: "ownedby", inverse: "owns")
+      tags: [Tag!]! @association(type: "tags", inverse: "tagged") @access(add: ["owner", "mayRead(target)"])
+    }`);
+  await people('ada');
+  const [id = '', target = ''] = await write(
+    { createNote: { name: 'plan', level: 9 } },
+    { createTag: { name: 'open', level: 1 } },
+  );
+  const { isAllowed, text } = await graph.why({ subject: 'ada', right: 'add', id, association: 'tags', target });
+  expect(isAllowed).toBe(true);
+  expect(text).toContain('grant holds: mayRead(target)');
+  expect(text).not.toContain('an inherited rule refuses');
+});
+
 test('a wrong question gets a clear error', async () => {
   const { graph, eve, project } = await startProject();
   for (const [question, code, message] of [

@@ -249,10 +249,12 @@ function symmetricRule({ grants, denials }: Rule): EdgeRule {
 }
 
 /** A clause of an association, seen from the end that states it. */
-export const inParts = oncePer(({ ofTarget = [], ...from }: Clause): EdgeClause => ({
-  from,
-  to: { ...from, where: ofTarget },
-}));
+export const inParts = oncePer(({ ofTarget, exceptions = [], ...from }: Clause): EdgeClause => {
+  // The exceptions belong to the end at which the grant is inherited.
+  if (ofTarget === undefined) return { from: { ...from, exceptions }, to: { ...from, where: [] } };
+  const atTarget = exceptions.map(({ ofTarget: where = [], ...denial }) => ({ ...denial, where }));
+  return { from, to: { ...from, where: ofTarget, exceptions: atTarget } };
+});
 
 function inReversedParts(clause: Clause): EdgeClause {
   const { from, to } = inParts(clause);
