@@ -116,8 +116,8 @@ export async function join(run: Run, draws: Draws, handle: string): Promise<void
   const holder = graph.find(app.person, 'handle', handle);
   // A name is taken in whichever case.
   const input = holder && run.passwords.has(holder.tag) ? { ...values, handle: handle.toUpperCase() } : values;
-  // Two of three people give an address. The tag decides, so that the draws of known seeds stay the same.
-  const email = tag.charCodeAt(tag.length - 1) % 3 === 0 ? null : emailOf(tag);
+  // Two of three people give an address. The number in the tag decides, so that the draws of known seeds stay the same.
+  const email = Number(tag.replaceAll(/\D/g, '')) % 3 === 0 ? null : emailOf(tag);
   const query = `mutation ($input: Create${app.person}Input!) { it: signUp(input: $input, password: "${password}", email: ${JSON.stringify(email)}) ${tokens} }`;
   const result = await run.ask(visitor, { query, variables: { input } }, drawAsking(run, draws));
   const { after, faults, named } = write(graph, { handle }, [change]);
