@@ -1,4 +1,4 @@
-import { parse, type ArgumentNode, type FieldNode, type ObjectFieldNode } from '@0no-co/graphql.web';
+import { Kind, parse, valueFromASTUntyped } from '@0no-co/graphql.web';
 import type { AnyVariables } from './operations.ts';
 
 interface SentDocument {
@@ -25,32 +25,27 @@ export function ownKeysOf(request: SentDocument, body: string): 'none' | 'some' 
   const { variables } = JSON.parse(body) as { readonly variables?: Record<string, unknown> | null };
   const selections = operationOf(request)?.selectionSet.selections ?? [];
   // A fragment may hold fields with keys, and others.
-  if (selections.length === 0 || !selections.every(isField)) return 'some';
-  const fields = selections.filter(({ name }) => name.value !== '__typename');
-  const withKey = fields.filter((field) => field.arguments?.some((argument) => holdsKey(argument, variables)));
+  if (selections.length === 0 || selections.some(({ kind }) => kind !== Kind.FIELD)) return 'some';
+  const fields = selections
+    .filter((each) => each.kind === Kind.FIELD)
+    .filter(({ name }) => name.value !== '__typename');
+  const withKey = fields.filter((field) =>
+    field.arguments?.some(({ name, value }) => {
+      const given = valueFromASTUntyped(value, variables);
+      const key = name.value === 'input' ? (given as AnyVariables | null)?.['idempotencyKey'] : undefined;
+      return typeof (name.value === 'idempotencyKey' ? given : key) === 'string';
+    }),
+  );
   if (withKey.length === 0) return 'none';
   return withKey.length === fields.length ? 'all' : 'some';
-}
-
-/** Whether an argument is an idempotency key, or an input that has one. */
-function holdsKey({ name, value }: ArgumentNode | ObjectFieldNode, variables?: AnyVariables | null): boolean {
-  const given: unknown = 'name' in value ? variables?.[value.name.value] : value;
-  // Of all literals, only a string has `block`.
-  if (name.value === 'idempotencyKey') return 'block' in value || typeof given === 'string';
-  if (name.value !== 'input') return false;
-  if ('fields' in value) return value.fields.some((each) => each.name.value !== 'input' && holdsKey(each, variables));
-  return typeof (given as AnyVariables | null | undefined)?.['idempotencyKey'] === 'string';
-}
-
-/** The enum `Kind` would add all of its names to each page. */
-function isField(selection: { readonly kind: string }): selection is FieldNode {
-  return selection.kind === 'Field';
 }
 
 /** The operation that the request chooses from its document. Undefined if the document is not valid. */
 function operationOf({ query, operationName }: SentDocument) {
   try {
-    const operations = parse(query, { noLocation: true }).definitions.filter((each) => 'operation' in each);
+    const operations = parse(query, { noLocation: true }).definitions.filter(
+      (each) => each.kind === Kind.OPERATION_DEFINITION,
+    );
     return operations.find(({ name }) => name?.value === operationName) ?? operations[0];
   } catch {
     return undefined;

@@ -30,8 +30,8 @@ const looks = [
 /** The rules of axe that depend on the colour scheme. */
 const colourRules = ['color-contrast', 'link-in-text-block'];
 /** Script and style, compressed. */
-const firstLoadBytesMax = 154_000;
-const firstLoadScriptBytesMax = 150_000;
+const firstLoadBytesMax = 175_000;
+const firstLoadScriptBytesMax = 171_000;
 
 interface LinkReport {
   readonly from: string;

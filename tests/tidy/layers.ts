@@ -44,7 +44,7 @@ export const layers: Readonly<Record<string, Layer>> = {
 
   // What servers and clients share. The page imports these layers, so they load nothing that only Node has.
   schema: { imports: [], packages: ['graphql', 'node:fs', 'node:path'] },
-  'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react'] },
+  'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react', 'uuid'] },
   'server/files/text': { imports: [], packages: ['node:'] },
   'server/files/formats': { imports: ['schema'], packages: ['sax'] },
   'server/files/seed': {

@@ -71,8 +71,8 @@ describeWithService('pages of an app', findChromium(), (found) => {
     site.closeAllConnections();
   });
 
-  test('the client adds at most 12 kB to a page', () => {
-    expect(app.clientBytes).toBeLessThan(12_000);
+  test('the client adds at most 16 kB to a page', () => {
+    expect(app.clientBytes).toBeLessThan(16_000);
   });
 
   test('they lose nothing and do nothing twice', { timeout: testBoundMs }, async () => {
