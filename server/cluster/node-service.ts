@@ -50,6 +50,8 @@ export interface MutationRequest {
   readonly idempotencyKey: string | null;
   /** The client that the key belongs to. Without it, all clients share their keys. */
   readonly client?: string | null;
+  /** The name under which the gateway counts the client's requests. The leader shares its time among these names. */
+  readonly sender?: string | undefined;
   readonly requestId: string;
   /** The trace that the request belongs to. */
   readonly traceparent: string | null;

@@ -199,7 +199,8 @@ export class EmbeddedGraph implements Graph {
     const client = 'this program';
     if (subject === undefined) return { client, owner: client, role: 'operate' };
     const actor = this.#engine.actorOf({ role: 'write', subject });
-    if (actor !== undefined) return { client, owner: ownerOf(subject), role: 'write', actor };
+    if (actor !== undefined)
+      return { client: ownerOf(subject) ?? 'visitors', owner: ownerOf(subject), role: 'write', actor };
     throw badInput('the option subject needs a schema with rules: mark a property with @subject');
   }
 

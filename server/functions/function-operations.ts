@@ -56,6 +56,8 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
       { query, variables },
       {
         ...client,
+        // A caller is also charged for what its function does as an operator.
+        client: (call?.caller ?? client).client,
         role: client.role,
         isOfFunction: true,
         atLeast: call?.index ?? none,

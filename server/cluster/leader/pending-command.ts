@@ -2,7 +2,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import { CheckProgress } from '#server/graph/deletion/check-progress.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
-import type { CommandRequest } from '#server/graph/evaluation/command.ts';
+import { senderOf, type CommandRequest } from '#server/graph/evaluation/command.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { keysOfCommand } from '#server/graph/evaluation/keys-of-command.ts';
 import { propertiesBytesMax } from '#server/graph/limits.ts';
@@ -40,6 +40,8 @@ const heldMarginMs = 400;
 /** One command at the leader, from its arrival to its answer, and the requests that wait for it. */
 export class PendingCommand {
   readonly request: CommandRequest;
+  /** The client that is charged for it. */
+  readonly sender: string;
   readonly key: SentKey;
   readonly progress = new CheckProgress();
   pinned: PinnedValues;
@@ -71,6 +73,7 @@ export class PendingCommand {
     readonly clock: Clock;
   }) {
     this.request = options.request;
+    this.sender = senderOf(options.request);
     this.key = options.key;
     this.pinned = options.pinned;
     this.arrivedAt = options.clock.monotonicMs();

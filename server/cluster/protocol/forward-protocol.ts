@@ -15,6 +15,7 @@ const isCommandRequest: is.Check<CommandRequest> = is.fields({
   idempotencyKey: is.string,
   hash: is.string,
   client: is.optional(isClient),
+  sender: is.optional(is.string),
   // Checked later by `validateCommand`, which trusts no part of it.
   command: is.recordOf<CommandRequest['command']>(),
 });

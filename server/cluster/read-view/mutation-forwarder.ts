@@ -106,7 +106,7 @@ export class MutationForwarder {
 
   async #mutateOnce(
     key: string,
-    { command, client = null, requestId, traceparent }: MutationRequest,
+    { command, client = null, sender, requestId, traceparent }: MutationRequest,
     deadline = this.#deadlineOf(command),
   ): Promise<MutationAnswer> {
     const { clock, declarations, log, onAnswered, progress, traced } = this.#options;
@@ -119,6 +119,7 @@ export class MutationForwarder {
       hash: hashCommand(command),
       command,
       ...(client !== null && needsClient(key) ? { client } : {}),
+      ...(sender !== undefined && { sender }),
     };
     if (isLarge(command)) await nextTick(clock);
     const answer = await this.#untilAnswered(request, { deadline, requestId, traceparent });

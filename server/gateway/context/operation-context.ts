@@ -460,6 +460,7 @@ export class OperationContext {
       },
       idempotencyKey: this.idempotencyKeyOf({ path }, idempotencyKey),
       client: keyOwnerOf(request),
+      sender: request.client,
       requestId,
       traceparent,
     };

@@ -193,6 +193,18 @@ export interface CommandRequest {
   readonly command: Command;
   /** The client that chose the key, if different clients may choose the same one. Left out: all clients share one set of keys. */
   readonly client?: string;
+  /** As in `MutationRequest`. Read it with `senderOf`. */
+  readonly sender?: string;
+}
+
+/**
+ * The client that is charged for what a command takes of the leader: a person, a token, or a visitor's IP address. The
+ * cluster's own commands have an empty name. Nodes of 0.6.0 and some modules name no sender, so the command tells it.
+ */
+export function senderOf({ client, command: { actor, session }, sender }: CommandRequest): string {
+  if (sender !== undefined) return sender;
+  if (session !== undefined) return `person ${session.person}`;
+  return typeof actor === 'string' ? `subject ${actor}` : (client ?? '');
 }
 
 /** SHA-256 of the canonical form, base64url. The order of property names and the sign of 0 do not matter; the order of operations does. */
