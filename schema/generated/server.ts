@@ -1412,6 +1412,8 @@ export type Mutation = {
   readonly deleteUsers: Maybe<MatchesPayload>;
   /** For operators: removes a picture or a file as soon as no entity refers to it, and not a day later. */
   readonly discardFile: Maybe<Commit>;
+  /** For operators, through `import` and `undelete`: for a day, the entities that they bring may refer to these pictures and files, even if one is missing or outside a `@constraint`. Returns the addresses whose files are missing. A later upload makes such an address work again. */
+  readonly keepFileAddresses: Maybe<ReadonlyArray<Scalars['String']['output']>>;
   /** Adds a user's like to a status. An existing like is not changed. */
   readonly likeStatus: Maybe<LikePayload>;
   /** For operators: tells the nodes that a backup has just been made, as `instaface backup` does. They report its age from then on. */
@@ -1621,6 +1623,17 @@ export type MutationDeleteUsersArgs = {
  */
 export type MutationDiscardFileArgs = {
   address: Scalars['String']['input'];
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
+export type MutationKeepFileAddressesArgs = {
+  addresses: ReadonlyArray<Scalars['String']['input']>;
 };
 
 

@@ -10,6 +10,7 @@ import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { asFile } from '#server/files/transfer/import-source.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { copyPictures, fromBackup, sendBackedUpPictures } from '#server/modules/pictures/backed-up-pictures.ts';
+import type { LeftOutFile } from '#server/modules/pictures/rescued-files.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { findCommits, type CommitFilter } from '#server/node/archive/find-commits.ts';
 import { withReplayed, type LogPoint } from '#server/node/archive/replay.ts';
@@ -102,6 +103,8 @@ export async function undeleteCommand(
     leftOut += 1;
     complain(`Left out: ${line}`);
   };
+  const onFileLeftOut = ({ address, refusal }: LeftOutFile): void =>
+    onLeftOut(`the file of ${address}: ${refusal ?? 'neither the backup nor the store has it'}`);
   const source = fromBackup(file, pictureStoreFor(flags, databaseUrlFor(flags)));
   const send = (path: string): Promise<number> => {
     const backup = openBackupRows(path);
@@ -109,7 +112,7 @@ export async function undeleteCommand(
       client,
       backup,
       onLeftOut,
-      sendPictures: (of) => sendBackedUpPictures({ client, backup, source }, of),
+      sendPictures: (of) => sendBackedUpPictures({ client, backup, source, onLeftOut: onFileLeftOut }, of),
     }).finally(backup.close);
   };
   const entities = await (until === undefined

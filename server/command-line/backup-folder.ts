@@ -2,6 +2,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '#server/config/usage-error.ts';
+import type { LogPoint } from '#server/node/archive/replay.ts';
+import { graphAt } from '#server/node/backup.ts';
 
 export function dailyBackupPath(
   folder: string,
@@ -26,10 +28,16 @@ export function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** The file that an argument means. A folder stands for its newest daily backup. */
-export function backupNamed(path: string): string {
+/** The file that an argument means. A folder stands for its newest daily backup that is not after `until`. */
+export async function backupNamed(path: string, until?: LogPoint): Promise<string> {
   if (!isFolder(path)) return path;
-  const newest = dailyBackupsIn(path).at(-1);
-  if (newest === undefined) throw new UsageError(`${path} is a folder without daily backups: name a file.`);
-  return newest.path;
+  const [oldest, ...later] = dailyBackupsIn(path);
+  if (oldest === undefined) throw new UsageError(`${path} is a folder without daily backups: name a file.`);
+  for (const backup of later.toReversed()) {
+    if (until?.kind === 'time' && backup.atMs > until.ms) continue;
+    if (until?.kind === 'commit' && ((await graphAt(`sqlite:${backup.path}`))?.index ?? 0) > until.index) continue;
+    return backup.path;
+  }
+  // If this one is too new as well, the replay says so.
+  return oldest.path;
 }

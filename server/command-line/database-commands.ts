@@ -5,7 +5,7 @@ import { GraphError } from '#server/client/client.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { withReplayed } from '#server/node/archive/replay.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
-import { recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
+import { commandOptions, recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
 import { forgetRemoved } from './start/added-nodes.ts';
 import { databaseOf } from './start/cluster-plan.ts';
@@ -17,6 +17,7 @@ import { ExportReader } from '#server/files/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/files/transfer/import-source.ts';
 import { backUpPictures, copyPictures, fromBackup } from '#server/modules/pictures/backed-up-pictures.ts';
+import { propertiesAt } from '#server/store/backup-store.ts';
 import { pictureStoreFor, reportMissingPictures, type PictureStoreFlags } from './picture-store.ts';
 
 interface DatabaseCommand extends PictureStoreFlags {
@@ -72,7 +73,14 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       writeFileSync(part, '', { mode: 0o600 });
       // The backup holds every commit up to `index`, and none after it.
       const { cluster, index } = await backUp(databaseUrl, part);
-      if (of.pictures !== false) reportMissingPictures(await backUpPictures(part, pictureStoreFor(of, databaseUrl)));
+      if (of.pictures !== false) {
+        const missing = await backUpPictures(part, pictureStoreFor(of, databaseUrl), async (ids) => {
+          // A file may leave the store before the database has the commit that removed it.
+          await untilDatabaseHoldsAll(await nodesAt(urls, cluster));
+          return propertiesAt(databaseUrl, ids, commandOptions);
+        });
+        reportMissingPictures(missing);
+      }
       const { size: bytes } = statSync(part);
       await target.finish(part);
       return { file, bytes, cluster, index, attention };

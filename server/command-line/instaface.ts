@@ -12,7 +12,6 @@ import { isClusterAt, isPlannedAddress, nodesMax, planNewNode } from './start/cl
 import { UsageError } from '#server/config/usage-error.ts';
 import { dataOption, idList, urlList, usualFolder, wholeNumber, clusterFolder } from './option-values.ts';
 import { addNode, promoteNode, removeNode, setLink, setPlugged, status, transfer } from './cluster-commands.ts';
-import { backupNamed } from './backup-folder.ts';
 import { operateAt, withCluster, type ClusterFlags } from './cluster-access.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
@@ -397,7 +396,7 @@ function addBackupCommands(): void {
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(ignoreSessionsOption())
     .action(async (named: string, options, command: Command) => {
-      const file = backupNamed(named);
+      const file = await (await import('./backup-folder.ts')).backupNamed(named, options.until);
       const { restoreClusterCommand, restoreCommand } = await import('./database-commands.ts');
       exitAtSignals();
       if (options.until !== undefined) {
@@ -447,11 +446,12 @@ function addArchiveCommands(): void {
     .option('--json', 'print one line of JSON for each commit')
     .action(async (options) => (await import('./archive-commands.ts')).commitsCommand(options));
   withArchive(withCluster(program.command('undelete')), 'take them as they were then (default: as in the backup)')
-    .argument('<file>', 'a file that `backup` wrote')
+    .argument('<file>', 'a file that `backup` wrote, or a folder of daily backups')
     .description('bring deleted entities back into a running cluster, with their ids and associations')
     .addOption(pictureStoreOption())
     .requiredOption('--ids <file>', 'a file with an id at the start of each line; - for standard input')
-    .action(async (file: string, options) => {
+    .action(async (named: string, options) => {
+      const file = await (await import('./backup-folder.ts')).backupNamed(named, options.until);
       exitAtSignals();
       await (await import('./archive-commands.ts')).undeleteCommand({ ...options, file });
     });

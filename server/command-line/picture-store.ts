@@ -1,6 +1,7 @@
 import type { PictureStoreAddress } from '#server/config/config.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { defaultPictureStore, describePictureStore, readPictureStore } from '#server/config/picture-settings.ts';
+import type { MissingPicture } from '#server/modules/pictures/backed-up-pictures.ts';
 import type { ObjectStore } from '#server/modules/pictures/store/object-store.ts';
 import { openObjectStore } from '#server/modules/pictures/store/open-object-store.ts';
 
@@ -22,8 +23,12 @@ export function pictureStoreAt(address: PictureStoreAddress): ObjectStore {
 }
 
 /** The graph is worth having without them. So the command goes on, and fails at its end. */
-export function reportMissingPictures(count: number): void {
-  if (count === 0) return;
-  process.stderr.write(`Attention: large pictures are missing (${count}). Name their store with --picture-store.\n`);
+export function reportMissingPictures(missing: readonly MissingPicture[]): void {
+  if (missing.length === 0) return;
+  for (const { address } of missing) process.stderr.write(`Left out: ${address}\n`);
+  process.stderr.write(
+    `Attention: files or large pictures are missing (${missing.length}). Name their store with --picture-store. ` +
+      'If one is lost for good, takeDownFile ends this report.\n',
+  );
   process.exitCode = 1;
 }

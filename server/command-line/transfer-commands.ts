@@ -97,6 +97,8 @@ async function importCommand(file: string, flags: ImportFlags): Promise<void> {
       return () => print(found, describeDryRun(file, found));
     }
     const { format, summary } = await importFile(source);
+    const hasRefusedFiles = format === 'jsonl' && summary.filesLeftOut.some(({ refusal }) => refusal !== null);
+    if (hasRefusedFiles && flags.skipErrors !== true) process.exitCode = 1;
     return () => print(summary, format === 'jsonl' ? describeGraphImport(summary) : describeImport(summary, flags));
   });
 }
@@ -126,7 +128,7 @@ function reportMissingFiles(pictures: readonly string[]): void {
   const named = `${pictures.slice(0, 10).join(', ')}${pictures.length > 10 ? ', and more that --json lists' : ''}`;
   process.stderr.write(
     `Attention: the files of large pictures are missing (${pictures.length}): ${named}\n` +
-      'Before an import, send these files to its cluster, or remove their addresses from the export.\n',
+      'An import brings their entities with the addresses alone.\n',
   );
   process.exitCode = 1;
 }

@@ -1,5 +1,7 @@
 /** Files and large pictures are in a table that only backups have. Each is split into rows, so that none has to fit into memory. */
 import { DatabaseSync } from 'node:sqlite';
+import type { Properties } from '#server/graph/entity.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 
 /** For stored data of 0.5.0: `picture_file` has each picture in one row. */
 const tables = ['picture_part', 'picture_file'] as const;
@@ -28,6 +30,12 @@ export async function addBackupPicture(backup: string, name: string, parts: Asyn
   let position = 0;
   for await (const part of parts) insert.run(name, position++, part);
   database.exec('commit');
+}
+
+/** Gives the entity of a picture these properties, which name no file. */
+export function emptyBackupPicture(backup: string, id: EntityId, properties: Properties): void {
+  using database = new DatabaseSync(backup);
+  database.prepare('update entity set properties = ? where id = ?').run(JSON.stringify(properties), id);
 }
 
 /** For the copy of a backup that becomes a database. */

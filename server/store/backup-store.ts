@@ -8,7 +8,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
 import { sql } from 'kysely';
 import { StoreError, type GraphMark } from '#server/graph/store-port.ts';
-import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { Properties } from '#server/graph/entity.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { sqliteFileOf, engineAt, type OpenStoreOptions } from './open-store.ts';
 import { FileHolders } from './sqlite/file-holders.ts';
 import { createTables, ensureTables, presentTables, allTables, type Table } from './tables.ts';
@@ -25,6 +26,28 @@ export async function markAt(url: string, options: OpenStoreOptions): Promise<Gr
   if (file !== null && !existsSync(file)) return null;
   const mark = file === null ? await markOfServer(url, options) : markOfFile(file);
   return mark?.cluster === '' ? null : mark;
+}
+
+/** The properties of those of the entities that the database holds now. */
+export async function propertiesAt(
+  url: string,
+  ids: readonly EntityId[],
+  { timeoutMs }: OpenStoreOptions,
+): Promise<ReadonlyMap<EntityId, Properties>> {
+  const file = sqliteFileOf(url);
+  const found = new Map<EntityId, Properties>();
+  if (file === null)
+    await withSession(url, timeoutMs, async (session, schema) => {
+      for (const id of ids)
+        for (const [json] of await session.rows(`select properties from ${schema}.entity where id = ?`, [id]))
+          found.set(id, JSON.parse(String(json)));
+    });
+  else
+    inFile(file, (database) => {
+      const rows = database.prepare('select properties from entity where id = ?');
+      for (const id of ids) for (const { properties } of rows.all(id)) found.set(id, JSON.parse(String(properties)));
+    });
+  return found;
 }
 
 /** Writes the backup into an empty or missing file, which is whole only when this resolves. */

@@ -100,8 +100,8 @@ test('a picture that the cluster does not have comes from the backup', async () 
   await using lacking = await start({ memory: true, port: 0, env: steadyEnv });
   const backup = openBackupRows(site.file);
   await sendBackedUpPictures(
-    { client: connect([lacking.url ?? '']), backup, source: async () => null },
-    { photo },
+    { client: connect([lacking.url ?? '']), backup, source: async () => null, onLeftOut: () => expect.unreachable() },
+    [{ photo }],
   ).finally(backup.close);
   expect(await (await fetch(`${lacking.url}/${photo}`)).text()).toBe('GIF89a, a saw');
 });

@@ -17,6 +17,7 @@ import { nameOfLine } from '#server/files/formats/graph-record.ts';
 import { adviceOnConflict } from './export-fit.ts';
 import { chunks, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
 import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
+import type { RescuedFiles } from '#server/modules/pictures/rescued-files.ts';
 import { sendPictures } from './send-pictures.ts';
 
 /** An entity that a file names, with its properties there. */
@@ -269,6 +270,7 @@ type Begun = Readonly<Record<'digest', string>>;
 export class CopiedEntities extends EntityWriter {
   readonly #sending: Sending<ImportTarget>;
   readonly #notes: DiskMap;
+  readonly #files: RescuedFiles;
   /** What the notes of this import say at its beginning. */
   readonly #begun: Begun;
 
@@ -278,13 +280,19 @@ export class CopiedEntities extends EntityWriter {
   /** `checkFit`: throws if the file does not fit into the graph. */
   constructor(
     sending: Sending<ImportTarget>,
-    of: { readonly notes: DiskMap; readonly begun: Begun; readonly checkFit: () => Promise<void> },
+    of: {
+      readonly notes: DiskMap;
+      readonly begun: Begun;
+      readonly files: RescuedFiles;
+      readonly checkFit: () => Promise<void>;
+    },
   ) {
     super();
     const { notes, begun, checkFit } = of;
     this.#checkFit = notes.get('progress') === null ? checkFit : null;
     this.#sending = sending;
     this.#notes = notes;
+    this.#files = of.files;
     this.#begun = begun;
   }
 
@@ -339,7 +347,7 @@ export class CopiedEntities extends EntityWriter {
   ): Promise<BatchAnswer> {
     const entities = lines.flatMap(({ record }, nth) => (record.kind === 'node' ? [{ ...record, nth }] : []));
     await this.#checkBeforeFirst(client, options.keyOf(lines));
-    for (const entity of entities) await sendPictures(client, this.#sending.file, entity);
+    await sendPictures(client, this.#files, entities);
     const answer = await sendLines(client, { ...options, lines, adviceOnConflict }, this.#sending);
     this.#notes.atomically(() => {
       // Without any progress, the next import would not use these ids.

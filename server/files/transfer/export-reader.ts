@@ -6,6 +6,7 @@ import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/decla
 import { fittingPage } from '#server/files/seed/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
+import { healthAt } from '#server/client/node-health.ts';
 import { fetchPicture, type TakeParts } from '#server/modules/pictures/exported-pictures.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
@@ -27,6 +28,7 @@ const rawField = 'undeclared(all: true)';
 const entitiesPerPage = 100;
 const edgesPerPage = 100;
 const picturePauseMs = 500;
+const healthMsMax = 3_000;
 
 /** What the nodes store, by the names under which it is stored. */
 interface StoredTypes {
@@ -64,6 +66,8 @@ export class ExportReader implements GraphPages<ReadEdge> {
   };
 
   readonly #timeoutMs: number;
+  /** How long an unreadable file is tried. It shrinks with each one, since the whole store may have failed. */
+  #storePatienceMs = 10_000;
 
   constructor(urls: readonly string[], timeoutMs = 120_000) {
     this.#timeoutMs = timeoutMs;
@@ -187,8 +191,15 @@ export class ExportReader implements GraphPages<ReadEdge> {
     let failedAtMs: number | undefined;
     for (let { origin } = connection; !lacking.has(origin); origin = connection.after(origin).origin) {
       let reason: string;
+      // The node has answered, so a failure lies with the file.
+      let isOfFile = false;
       try {
-        const { isFileMissing, isTakenDown, status } = await fetchPicture(this.client, { origin, address }, take);
+        const { isFileMissing, isTakenDown, isUnreadable, status } = await fetchPicture(
+          this.client,
+          { origin, address },
+          take,
+        );
+        isOfFile = isUnreadable;
         if (status === 200) return 'found';
         if (status === 404) return isTakenDown ? 'taken-down' : null;
         if (status === 403) throw new UsageError('Only operators may export private pictures.');
@@ -200,8 +211,15 @@ export class ExportReader implements GraphPages<ReadEdge> {
       } catch (error) {
         if (error instanceof UsageError) throw error;
         reason = String(error);
+        // `fetch` throws TypeError if the answer breaks off.
+        isOfFile = error instanceof TypeError && (await healthAt(origin, healthMsMax)) !== null;
       }
       const waitedMs = performance.now() - (failedAtMs ??= performance.now());
+      if (isOfFile && waitedMs >= this.#storePatienceMs) {
+        this.#storePatienceMs = Math.floor(this.#storePatienceMs / 4);
+        lacking.add(origin);
+        continue;
+      }
       if (waitedMs > this.#timeoutMs)
         throw new UsageError(`Nothing was exported, since ${origin}/${address} cannot be read (${reason}).`);
       noteWaiting(`${origin}: ${reason}`, waitedMs);

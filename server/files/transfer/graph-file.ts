@@ -160,18 +160,14 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
   };
 }
 
-async function* picturesAt(
-  lines: ReadonlySet<number>,
-  source: ImportSource,
-  file: string,
-): AsyncGenerator<FileLine & { readonly line: number }> {
+async function* picturesAt(lines: ReadonlySet<number>, source: ImportSource, file: string): AsyncGenerator<FileLine> {
   if (lines.size === 0) return;
   let line = 0;
   for await (const texts of linesOfSource(source, file))
     for (const text of texts) {
       line += 1;
       const read = lines.has(line) ? readLine(text) : null;
-      if (read !== null && isFileLine(read)) yield { ...read, line };
+      if (read !== null && isFileLine(read)) yield read;
     }
 }
 

@@ -12,7 +12,6 @@ import { openTarget, type GraphImport } from './import-batches.ts';
 import { EntityNames } from './entity-names.ts';
 import { findKeyless } from './keyless-entities.ts';
 import { GraphSender } from './send-graph.ts';
-import { sendFileLines } from './send-pictures.ts';
 
 /** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
 export type FileFormat = 'edges' | 'jsonl';
@@ -70,7 +69,6 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     if (kinds !== null) await findKeyless(graph, { client, kinds, known });
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, { client, file: options.file, known });
-    if (graph.largePictures) await sendFileLines(client, options.file, graph.largePictures());
     const sender = new GraphSender(graph, of, known);
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
@@ -98,7 +96,7 @@ function summaryOf(
   sender: GraphSender,
   { isExport, ...times }: { isExport: boolean; acknowledgedSeconds: number; materializedSeconds: number },
 ) {
-  const { entities, leftOut } = sender;
+  const { entities, filesLeftOut, leftOut } = sender;
   const entityCount = graph.entities - entities.refused;
   const associations = graph.associations - sender.refused;
   const any = {
@@ -114,7 +112,10 @@ function summaryOf(
   // What was imported before is not written again, even if it was changed or removed since.
   if (isExport) {
     const linesReplayed = entities.replayed + sender.replayed;
-    return { format: 'jsonl' as const, summary: { entities: entityCount, associations, linesReplayed, ...any } };
+    return {
+      format: 'jsonl' as const,
+      summary: { entities: entityCount, associations, linesReplayed, filesLeftOut, ...any },
+    };
   }
   const written = sender.associations - sender.replayed;
   const summary = {

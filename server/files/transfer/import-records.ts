@@ -71,7 +71,7 @@ export interface CheckedGraph {
   /** Reads the file again, to send it. Each reading yields the same records. */
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
   /** Reads the pictures and files that have their own lines in an export. */
-  readonly largePictures?: () => AsyncIterable<FileLine & { readonly line: number }>;
+  readonly largePictures?: () => AsyncIterable<FileLine>;
   /** Removes what the first reading has noted in temporary files. */
   readonly close: () => void;
 }
@@ -88,12 +88,6 @@ export type FileLine = { readonly address: string } & (
     }
   | { readonly kind: 'taken-down' }
 );
-
-export interface PicturesOfLine {
-  readonly line: number;
-  /** The files in base64, by their addresses. */
-  readonly pictures?: Readonly<Record<string, string>>;
-}
 
 const unreadShown = 10;
 

@@ -1,6 +1,8 @@
 import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { AssociationRecord, CheckedGraph, SentRecord } from './import-records.ts';
+import { RescuedFiles, type LeftOutFile } from '#server/modules/pictures/rescued-files.ts';
+import { sendFileLines } from './send-pictures.ts';
 import { LeftOutLines } from './left-out-lines.ts';
 import { untilDatabaseFollows } from './wait-for-cluster.ts';
 import { CopiedEntities, NamedEntities } from './entity-writers.ts';
@@ -40,6 +42,7 @@ export class GraphSender {
   readonly #graph: CheckedGraph;
   readonly #of: GraphImport;
   readonly #begun: Progress;
+  readonly #files: RescuedFiles;
   readonly #sending: Sending<ImportTarget>;
   /** Resolves when the progress of the last step is noted. */
   #noted = Promise.resolve();
@@ -47,6 +50,7 @@ export class GraphSender {
   #sent = 0;
   readonly entities: EntityWriter;
   readonly leftOut: LeftOutLines;
+  readonly filesLeftOut: LeftOutFile[] = [];
   associations = 0;
   /** Associations that the cluster refused, or of which it refused an end. */
   refused = 0;
@@ -73,9 +77,13 @@ export class GraphSender {
     const { clients, cluster } = target;
     const fit = { file: options.file, client: clients[0], cluster, skipsErrors: options.skipErrors === true };
     const checkFit = async (): Promise<void> => (ofExport === null ? undefined : checkExportFits(graph, ofExport, fit));
+    this.#files = new RescuedFiles(clients[0], (file) => {
+      this.filesLeftOut.push(file);
+      options.onNotice?.(`Left out: the file of ${file.address}: ${file.refusal ?? 'the export does not have it'}`);
+    });
     this.entities =
       kinds === null
-        ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, checkFit })
+        ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, files: this.#files, checkFit })
         : new NamedEntities(kinds, this.#sending, names);
   }
 
@@ -98,6 +106,8 @@ export class GraphSender {
   }
 
   async #sendAll(): Promise<void> {
+    const fileLines = this.#graph.largePictures?.();
+    if (fileLines) await sendFileLines(this.#of.target.clients[0], this.#files, fileLines);
     const hiding = await hidingPathsOf(this.#graph, this.#of);
     if (hiding === null) return this.#sendSteps(this.#graph.records(), 0);
     const { staged, rest } = await inGroups(this.#graph, { hiding, keys: this.entities, sending: this.#sending });

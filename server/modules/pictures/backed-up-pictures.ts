@@ -1,13 +1,20 @@
 /** How `backup`, `restore` and `undelete` carry pictures and files. Smaller sizes are left out, since nodes make them again. */
-import { GraphError as ClientError, type Client } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { addBackupPicture, hasBackupPicture, readBackupPicture } from '#server/store/backup-pictures.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import {
+  addBackupPicture,
+  emptyBackupPicture,
+  hasBackupPicture,
+  readBackupPicture,
+} from '#server/store/backup-pictures.ts';
 import { openBackupRows, type BackupRows } from '#server/store/backup-rows.ts';
 import { sendPartsAgain, sendPictureAgain, takeDownAgain } from './exported-pictures.ts';
 import { inParts } from './in-parts.ts';
+import { RescuedFiles, type LeftOutFile } from './rescued-files.ts';
 import type { ObjectStore, ReadParts } from './store/object-store.ts';
-import { contentOf, isTakenDown, pictureAddress, picturesIn, pictureType, takenDown } from './stored-pictures.ts';
+import { contentOf, isTakenDown, pictureAddress, picturesIn, pictureType } from './stored-pictures.ts';
 
 const failuresInRowMax = 3;
 
@@ -20,27 +27,55 @@ export function fromBackup(backup: string, store: ObjectStore): PictureSource {
   return async (name) => (hasBackupPicture(backup, name) ? () => readBackupPicture(backup, name) : stored(name));
 }
 
-/** Adds the large pictures of a backup's graph to its file. Returns how many are missing. */
-export async function backUpPictures(backup: string, store: ObjectStore): Promise<number> {
-  return copyPictures(backup, fromStore(store), (name, read) => addBackupPicture(backup, name, inParts(read())));
+/** A picture of a backup whose file was not copied. */
+export interface MissingPicture {
+  readonly id: EntityId;
+  readonly address: string;
 }
 
-/** Copies the large pictures of the graph in a SQLite file, one at a time. Returns how many are missing. */
+/**
+ * Adds the large pictures of a backup's graph to its file, and returns those that are missing. `readNow` reads entities
+ * of the running graph. A picture that was removed there meanwhile is not missing: the backup keeps only its address.
+ */
+export async function backUpPictures(
+  backup: string,
+  store: ObjectStore,
+  readNow: (ids: readonly EntityId[]) => Promise<ReadonlyMap<EntityId, Properties>>,
+): Promise<readonly MissingPicture[]> {
+  const lacking = await copyPictures(backup, fromStore(store), (name, read) =>
+    addBackupPicture(backup, name, inParts(read())),
+  );
+  // If the database no longer answers, the backup is needed most.
+  const present = lacking.length === 0 ? null : await readNow(lacking.map(({ id }) => id)).catch(() => null);
+  if (present === null) return lacking;
+  const missing: MissingPicture[] = [];
+  for (const picture of lacking) {
+    const properties = present.get(picture.id);
+    if (properties === undefined || isTakenDown({ properties }))
+      emptyBackupPicture(backup, picture.id, properties ?? {});
+    else missing.push(picture);
+  }
+  return missing;
+}
+
+/** Copies the large pictures of the graph in a SQLite file, one at a time. Returns those that it could not copy. */
 export async function copyPictures(
   graph: string,
   source: PictureSource,
   put: (name: string, read: ReadParts) => Promise<void>,
-): Promise<number> {
+): Promise<readonly MissingPicture[]> {
   const rows = openBackupRows(graph);
-  let missing = 0;
+  const missing: MissingPicture[] = [];
+  let failures = 0;
   try {
     for (let key = rows.keyAfter(pictureType, ''); key !== null; key = rows.keyAfter(pictureType, key)) {
       const entity = entityIn(rows, key);
       const picture = entity && contentOf(key, entity);
-      if (picture?.kind !== 'large') continue;
-      const read = await source(picture.name);
-      if (read === null) missing += 1;
-      else await put(picture.name, read).catch((error: unknown) => (missing += countBrokenOff(error)));
+      if (entity === null || picture?.kind !== 'large') continue;
+      const read = failures < failuresInRowMax ? await source(picture.name) : null;
+      const isCopied = read !== null && (await put(picture.name, read).catch(nullIfStoreFails)) !== null;
+      if (read !== null) failures = isCopied ? 0 : failures + 1;
+      if (!isCopied) missing.push({ id: entity.id, address: pictureAddress(key) });
     }
     return missing;
   } finally {
@@ -48,25 +83,32 @@ export async function copyPictures(
   }
 }
 
-/** Uploads the pictures that properties in a backup refer to. The cluster may have removed them since. */
+interface Sending {
+  readonly client: Client;
+  readonly backup: BackupRows;
+  readonly source: PictureSource;
+  readonly onLeftOut: (file: LeftOutFile) => void;
+}
+
+/** Uploads the pictures that entities of a backup refer to. The cluster may have removed them since. */
 export async function sendBackedUpPictures(
-  { client, backup, source }: { readonly client: Client; readonly backup: BackupRows; readonly source: PictureSource },
-  properties: Properties,
+  { client, backup, source, onLeftOut }: Sending,
+  entities: Iterable<Properties>,
 ): Promise<void> {
-  const send = async (key: string): Promise<unknown> => {
+  const files = new RescuedFiles(client, onLeftOut);
+  const keys = new Set(Iterator.from(entities).flatMap(picturesIn));
+  for (const key of keys) {
     const [address, entity] = [pictureAddress(key), entityIn(backup, key)];
-    if (isTakenDown(entity)) return takeDownAgain(client, address);
     const picture = entity && contentOf(key, entity);
-    if (picture?.kind === 'small') return sendPictureAgain(client, address, Buffer.from(picture.data, 'base64'));
-    const read = picture && (await source(picture.name));
-    return read && sendPartsAgain(client, { address, file: picture.file }, read());
-  };
-  for (const key of picturesIn(properties))
-    await send(key).catch((error: unknown) => {
-      // What was taken down after the backup stays so.
-      if (error instanceof ClientError && error.errors[0]?.extensions['reason'] === takenDown) return;
-      countBrokenOff(error);
-    });
+    const upload = async (): Promise<string | null> => {
+      if (isTakenDown(entity)) return takeDownAgain(client, address);
+      if (picture?.kind === 'small') return sendPictureAgain(client, address, Buffer.from(picture.data, 'base64'));
+      const read = picture && (await source(picture.name));
+      return read && sendPartsAgain(client, { address, file: picture.file }, read()).catch(nullIfStoreFails);
+    };
+    await files.send(address, upload, { needsStore: picture?.kind === 'large' });
+  }
+  await files.keep(keys.values().map(pictureAddress));
 }
 
 function entityIn(rows: BackupRows, key: string) {
@@ -74,12 +116,9 @@ function entityIn(rows: BackupRows, key: string) {
   return id === null ? null : rows.entity(id);
 }
 
-/** The store has stopped in the middle of a file, and has reported the cause. */
-class BrokenOff extends GraphError {}
-
-/** Throws all other errors. */
-function countBrokenOff(error: unknown): 1 {
-  if (error instanceof BrokenOff) return 1;
+/** A store reports the cause of its failure itself. All other errors are thrown. */
+function nullIfStoreFails(error: unknown): null {
+  if (error instanceof GraphError && error.code === 'PICTURES_UNAVAILABLE') return null;
   throw error;
 }
 
@@ -94,7 +133,7 @@ function fromStore(store: ObjectStore): PictureSource {
       failures = 0;
     } catch {
       failures += 1;
-      throw new BrokenOff('PICTURES_UNAVAILABLE', 'the store cannot be read');
+      throw new GraphError('PICTURES_UNAVAILABLE', 'the store cannot be read');
     }
   }
   return async (name) => {

@@ -146,7 +146,11 @@ function dimensionsOf(draft: GraphDraft, { id }: Picture): Entity['properties'] 
 export function putLease(
   draft: GraphDraft,
   { id, key }: Picture,
-  { sender, isDiscarded = false }: { readonly sender?: string | undefined; readonly isDiscarded?: boolean } = {},
+  {
+    sender,
+    isDiscarded = false,
+    isKept = false,
+  }: { readonly sender?: string | undefined; readonly isDiscarded?: boolean; readonly isKept?: boolean } = {},
 ): void {
   const isNew = draft.association(leasesId, pictureLease.type, id) === null;
   const others = sendersOf(draft, id).filter((each) => each !== sender);
@@ -154,7 +158,12 @@ export function putLease(
   const edge = { from: leasesId, declaration: pictureLease, to: id };
   draft.putEdge(edge, {
     time: draft.now,
-    properties: { hash: key, ...(senders.length > 0 && { senders }), ...(isDiscarded && { isDiscarded }) },
+    properties: {
+      hash: key,
+      ...(senders.length > 0 && { senders }),
+      ...(isDiscarded && { isDiscarded }),
+      ...(isKept && { isKept }),
+    },
     isNew,
   });
 }
@@ -233,6 +242,7 @@ function refuseMissing(draft: GraphDraft, written: readonly Written[], command: 
     const entity = id === undefined ? null : draft.entity(id);
     // An import or `undelete` brings entities that still have such an address.
     if (sender === null && isTakenDown(entity)) continue;
+    if (entity && isKeptFor(command, draft, entity.id)) continue;
     if (!entity || !contentOf(key, entity) || (needsSender(key) && !sendersOf(draft, entity.id).includes(sender))) {
       const which = needsSender(key) ? 'that you have sent within a day' : '(any more)';
       const kind = isFileKey(key) ? 'file' : 'picture';
@@ -241,6 +251,13 @@ function refuseMissing(draft: GraphDraft, written: readonly Written[], command: 
     const file = factsOf(entity.properties);
     if (file && property) checkFile(file, propertyName(property), property.constraint);
   }
+}
+
+/** Whether the command is an operator's import or `undelete`, which has asked to keep the address of this picture. */
+function isKeptFor(command: Command | null, draft: GraphDraft, id: EntityId): boolean {
+  if (command === null || command.actor !== undefined) return false;
+  if (draft.association(leasesId, pictureLease.type, id)?.properties['isKept'] !== true) return false;
+  return command.skipsFunctions === true || command.operations.some((operation) => 'isIncomplete' in operation);
 }
 
 interface Picture {

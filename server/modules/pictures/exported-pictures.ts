@@ -40,6 +40,7 @@ export async function fetchPicture(
     return {
       status,
       isFileMissing: refusal.includes(`"${fileMissing}"`),
+      isUnreadable: refusal.includes('"PICTURES_UNAVAILABLE"'),
       isTakenDown: refusal.includes(`"${takenDown}"`),
     };
   } finally {
@@ -90,8 +91,9 @@ export async function sendPartsAgain(
 }
 
 /** Lets entities that come back keep an address that was taken down. */
-export async function takeDownAgain(client: Client, address: string): Promise<void> {
+export async function takeDownAgain(client: Client, address: string): Promise<string> {
   await client.mutate('mutation ($address: String!) { takeDownFile(address: $address) { index } }', { address });
+  return address;
 }
 
 function isPrivate(address: string): boolean {

@@ -2,6 +2,7 @@ import { withTraits } from '#server/gateway/resolvers/resolver.ts';
 import type { ReferenceScalar } from '#server/graph/declarations.ts';
 import type { Module } from '../module.ts';
 import { followPictures } from './evaluate-pictures.ts';
+import { keepFileAddresses } from './keep-addresses.ts';
 import { objectRemoval, pictureExpiry, urgentRemoval } from './picture-expiry.ts';
 import { detailsResolvers, pictureResolvers, withPictureDetails } from './picture-fields.ts';
 import { pictureOperations } from './picture-operations.ts';
@@ -10,7 +11,7 @@ import { storageOf } from './picture-storage.ts';
 import { isFileKey, isPrivateKey, pictureKey } from './stored-pictures.ts';
 
 export const pictures: Module = {
-  laterFiles: ['picture', 'file', 'take-down', 'discard', 'status-pictures', 'user-picture'].map(
+  laterFiles: ['picture', 'file', 'take-down', 'discard', 'status-pictures', 'user-picture', 'keep-addresses'].map(
     (name) => `server/modules/pictures/${name}.graphql`,
   ),
   scalars: {
@@ -22,7 +23,7 @@ export const pictures: Module = {
   extendSchema: withPictureDetails,
   resolvers: {
     ...detailsResolvers,
-    Mutation: { takeDownFile: removing('take-down-file'), discardFile: removing('discard-file') },
+    Mutation: { takeDownFile: removing('take-down-file'), discardFile: removing('discard-file'), keepFileAddresses },
   },
   derivedResolvers: pictureResolvers,
   operations: pictureOperations,

@@ -13,6 +13,7 @@ import {
   checkedMediaType,
   factsOf,
   isTakenDown,
+  keptAddressesMax,
   keyOfPicture,
   leasesId,
   pictureAddress,
@@ -40,6 +41,7 @@ export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
   'finish-file': { check: checkFinishedFile, evaluate: finishLarge },
   'take-down-file': { check: checkAddress, evaluate: takeDown },
   'discard-file': { check: checkAddress, evaluate: discard },
+  'keep-addresses': { check: checkKept, evaluate: keepAddresses },
   'forget-urgent-pictures': { check: checkIds, evaluate: removeTombstones(urgentTombstone) },
 };
 
@@ -75,6 +77,13 @@ function checkFinishedFile(input: PropertyChanges): void {
 
 function checkAddress({ address }: PropertyChanges): void {
   keyInUrl(address);
+}
+
+function checkKept({ addresses }: PropertyChanges): void {
+  if (!Array.isArray(addresses) || addresses.length > keptAddressesMax || !addresses.every(pictureKey))
+    throw new GraphError('BAD_INPUT', `give at most ${keptAddressesMax} addresses, as entities store them`, {
+      field: 'addresses',
+    });
 }
 
 /** People copy an address from a page, with its origin, size and signature. */
@@ -131,7 +140,12 @@ function add(
   if (secret !== undefined) createIfMissing(signingKey, { secret }, context);
   const id = createIfMissing({ type: pictureType, key }, properties, context);
   context.draft.need([leases, leaseOf(id), { kind: 'entity', id }]);
-  if (isTakenDown(context.draft.entity(id))) throw refusedAgain();
+  const { draft } = context;
+  const picture = draft.entity(id);
+  if (isTakenDown(picture)) throw refusedAgain();
+  // Only the address of this small picture was kept so far.
+  if (picture !== null && 'data' in properties && !('data' in picture.properties))
+    draft.putEntity({ ...picture, properties, updatedAt: draft.now, version: draft.index }, { created: false });
   putLease(context.draft, { id, key }, { sender });
 }
 
@@ -159,6 +173,15 @@ function discard({ address }: { readonly address: string }, { draft }: Evaluatio
     draft.need([leases, leaseOf(picture.id), { kind: 'entity', id: picture.id }]);
     if (!isTakenDown(draft.entity(picture.id))) putLease(draft, picture, { isDiscarded: true });
   }
+}
+
+/** A missing picture gets an empty entity, like an upload that has begun. So its uses are counted, and an upload fills it. */
+function keepAddresses({ addresses }: { readonly addresses: readonly string[] }, context: EvaluationContext): void {
+  const { draft } = context;
+  const keys = addresses.map(keyInUrl);
+  draft.need([leases, ...identify(draft, keys).map(({ id }) => leaseOf(id))]);
+  for (const key of keys)
+    putLease(draft, { id: createIfMissing({ type: pictureType, key }, {}, context), key }, { isKept: true });
 }
 
 function createIfMissing(

@@ -18,6 +18,8 @@ export const largePictureBytesMax = 25 * 2 ** 20;
 export const pictureBytesMax = 300_000;
 /** How long a picture is kept to which nothing refers yet, or any more. */
 export const unusedPictureMs = 24 * 3_600_000;
+/** How many addresses `keepFileAddresses` takes at once. */
+export const keptAddressesMax = 200;
 
 /** The `reason` of PICTURES_UNAVAILABLE if the store works, but lacks the file of a picture. */
 export const fileMissing = 'FILE_MISSING';
@@ -31,6 +33,7 @@ export const pictureUse = hidden('__PictureUse');
 /**
  * From `leasesId` to each picture that was sent lately, or to which nothing refers any more, at the time when that happened. Its property `hash` is
  * the key of the picture, and `senders` says who has sent a private one. With `isDiscarded`, the picture is removed once nothing refers to it.
+ * With `isKept`, an import or `undelete` may refer to it unchecked.
  */
 export const pictureLease = hidden('__PictureLease');
 /** From `leasesId` to each removed picture whose objects are still in the store. Its property `name` is that of the original. */

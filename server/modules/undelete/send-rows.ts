@@ -15,8 +15,8 @@ import { SentLists } from './sent-lists.ts';
 interface Sending {
   readonly client: ReturnType<typeof connect>;
   readonly backup: BackupRows;
-  /** Sends the files that the properties of an entity refer to. */
-  readonly sendPictures: (properties: Properties) => Promise<void>;
+  /** Sends the files that the properties of the entities refer to. */
+  readonly sendPictures: (entities: Iterable<Properties>) => Promise<void>;
   readonly onLeftOut: (line: string) => void;
 }
 
@@ -51,11 +51,9 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
   for (const text of ids) {
     const entity = backup.entity(decodeGlobalId(text).id);
     if (entity === null) onLeftOut(`${text}: it did not exist at that commit, or its deletion had begun`);
-    else {
-      chosen.set(entity.id, text);
-      await sendPictures(entity.properties);
-    }
+    else chosen.set(entity.id, text);
   }
+  await sendPictures(chosen.keys().map((id) => backup.entity(id)?.properties ?? {}));
   const needs = new BackupNeeds(backup, paths, new Set(chosen.keys()));
   const sender = new GroupSender(sending, needs, new SentLists(chosen.keys()));
   const ordered = needs.inOrder();
