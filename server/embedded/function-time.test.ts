@@ -60,13 +60,35 @@ test('the functions of one commit share their time, and the type is not paused f
     export const Note = (note) => spin(note.ms);`,
     options,
   );
-  for (const message of [
-    'the function add ran for more than 100 ms',
-    'the function add ran',
-    'has just taken too long twice',
-  ])
-    await expect(change(graph, '{ add }')).rejects.toThrow(message);
+  for (let tries = 0; tries < 3; tries++)
+    await expect(change(graph, '{ add }')).rejects.toMatchObject({
+      message: expect.stringContaining('the function add ran for more than 100 ms'),
+      reason: 'TIMEOUT',
+    });
   expect(await codeOf(change(graph, '{ createNote(input: { ms: 0 }) { __typename } }'))).toBe('done');
+});
+
+test('bulk edits that run out of time stop neither another person nor smaller edits, and need no new thread', async () => {
+  const { graph } = await appWith(
+    `type Person @entity(key: "name", plural: "people") @subject { name: String! }
+    type Note @entity @access(read: ["everybody"], write: ["everybody"]) { ms: Int! }
+    extend type Mutation { runs: Int! }`,
+    `${spin}
+    let count = 0;
+    export const Note = (note) => { count += 1; spin(note.ms); };
+    export const runs = () => count;`,
+    options,
+  );
+  await change(graph, batch, { input: { operations: ['ada', 'bob'].map((name) => ({ createPerson: { name } })) } });
+  const create = (name: string, length: number) => {
+    const operations = Array.from({ length }, () => ({ createNote: { ms: 2 } }));
+    return codeOf(change(graph.as(name), batch, { input: { operations } }));
+  };
+  for (const length of [800, 400, 200, 100])
+    expect(await Promise.all([create('ada', length), create('bob', 1)])).toEqual(['FUNCTION_FAILED', 'done']);
+  expect(await create('ada', 2)).toBe('done');
+  // A new thread would have counted only the last three.
+  expect((await change<{ runs: number }>(graph, '{ runs }')).runs).toBeGreaterThan(3);
 });
 
 test('while the functions cannot be loaded again, only the mutations that need them fail', async () => {

@@ -48,6 +48,7 @@ function valueFor(asked: RequestWithRights): unknown {
 }
 
 function askLeader({ request, isOperator }: RequestWithRights): unknown {
+  if (run.isStopped) throw new ValueUnknown();
   const { used } = ahead;
   // The request may change the graph.
   ahead = { early: [], used: 0 };
@@ -56,6 +57,7 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
   leader.send({ kind: 'request', request, isOperator, number, used });
   for (;;) {
     const message = leader.receive(Infinity);
+    if (isStoppedBy(message)) throw new ValueUnknown();
     // An earlier answer is left over if the stack of the function overflowed before it was read.
     if (message === null || !('to' in message) || message.to !== number) continue;
     const { answer, early } = message;
@@ -67,10 +69,15 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
   }
 }
 
+/** Whether the leader has stopped the run, by this message or an earlier one. */
+function isStoppedBy(message: ToFunction | null): boolean {
+  return (run.isStopped ||= message !== null && 'stop' in message);
+}
+
 const { app, loaded } = await loadFile(appFile);
 
 /** The state of the present run. */
-let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0, writes: 0, isVoid: false };
+let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false };
 
 const [caller, operator] = [
   new GraphObjects(outline, askAs(false), later),
@@ -92,7 +99,7 @@ function later(job: unknown, input: unknown, options?: { readonly at?: unknown }
 }
 
 function answerTo(call: FunctionCall): FromFunction {
-  run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0, writes: 0, isVoid: false };
+  run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false };
   try {
     if (call.kind === 'trigger') return runTriggers(call.changes, call);
     const input = caller.entities.withTimes(call.input, `Mutation.${call.name}`);
@@ -107,7 +114,7 @@ function answerTo(call: FunctionCall): FromFunction {
 function runTriggers(changes: readonly SentChange[], moment: Moment): FromFunction {
   let writer: number | undefined;
   forAll(changes, (change, position) => {
-    if (writer !== undefined) return;
+    if (writer !== undefined || isStoppedBy(leader.receive(0))) return;
     runTrigger(change, moment);
     if (run.writes > 0 && !run.isVoid) writer = position;
   });

@@ -1,5 +1,6 @@
 import { on } from 'node:events';
 import { basename, extname } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { LRUCache } from 'lru-cache';
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
@@ -11,7 +12,7 @@ import type { JsonValue } from '#server/graph/entity.ts';
 import { GraphError, refusalDetails } from '#server/graph/errors.ts';
 import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
-import { FunctionFailed } from '#server/graph/evaluation/app-functions.ts';
+import { FunctionFailed, FunctionsUnavailable, FunctionTimeout } from '#server/graph/evaluation/app-functions.ts';
 import type {
   AppFunctions,
   CallerRights,
@@ -28,7 +29,7 @@ import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionThreadStart } from './function-thread.ts';
 import { answerOf, earlyAnswerOf, entitiesPerMessageMax, sentEntity } from './graph-answers.ts';
-import { LateRuns, pauseMs } from './late-runs.ts';
+import { LateRuns } from './late-runs.ts';
 import { Mailbox, mailboxEnds } from './mailbox.ts';
 import type { Answer, AskedJob, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
@@ -37,6 +38,10 @@ import type { Writes } from './request-access.ts';
 import { functionMsMax, TimeLimit } from './time-limit.ts';
 
 const loadMsMax = 20_000;
+/** The pause after the file could not be loaded again. */
+const reloadPauseMs = 5_000;
+/** How long a late run may take to stop, how often the leader looks whether it has, and how much it may still send. */
+const stopping = { msMax: 100, pollMs: 2, messagesMax: 2_000 };
 /** More than this is a bug of the function, and must not take the memory of the node. */
 const heapMbMax = 256;
 /** How many missing values one run collects. The next run finds the others. */
@@ -73,8 +78,7 @@ export class FunctionsOfApp implements AppFunctions {
   loading: Promise<void> | null = null;
   readonly #options: FunctionsOptions;
   readonly #names: ReadonlySet<string>;
-  /** By the names of functions, so there are few. */
-  readonly #lateRuns = new Map<string, LateRuns>();
+  readonly #lateRuns = new LateRuns();
   /** What each function has read in its last runs. */
   readonly #steps = new LRUCache<string, Step[]>({ max: rememberedFunctionsMax, memoMethod: () => [] });
   readonly #limits = new WeakMap<FunctionContext['budget'], TimeLimit>();
@@ -149,9 +153,8 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   #run(name: string, call: FunctionCall, context: FunctionContext): Extract<RunEnd, { kind: 'done' }> {
-    this.#checkReady(name);
-    const limit = this.#limits.get(context.budget) ?? new TimeLimit(name);
-    this.#limits.set(context.budget, limit);
+    this.#checkReady();
+    const limit = this.#limits.get(context.budget) ?? this.#beginLimit(name, context);
     const end = this.#untilEnd({ name, call, context, limit });
     if (end.kind === 'thrown') throw this.#thrown(name, end);
     for (const jobs of messageChunks(end.jobs)) {
@@ -161,15 +164,22 @@ export class FunctionsOfApp implements AppFunctions {
     return end;
   }
 
-  #checkReady(name: string): void {
-    const nowMs = performance.now();
-    if (this.#lateRuns.get(name)?.isPaused(nowMs))
-      throw new FunctionFailed(`the function ${name} has just taken too long twice: try again in some seconds`);
-    if (this.#failedAtMs !== null && nowMs < this.#failedAtMs + pauseMs)
-      throw new FunctionFailed('the leader cannot load the functions again: its log has the error');
+  #checkReady(): void {
+    if (this.#isClosed) throw new FunctionsUnavailable('the leader is stopping');
+    if (this.#failedAtMs !== null && performance.now() < this.#failedAtMs + reloadPauseMs)
+      throw new FunctionsUnavailable('the leader cannot load the functions again: its log has the error');
     // A thread that has ended has the id -1.
-    if (this.loading === null && this.#thread.worker.threadId === -1) this.#restart();
+    if (this.loading === null && this.#thread.worker.threadId === -1) this.#awaitThread(this.#restart());
     if (this.loading !== null) throw KeysMissing.pause();
+  }
+
+  /** Begins the time of a command's functions, unless its sender has to rest first. */
+  #beginLimit(name: string, { budget, key, now: { progress } }: FunctionContext): TimeLimit {
+    const ms = this.#lateRuns.restMs({ name, key, sender: progress.sender }, performance.now());
+    if (ms > 0) progress.pause({ kind: 'rest', ms });
+    const limit = new TimeLimit(name);
+    this.#limits.set(budget, limit);
+    return limit;
   }
 
   /** Sends the call, and answers the requests of the function until it ends. */
@@ -207,13 +217,13 @@ export class FunctionsOfApp implements AppFunctions {
         return message;
       }
     }
-    this.#restart();
+    this.#awaitThread(this.#stopRun());
     throw this.#late(limit, context);
   }
 
   #thrown(name: string, { code, details = {}, message, stack }: Extract<RunEnd, { kind: 'thrown' }>): Error {
     // A refusal is logged, so a retry with the same key would get it again.
-    if (code === 'DATABASE_BEHIND') return new FunctionFailed(message);
+    if (code === 'DATABASE_BEHIND') return new FunctionsUnavailable(message);
     return code === null ? this.#failed(name, stack) : new Refusal(code, message).about(details);
   }
 
@@ -222,16 +232,15 @@ export class FunctionsOfApp implements AppFunctions {
     return new FunctionFailed(`the function ${name} has failed: the log of the leader has the error`);
   }
 
-  #late({ name, wasStarved }: TimeLimit, { key }: FunctionContext): Error {
-    const runs = this.#lateRuns.get(name) ?? new LateRuns();
-    this.#lateRuns.set(name, runs);
-    if (runs.add({ key, wasStarved, atMs: performance.now() }) === 'again') {
+  #late({ beganMs, name, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {
+    const run = { name, key, sender: progress.sender, isPart: false };
+    if (this.#lateRuns.add({ ...run, wasStarved, beganMs, endMs: performance.now() }) === 'again') {
       this.#options.log.warn({ function: name }, 'a function of the app ran out of time, and is called again');
       return KeysMissing.pause();
     }
     const late = `ran for more than ${functionMsMax} ms, and was ended`;
     this.#options.log.error({ function: name }, `a function of the app ${late}`);
-    return new FunctionFailed(`the function ${name} ${late}`);
+    return new FunctionTimeout(`the function ${name} ${late}`);
   }
 
   /** For clients of 0.3.0: a mutation that may return null takes effect whatever its function returns. */
@@ -266,23 +275,47 @@ export class FunctionsOfApp implements AppFunctions {
     return results.map(({ id }) => id);
   }
 
-  /** Commands that need functions wait until the new thread has loaded the file. */
-  #restart(): void {
-    if (this.#isClosed) throw new FunctionFailed('the leader is stopping');
-    void endThread(this.#thread);
-    this.#thread = startThread(this.#options);
-    this.#failedAtMs = null;
-    this.loading = loadedBy(this.#thread, this.file)
-      .then(
-        () => undefined,
-        (error: unknown) => {
-          this.#failedAtMs = performance.now();
-          if (!this.#isClosed)
-            this.#options.log.error({ err: error }, 'the functions of the app cannot be loaded again');
-        },
-      )
-      .finally(() => (this.loading = null));
+  /** Commands that need functions wait until the thread is ready. */
+  #awaitThread(ready: Promise<void>): void {
+    this.loading = ready.finally(() => (this.loading = null));
   }
+
+  /**
+   * Ends a late run. Most stop at their next request or trigger. Only the others cost a new thread, for which all
+   * callers have to wait.
+   */
+  async #stopRun(): Promise<void> {
+    if (!(await hasStopped(this.#thread))) await this.#restart();
+    this.#lateRuns.noteReady(performance.now());
+  }
+
+  async #restart(): Promise<void> {
+    if (this.#isClosed) return;
+    void endThread(this.#thread);
+    this.#failedAtMs = null;
+    try {
+      this.#thread = startThread(this.#options);
+      await loadedBy(this.#thread, this.file);
+    } catch (error) {
+      this.#failedAtMs = performance.now();
+      if (!this.#isClosed) this.#options.log.error({ err: error }, 'the functions of the app cannot be loaded again');
+    }
+  }
+}
+
+/** Tells the thread to stop its run, and resolves to whether it has done so in time. */
+async function hasStopped({ mailbox }: Thread): Promise<boolean> {
+  mailbox.send({ stop: true });
+  let dropped = 0;
+  for (const untilMs = performance.now() + stopping.msMax; performance.now() < untilMs;) {
+    await delay(stopping.pollMs);
+    for (let message = mailbox.receive(0); message !== null; message = mailbox.receive(0)) {
+      if (message.kind === 'done' || message.kind === 'thrown') return true;
+      // A function whose stack overflows may send requests without end.
+      if (++dropped > stopping.messagesMax) return false;
+    }
+  }
+  return false;
 }
 
 /**

@@ -1,11 +1,15 @@
 import { expect, test } from 'vitest';
-import { LateRuns, pauseMs } from './late-runs.ts';
+import { LateRuns } from './late-runs.ts';
 
-/** Each letter is a late run of the command with that key. In the result, those that fail are capitals. */
-function outcomes(keys: string, { runs = new LateRuns(), fromMs = 0, stepMs = 200, wasStarved = false } = {}): string {
-  return keys.replaceAll(/./g, (key, nth: number) =>
-    runs.add({ key, atMs: fromMs + nth * stepMs, wasStarved }) === 'failed' ? key.toUpperCase() : key,
-  );
+const usual = { name: 'Advert', sender: 'ada', key: 'new', wasStarved: false, isPart: false };
+type Options = Partial<typeof usual & { runs: LateRuns; fromMs: number; stepMs: number }>;
+
+/** Each letter is a late run of 100 ms, of the command with that key. In the result, those that fail are capitals. */
+function outcomes(keys: string, { runs = new LateRuns(), fromMs = 0, stepMs = 200, ...run }: Options = {}): string {
+  return keys.replaceAll(/./g, (key, nth: number) => {
+    const beganMs = fromMs + nth * stepMs;
+    return runs.add({ ...usual, ...run, key, beganMs, endMs: beganMs + 100 }) === 'failed' ? key.toUpperCase() : key;
+  });
 }
 
 test('a command fails at its third late run, or at its sixth on a busy machine', () => {
@@ -18,11 +22,31 @@ test('commands that are late now and then never fail, but a flood of them does',
   expect(outcomes('abcdefghijklm')).toBe('abcdefghijkLM');
 });
 
-test('two failures pause a function, and right after the pause it has only one run', () => {
+test('after a failure, only its sender has a single run, and not for the parts of a deletion', () => {
   const runs = new LateRuns();
-  expect([outcomes('aaa', { runs }), runs.isPaused(500)]).toEqual(['aaA', false]);
-  expect([outcomes('bbb', { runs, fromMs: 600 }), runs.isPaused(1_000)]).toEqual(['bbB', true]);
-  const fromMs = 1_000 + pauseMs;
-  expect([runs.isPaused(fromMs), outcomes('c', { runs, fromMs }), runs.isPaused(fromMs)]).toEqual([false, 'C', true]);
+  expect(outcomes('aaab', { runs })).toBe('aaAB');
+  expect(outcomes('a', { runs, fromMs: 1_000, sender: 'bob' })).toBe('a');
+  expect(outcomes('ccc', { runs, fromMs: 2_000, isPart: true })).toBe('ccC');
   expect(outcomes('d', { runs, fromMs: 30_000 })).toBe('d');
+});
+
+test('a sender rests alone, twice as long as its run and the restart have taken', () => {
+  const runs = new LateRuns();
+  outcomes('a', { runs });
+  runs.noteReady(300);
+  const rests = [{}, { key: 'a' }, { sender: 'bob' }].map((run) => runs.restMs({ ...usual, ...run }, 300));
+  expect([...rests, runs.restMs(usual, 900)]).toEqual([600, 0, 0, 0]);
+});
+
+test.each([1, 3, 50, Infinity])('%d senders of an endless function leave half of the time to the others', (count) => {
+  const runs = new LateRuns();
+  let late = 0;
+  for (let nth = 0; nth < 1_000; nth++) {
+    const run = { ...usual, sender: String(nth % count), key: String(nth), beganMs: 100 * nth, endMs: 100 * nth + 100 };
+    expect(runs.restMs({ ...usual, name: 'Other' }, run.beganMs)).toBe(0);
+    if (runs.restMs(run, run.beganMs) > 0) continue;
+    runs.add(run);
+    late += 1;
+  }
+  expect(late).toBeLessThan(503);
 });

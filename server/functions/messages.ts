@@ -52,11 +52,11 @@ export type Answer =
 /** The answer to a read that the function is likely to make (`read-ahead.ts`). As JSON, so that two answers share no object. */
 export type EarlyAnswer = readonly [requestText: string, json: string];
 
-/** `to`: the number of the request. `early`: for the next reads, in their order. */
-export type ToFunction = { readonly early: readonly EarlyAnswer[] } & (
-  | { readonly call: FunctionCall }
-  | { readonly answer: Answer; readonly to: number }
-);
+/** `to`: the number of the request. `early`: for the next reads, in their order. `stop`: the run is out of time. */
+export type ToFunction =
+  | { readonly call: FunctionCall; readonly early: readonly EarlyAnswer[] }
+  | { readonly answer: Answer; readonly to: number; readonly early: readonly EarlyAnswer[] }
+  | { readonly stop: true };
 
 export interface ListName {
   readonly id: string;

@@ -9,9 +9,9 @@ export class TimeLimit {
   readonly name: string;
   /** Whether the process has had less CPU time than the functions may take. */
   wasStarved = false;
-  readonly #beganMs = performance.now();
+  readonly beganMs = performance.now();
   readonly #usedBefore = process.cpuUsage();
-  #untilMs = this.#beganMs + functionMsMax;
+  #untilMs = this.beganMs + functionMsMax;
 
   constructor(name: string) {
     this.name = name;
@@ -24,7 +24,7 @@ export class TimeLimit {
     const { user, system } = process.cpuUsage(this.#usedBefore);
     const unusedMs = 0.9 * functionMsMax - (user + system) / 1_000;
     this.wasStarved = unusedMs > 0;
-    this.#untilMs = Math.min(nowMs + Math.ceil(unusedMs), this.#beganMs + busyMsMax);
+    this.#untilMs = Math.min(nowMs + Math.ceil(unusedMs), this.beganMs + busyMsMax);
     return nowMs < this.#untilMs ? this.#untilMs : null;
   }
 }

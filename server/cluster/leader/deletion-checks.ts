@@ -42,6 +42,7 @@ export async function untilResumable(
     throw new GraphError('BUSY', 'the deletion could not be checked in time, and nothing was changed: try again');
   if (awaited?.kind === 'deletions' || awaited?.kind === 'schema' || awaited?.kind === 'commits')
     await delay(clock, pauseMs);
+  if (awaited?.kind === 'rest') await delay(clock, Math.ceil(awaited.ms));
   if (awaited?.kind === 'indexes') await awaited.built;
   if (awaited?.kind !== 'page') return;
   const options = { min: cache.appliedIndex, deadline: clock.monotonicMs() + fetchMsMax };

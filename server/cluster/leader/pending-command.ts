@@ -43,7 +43,7 @@ export class PendingCommand {
   /** The client that is charged for it. */
   readonly sender: string;
   readonly key: SentKey;
-  readonly progress = new CheckProgress();
+  readonly progress: CheckProgress;
   pinned: PinnedValues;
   /** How far the checks were when `pinned` was last replaced. */
   pinnedSince = 0;
@@ -74,6 +74,7 @@ export class PendingCommand {
   }) {
     this.request = options.request;
     this.sender = senderOf(options.request);
+    this.progress = new CheckProgress(this.sender);
     this.key = options.key;
     this.pinned = options.pinned;
     this.arrivedAt = options.clock.monotonicMs();

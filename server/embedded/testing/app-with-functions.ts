@@ -69,7 +69,7 @@ export async function inTime<Data>(mutate: () => Promise<Data>): Promise<Data> {
     mutate().then(
       (data) => () => data,
       (error: Error) => {
-        if (/ran for more than|too long twice/.test(error.message)) throw error;
+        if (error.message.includes('ran for more than')) throw error;
         return () => Promise.reject(error);
       },
     );

@@ -48,6 +48,8 @@ type WantedPage = Pick<Extract<StoreQuery, { kind: 'page' }>, 'from' | 'type' | 
 /** What a paused check waits for: its next turn; the progress of other deletions, commits or a change of the schema; indexes in memory; or a page of a long list. */
 type Awaited =
   | { readonly kind: 'turn' | 'deletions' | 'commits' | 'schema' }
+  /** The end of the rest with which a sender pays for functions that ran out of time. */
+  | { readonly kind: 'rest'; readonly ms: number }
   | { readonly kind: 'indexes'; readonly built: Promise<unknown> }
   | { readonly kind: 'page'; readonly query: StoreQuery; readonly onLoaded: (page: ListPrefix) => void };
 
@@ -59,6 +61,12 @@ export class CheckProgress {
   awaited: Awaited | null = null;
   /** How many lists and entities the checks have dealt with. */
   done = 0;
+  /** The client that is charged for the command's functions. */
+  readonly sender: string;
+
+  constructor(sender = '') {
+    this.sender = sender;
+  }
 
   pause(awaited: Awaited): never {
     this.awaited = awaited;

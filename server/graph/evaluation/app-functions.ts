@@ -89,10 +89,20 @@ export interface EntityChange {
 
 /** A function of the app has a bug, or took too long. Nothing is written to the log, so a later try can succeed. */
 export class FunctionFailed extends GraphError {
-  constructor(message: string) {
-    super('FUNCTION_FAILED', message);
+  constructor(message: string, details?: GraphError['details']) {
+    super('FUNCTION_FAILED', message, details);
   }
 }
+
+/** The functions of a command have run out of time. A smaller command may succeed. */
+export class FunctionTimeout extends FunctionFailed {
+  constructor(message: string) {
+    super(message, { reason: 'TIMEOUT' });
+  }
+}
+
+/** The leader cannot run a function now, which is no fault of that function. */
+export class FunctionsUnavailable extends FunctionFailed {}
 
 /** What the triggers of a command take over from it. */
 export interface TriggerScope extends Pick<CalledFunctionsOptions, 'functions' | 'context' | 'view'> {

@@ -54,7 +54,7 @@ export const waitMsMax = 60_000;
 
 /** On a very busy machine, any function may run out of time. Nothing is changed then. */
 function isOutOfTime(message: string): boolean {
-  return /ran for more than|taken too long twice/.test(message);
+  return message.includes('ran for more than');
 }
 
 /** A random app that runs: its folder, its nodes, and the ids that they have given to the entities. */
