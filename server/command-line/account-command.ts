@@ -1,16 +1,19 @@
-/** `account`: changes one account, or gives many people their email addresses. */
+/** `account`: shows or changes one account, or gives many people their email addresses. */
 import { connect, GraphError } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { RowSplitting } from '#server/files/formats/table-rows.ts';
 import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { operate, type ClusterTarget } from './cluster-commands.ts';
+import { emailRows } from './email-table.ts';
 import { readPassword } from './read-password.ts';
 
 interface AccountOptions extends ClusterTarget {
   readonly operator?: boolean | undefined;
   readonly email?: string | undefined;
   readonly emails?: string | undefined;
+  readonly show?: boolean | undefined;
 }
+
+type AccountState = Readonly<Record<string, string | number | readonly string[] | null>>;
 
 const fileBytesMax = 64 * 2 ** 20;
 const requestsAtOnce = 32;
@@ -18,7 +21,9 @@ const requestsAtOnce = 32;
 const codesOfRow: ReadonlySet<string> = new Set(['BAD_INPUT', 'CONFLICT', 'NOT_FOUND', 'REFUSED', 'TOO_LARGE']);
 
 export async function accountCommand(name: string | undefined, options: AccountOptions): Promise<string> {
-  const { email, emails, operator } = options;
+  const { email, emails, operator, show = false } = options;
+  if (show && name !== undefined && (email ?? emails ?? operator) === undefined) return showAccount(name, options);
+  if (show) throw new UsageError('give --show with the name of an account, and without a change.');
   if (emails !== undefined && (name ?? email ?? operator) === undefined) return setEmails(emails, options);
   if (emails !== undefined || name === undefined)
     throw new UsageError('give either the name of an account, or --emails alone.');
@@ -31,35 +36,43 @@ export async function accountCommand(name: string | undefined, options: AccountO
   return operate(options, document, { name, password, operates: operator ?? null, email }, done);
 }
 
+async function showAccount(name: string, { json, urls }: ClusterTarget): Promise<string> {
+  const document = `query Account($name: String!) @read(consistency: LINEARIZABLE) {
+    account: accountWithName(name: $name) { name role email pendingEmail providers passkeys } }`;
+  const { account } = await connect(urls).query<{ readonly account: AccountState | null }>(document, { name });
+  if (account === null) throw new UsageError(`there is no account with the name ${name}.`);
+  const lines = Object.entries(account).map(([field, value]) => `${field}: ${String(value ?? '') || 'none'}`);
+  return json ? JSON.stringify(account) : lines.join('\n');
+}
+
 /** Goes on after a row that is refused, and reports it. Sending a row again changes nothing. */
 async function setEmails(file: string, { json, urls }: ClusterTarget): Promise<string> {
-  const rows = readRows(file);
+  const text = readTextFile(file, { bytesMax: fileBytesMax });
   const client = connect(urls);
+  type Declared = { readonly declared: { readonly subject: { readonly property: string } | null } };
+  const { declared } = await client.query<Declared>('{ declared { subject { property } } }');
+  const rows = emailRows(text, declared.subject?.property ?? 'handle');
   const document = 'mutation Email($name: String!, $email: String!) { setAccount(name: $name, email: $email) }';
   const waiting = rows.values();
-  let refused = 0;
+  let [refused, skipped] = [0, 0];
+  const refuse = (line: number, problem: string): void => {
+    refused += 1;
+    process.stderr.write(`line ${line}: ${problem}\n`);
+  };
   const work = async (): Promise<void> => {
-    for (const { email, line, name } of waiting)
-      await client.mutate(document, { name, email }).catch((error: unknown) => {
-        if (!(error instanceof GraphError) || !codesOfRow.has(error.code)) throw error;
-        refused += 1;
-        process.stderr.write(`line ${line}: ${error.message}\n`);
-      });
+    for (const { line, ...row } of waiting) {
+      if ('problem' in row) refuse(line, row.problem);
+      else if (row.email === null) skipped += 1;
+      else
+        await client.mutate(document, row).catch((error: unknown) => {
+          if (!(error instanceof GraphError) || !codesOfRow.has(error.code)) throw error;
+          refuse(line, error.message);
+        });
+    }
   };
   await Promise.all(Array.from({ length: requestsAtOnce }, work)).finally(() => client.close());
   if (refused > 0) process.exitCode = 1;
-  const set = rows.length - refused;
-  return json ? JSON.stringify({ set, refused }) : `addresses set: ${set}, refused: ${refused}`;
-}
-
-/** The rows `name,address` of a CSV file. A first row without an address is its header. */
-function readRows(file: string): readonly { readonly line: number; readonly name: string; readonly email: string }[] {
-  const lines = readTextFile(file, { bytesMax: fileBytesMax }).split(/\r?\n/);
-  const splitting = new RowSplitting({ separator: ',', arrow: null });
-  return [...splitting.rows(lines), ...splitting.end()].flatMap(({ cells, line }, index) => {
-    const [name, email, ...more] = cells instanceof Error ? [] : cells;
-    if (!name || !email || more.length > 0)
-      throw new UsageError(`${file}, line ${line}: expected a name, a comma and an address. Nothing was changed.`);
-    return index === 0 && !email.includes('@') ? [] : [{ line, name, email }];
-  });
+  const set = rows.length - refused - skipped;
+  if (json) return JSON.stringify({ set, refused, skipped });
+  return `addresses set: ${set}, refused: ${refused}${skipped > 0 ? `, rows without an address: ${skipped}` : ''}`;
 }

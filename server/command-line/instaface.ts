@@ -162,7 +162,8 @@ withCluster(program.command('account'))
   .option('--operator', 'the person operates the cluster')
   .option('--no-operator', 'the person no longer operates the cluster')
   .option('--email <address>', 'set the confirmed address, and not the password; an empty one removes it')
-  .option('--emails <file>', 'set the addresses of many people, from a CSV file with the rows NAME,ADDRESS')
+  .option('--emails <file>', 'set the addresses of many people, from a table with their names and addresses')
+  .option('--show', 'print the account, with its confirmed and its pending address')
   .action(async (name: string | undefined, options) => {
     const { accountCommand } = await import('./account-command.ts');
     print(await accountCommand(name, options));

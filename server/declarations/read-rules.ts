@@ -105,7 +105,11 @@ function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaError
   const declaration = typeNamed(entities, type);
   const name = declaration && shownProperties(declaration.properties).get(first.field ?? '')?.name;
   const keySpace = declaration && keySpaces(declaration).find(({ property }) => property === name);
-  if (declaration !== undefined && keySpace !== undefined) return { type: declaration.type, ...keySpace };
+  // The values cannot tell: a public handle such as `ada@social.example` must never be replaced by a private address.
+  const stated = directiveValue(directiveOf(first.node, 'subject'), 'isEmail');
+  const isEmail = stated?.kind === Kind.BOOLEAN ? stated.value : /mail/i.test(first.field ?? '');
+  if (declaration !== undefined && keySpace !== undefined)
+    return { type: declaration.type, ...keySpace, ...(isEmail && { isEmail }) };
   errors.add(first.node, `@subject must be at the key or a @unique property of an @entity type`);
   return null;
 }

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { hasFairShareLeft } from '#consensus/collections/fair-queue.ts';
 import { delay, processClock } from '#consensus/collections/timer-clock.ts';
 import type { Delivery } from '#server/gateway/context/module-services.ts';
 import type { Log } from '#server/observability/logger.ts';
@@ -16,13 +17,14 @@ interface DeliveriesOptions {
 
 /** Before each attempt. After the last one, the person has to ask again. */
 const pausesMs = [0, 1_000, 10_000, 60_000];
-const atOnceMax = 100;
+/** One client gets half of them at most. */
+const atOnceMax = 200;
 
 /** Passes secrets to functions of the app, at the node that has made them. They are only ever in memory. */
 export class Deliveries {
   readonly #options: DeliveriesOptions;
   readonly #closed = new AbortController();
-  #running = 0;
+  readonly #running = new Set<Delivery>();
 
   constructor(options: DeliveriesOptions) {
     this.#options = options;
@@ -34,11 +36,14 @@ export class Deliveries {
       say?.(delivery.line);
       return this.#warn(delivery, 'the app exports no async function of this name');
     }
-    if (this.#running >= atOnceMax) return this.#warn(delivery, `${atOnceMax} others are under way`);
-    this.#running += 1;
+    const used = this.#running.size;
+    const own = [...this.#running].filter(({ client }) => client === delivery.client).length;
+    if (!hasFairShareLeft({ max: atOnceMax, used, own }))
+      return this.#warn(delivery, `${used} others are under way, ${own} of them for this client`);
+    this.#running.add(delivery);
     void this.#attempt(delivery)
       .catch((error: unknown) => this.#warn(delivery, String(error)))
-      .finally(() => (this.#running -= 1));
+      .finally(() => this.#running.delete(delivery));
   };
 
   close(): void {

@@ -149,6 +149,10 @@ describeWithService('the pages for support', findChromium(), (chromium: Chromium
     await click(page, 'Set the password');
     await state().toEqual(['no', 'none', 'none', 'none']);
     expect(await bob.signIn('bob', 'another long password')).toMatchObject({ name: 'bob' });
+    await bob.mutate(
+      'mutation { requestEmailConfirmation(email: "bo@example.org", password: "another long password") }',
+    );
+    await state().toEqual(['no', 'none', 'bo@example.org', 'none', 'none']);
   });
 
   it('show others no account, and let them download their data', { timeout }, async () => {

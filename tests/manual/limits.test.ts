@@ -279,8 +279,8 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
   ['limits', 'mutation checks the newest #', changesBoxOf, 'LIMIT_EXCEEDED'],
   ['limits', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
   ['limits', '# lines of log', logsLines, 'left out'],
-  ['limits', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
-  ['limits', 'attempts from one address | # at once, then one every 5 s', attemptsOf('same', 'any'), 'in 5 s'],
+  ['limits', 'account from one IP address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
+  ['limits', 'attempts from one IP address | # at once, then one every 5 s', attemptsOf('same', 'any'), 'in 5 s'],
   ['limits', 'with one account | # at once, then one every 3 s', attemptsOf('any', 'same'), 'in 3 s'],
   ['limits', 'passkeys of an account | #', addPasskeys, 'at most'],
   [

@@ -15,8 +15,13 @@ const stepMsMax = 60_000;
 const imported = 200;
 const schema = `
   extend schema @strict
+  extend type Mutation { move(id: ID!): Boolean @access(call: []) }
   type Person @entity(plural: "people") @access(read: ["self"], write: ["self"]) { email: String! @unique @subject }`;
 const functions = `
+  export function move({ id }, graph) {
+    graph.updatePerson({ id, email: 'moved@example.org' });
+    return true;
+  }
   export function Person(person) {
     if (person && !person.email.endsWith('@example.org')) throw new Error('only for members');
   }`;
@@ -92,4 +97,12 @@ test('an address has one account, whichever node is asked and whichever leads', 
     `mutation { resetPassword(code: "${code}", password: "${password}") { ${sessionFields} } }`,
   );
   expect(await newcomer.query('{ myEmail }')).toEqual({ myEmail: 'p7@example.org' });
+
+  await newcomer.mutate('mutation { requestPasswordReset(name: "p7@example.org") }');
+  const late = `mutation { resetPassword(code: "${await codeTo('p7@example.org')}", password: "${password}") { name } }`;
+  await connect(urls, { token }).mutate(`mutation { move(id: "${newcomer.session?.person?.id}") }`);
+  await expect(clientAt(0).mutate(late)).rejects.toMatchObject({ code: 'BAD_INPUT' });
+  const show = ['account', 'moved@example.org', '--show', '--url', urls.join()];
+  const { stdout } = await new CommandProcess(show, { env: { INSTAFACE_TOKEN: token }, cwd: folder }).ended;
+  expect(stdout).toContain('email: none\npendingEmail: moved@example.org\n');
 });

@@ -2,7 +2,9 @@
 import { useEffect, useState, type ReactNode } from 'react';
 import { sessionFields } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
+import { isNamedByEmail } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
+import { useObservable } from '../parts/observable.ts';
 import { useApp } from '../data/app/use-app.ts';
 import { AccountForm, capitalized, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
 import type { Arrival } from './arrival.ts';
@@ -12,12 +14,9 @@ const RESET = `mutation ($code: String!, $password: String!) { resetPassword(cod
 const REQUEST_CONFIRMATION = `mutation ($email: String!, $password: String!) { requestEmailConfirmation(email: $email, password: $password) }`;
 export const CONFIRM = `mutation ($code: String!, $password: String) { confirmEmail(code: $code, password: $password) }`;
 
-/** Whether the names of accounts are their addresses. `property`: the one with the `@subject`. */
-export const isNamedByEmail = (property: string): boolean => /mail/i.test(property);
-
 export function NameField(props: { readonly value: string; readonly onWrite: (name: string) => void }): ReactNode {
   const property = useApp().subject?.property ?? 'handle';
-  const label = isNamedByEmail(property) ? 'Email address' : `${capitalized(property)} or email address`;
+  const label = useObservable(isNamedByEmail) ? 'Email address' : `${capitalized(property)} or email address`;
   return <Field label={label} autoFocus autoComplete="username" className="figure" {...props} />;
 }
 

@@ -1,20 +1,22 @@
 import { useState, type ReactNode } from 'react';
 import { sessionFields } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
+import { isNamedByEmail } from '../connection/session.ts';
 import { useApp } from '../data/app/use-app.ts';
 import { entityInput } from '../data/entity-input.ts';
 import { useEntityTypes } from '../data/use-entity-types.ts';
 import { Field } from '../parts/form-parts.tsx';
+import { useObservable } from '../parts/observable.ts';
 import { Skeleton } from '../parts/states.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { AccountForm, capitalized, closeAccountDialog, NEW_PASSWORD } from './account-form.tsx';
-import { isNamedByEmail } from './link-forms.tsx';
 
 /** Asks for what a person of this app must have. With the `ticket` of a provider, the account has no password. */
 export function SignUpForm({ ticket }: { readonly ticket?: string }): ReactNode {
   const { fields, write, forget } = useUnsaved<string>('new account', {});
   const [password, setPassword] = useState('');
   const [email, setEmail] = useState('');
+  const hasEmailAsName = useObservable(isNamedByEmail);
   const { type: name = 'User', property: subject = 'handle' } = useApp().subject ?? {};
   const type = useEntityTypes().types.find((each) => each.type === name);
   if (type === undefined) return <Skeleton rows={3} kind="line" />;
@@ -47,7 +49,7 @@ export function SignUpForm({ ticket }: { readonly ticket?: string }): ReactNode 
           onWrite={(text) => write({ [field]: text })}
         />
       ))}
-      {!ticket && !isNamedByEmail(subject) && (
+      {!ticket && !hasEmailAsName && (
         <Field
           label="Email address (optional)"
           type="email"

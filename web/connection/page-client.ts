@@ -11,7 +11,7 @@ import {
 import { compareNodeNames } from '../parts/format.ts';
 import { keepExtensions } from './answer-order.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
-import { hasAccounts, providers, sessionStore } from './session.ts';
+import { hasAccounts, isNamedByEmail, providers, sessionStore } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
 import { graphCache } from './urql-cache.ts';
 import { viewAs, viewedPerson } from './viewed-person.ts';
@@ -56,14 +56,22 @@ interface Acknowledgement {
   readonly role: Role;
   /** People sign in with a password. */
   readonly accounts?: boolean;
+  readonly isNamedByEmail?: boolean;
   readonly providers?: readonly string[];
   readonly instaface: { readonly cluster: string };
 }
 
 function onOpen(acknowledged: unknown): void {
-  const { accounts = false, providers: names = [], role, instaface } = acknowledged as Acknowledgement;
+  const {
+    accounts = false,
+    providers: names = [],
+    isNamedByEmail: isEmail = false,
+    role,
+    instaface,
+  } = acknowledged as Acknowledgement;
   ownRole.set(role);
   providers.set(names);
+  isNamedByEmail.set(isEmail);
   hasAccounts.set(accounts);
   clusterId ??= instaface.cluster;
   if (instaface.cluster !== clusterId) beginAnew();

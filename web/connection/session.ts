@@ -5,6 +5,9 @@ import { stored } from '../parts/stored.ts';
 /** Whether the cluster signs people in itself. Null until a node has accepted a connection of this page. */
 export const hasAccounts = new Observable<boolean | null>(null);
 
+/** Whether the names of accounts are their email addresses. */
+export const isNamedByEmail = new Observable(false);
+
 /** The names of the providers through which people can sign in. */
 export const providers = new Observable<readonly string[]>([]);
 

@@ -52,10 +52,7 @@ function isFrame(line: string): boolean {
 
 /** Recognises the form of a table by its first lines. Throws FormatError. */
 export function formOf(sample: readonly string[], options: FormatOptions, values: FileValues): TableForm {
-  const [given] = /(?<=^sep=)./i.exec(sample[0] ?? '') ?? [];
-  const lines = given === undefined ? sample : sample.with(0, '');
-  const stated = separators.find((each) => each === given);
-  const { splitting, comments, rows: found } = splitByHeader(lines, stated, options) ?? splitByGuess(lines, stated);
+  const { splitting, comments, rows: found } = splitSample(sample, options);
   const { separator } = splitting;
   const published = publishedHeader(comments);
   const all = withRowNumbers(found, options);
@@ -87,6 +84,21 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
   const isStated = named.isInFirstRow || published !== null;
   const doubt = isStated ? '' : doubtAbout(form, { row: rows[0] ?? noRow, columns: options.columns });
   return { ...form, description: `${describe(form, published, above)}${doubt}` };
+}
+
+/** All rows of a small table, with its header, split as an import splits them. */
+export function tableRows(lines: readonly string[], options: FormatOptions): readonly Row[] {
+  const { splitting, rows } = splitSample(lines.slice(0, 1_000), options);
+  const [firstLine, width] = [rows[0]?.line ?? 0, usualWidth(rows)];
+  const split = new RowSplitting(splitting, (text, line) => line < firstLine || isCommentIn(splitting, width, text));
+  return [...split.rows(lines), ...split.end()];
+}
+
+function splitSample(sample: readonly string[], options: FormatOptions): SplitSample {
+  const [given] = /(?<=^sep=)./i.exec(sample[0] ?? '') ?? [];
+  const lines = given === undefined ? sample : sample.with(0, '');
+  const stated = separators.find((each) => each === given);
+  return splitByHeader(lines, stated, options) ?? splitByGuess(lines, stated);
 }
 
 /** The first lines of a file, taken apart. */

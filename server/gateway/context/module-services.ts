@@ -14,6 +14,8 @@ import type { MaybePromise } from './maybe-promise.ts';
 /** A secret that an async function of the app passes on to a person. It cannot be a job, whose input is in the log. */
 export interface Delivery {
   readonly function: string;
+  /** Who has asked for it. Each client gets only a share of the deliveries that are under way. */
+  readonly client: string;
   readonly input: Readonly<Record<string, string>>;
   /** It is removed from the errors of the function before they are logged. */
   readonly secret: string;

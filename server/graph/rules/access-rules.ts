@@ -28,6 +28,8 @@ export interface SubjectProperty {
   readonly property: string;
   /** Where its values are stored as keys (`KeySpace`). */
   readonly space: string;
+  /** Set if the names of accounts are their email addresses. */
+  readonly isEmail?: true;
 }
 
 export const entityRights = ['read', 'create', 'update', 'delete'] as const;

@@ -1,7 +1,7 @@
 /** Decides the conditions that rules have on the caller. They are the same at every entity, so each is decided once, before any rule is. */
 import type { Declarations } from '../declarations.ts';
-import { isSameEmail, looksLikeEmail } from '../email.ts';
-import { credentialsProperty, type Entity } from '../entity.ts';
+import { confirmedEmail, isSameEmail, looksLikeEmail } from '../email.ts';
+import type { Entity } from '../entity.ts';
 import { oncePer } from '../once-per.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { lostProperties, precompiled } from '../query/scan.ts';
@@ -51,10 +51,10 @@ const proofOf = oncePer(({ where, isOfDenial }: CallerCondition): Conditions => 
 });
 
 /** Whether the account has a confirmed address. If its name looks like an address, it must be that one, or anybody could pass for its owner. */
-export function hasConfirmedEmail({ rules }: Declarations, { properties }: Entity): boolean {
-  const account = properties[credentialsProperty];
-  const email = typeof account === 'object' && account !== null && 'email' in account ? account['email'] : null;
-  if (typeof email !== 'string') return false;
-  const name = rules?.subject && properties[rules.subject.property];
+export function hasConfirmedEmail({ rules }: Declarations, person: Entity): boolean {
+  if (!rules?.subject) return false;
+  const email = confirmedEmail(person, rules.subject);
+  if (email === null) return false;
+  const name = person.properties[rules.subject.property];
   return typeof name !== 'string' || !looksLikeEmail(name) || isSameEmail(name, email);
 }

@@ -1,5 +1,6 @@
 import type { ModuleHost } from '#server/gateway/context/module-services.ts';
 import { foldedName } from './folded-names.ts';
+import { foldedEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import type { GatewayConfig } from '#server/gateway/gateway-config.ts';
@@ -9,7 +10,17 @@ export interface AccountLimitsOptions extends Pick<ModuleHost, 'rateLimit'> {
   readonly limits: Pick<GatewayConfig['limits'], 'signUpsPerHourMax'>;
 }
 
-type Counted = 'attemptsFromAddress' | 'attemptsOfPair' | 'attemptsForAccount' | 'signUps' | 'links' | 'recipients';
+type Counted =
+  | 'attemptsFromAddress'
+  | 'attemptsOfPair'
+  | 'attemptsForAccount'
+  | 'signUps'
+  | 'links'
+  | 'linksOfPair'
+  | 'recipients';
+
+/** A link that the client at an IP address asks for. */
+type AskedLink = Readonly<Record<'address' | 'email', string>>;
 
 /** How often somebody may try a password, ask for a link or create an account. All threads of a node count together. */
 export class AccountLimits {
@@ -22,13 +33,14 @@ export class AccountLimits {
       attemptsForAccount: rateLimit(100, 300),
       signUps: rateLimit(limits.signUpsPerHourMax, 3_600),
       links: rateLimit(30, 3_600),
+      linksOfPair: rateLimit(5, 3_600),
       recipients: rateLimit(10, 3_600),
     };
   }
 
   /** Throws RATE_LIMITED. The address counts first, so that one address cannot fill the other tables with invented names. */
   countAttempt({ address, name }: { readonly address: string; readonly name: string }): void {
-    const account = foldedName(name.slice(0, keyBytesMax));
+    const account = foldedName(foldedEmail(name.trim().slice(0, keyBytesMax)));
     this.countAttemptFrom(address);
     this.#count('attemptsOfPair', `${address} ${account}`, 'attempts to sign in');
     this.#count('attemptsForAccount', account, 'attempts to sign in');
@@ -43,13 +55,16 @@ export class AccountLimits {
     this.#count('links', address, 'requests for links');
   }
 
-  countRecipient(email: string): void {
-    this.#count('recipients', foldedName(email), 'links to this email address');
+  /** One client gets half of the links to an email address, so it cannot use up those of the owner. */
+  countRecipient({ address, email }: AskedLink): void {
+    this.#count('linksOfPair', `${address} ${foldedEmail(email)}`, 'links to this email address');
+    this.#count('recipients', foldedEmail(email), 'links to this email address');
   }
 
   /** The same, but it returns false beyond the limit. */
-  takeRecipient(email: string): boolean {
-    return this.#limits.recipients.take(foldedName(email)) <= 0;
+  takeRecipient({ address, email }: AskedLink): boolean {
+    const { linksOfPair, recipients } = this.#limits;
+    return linksOfPair.take(`${address} ${foldedEmail(email)}`) <= 0 && recipients.take(foldedEmail(email)) <= 0;
   }
 
   /** Throws RATE_LIMITED. */

@@ -24,8 +24,12 @@ export type Account = StoredIdentities & {
   readonly passkeys?: readonly Passkey[];
   /** The challenges of passkeys that were answered and end last, in the order of their ends. */
   readonly challenges?: readonly Challenge[];
-  /** The confirmed address. For stored data of 0.5.0: several accounts may have the same one. */
+  /** The address that was confirmed last; `emailsOf` tells if it still counts. For stored data of 0.5.0: several accounts may have the same one. */
   readonly email?: string | null;
+  /** The address to which the last link for a confirmation was sent. It outlasts the code. */
+  readonly pendingEmail?: string | null;
+  /** A name that an operator has removed as the address. It gets no reset until it is confirmed again. */
+  readonly removedEmail?: string | null;
   readonly codes?: readonly StoredCode[];
   /**
    * The idempotency keys of the person belong to their id. For stored data of 0.2.1: with such an account they belong to its name, until that changes. So
@@ -49,6 +53,7 @@ export type Challenge = { readonly id: string; readonly untilMs: TimeMs };
 export type AccountChange = CodeChange &
   IdentityChange & {
     readonly email?: string | null;
+    readonly removedEmail?: string | null;
     /** The new address also becomes the name of the account. */
     readonly renames?: boolean;
     readonly password?: string;
@@ -104,11 +109,19 @@ export function changedAccount(present: Account | null, change: AccountChange, n
     passkeys: changedPasskeys(passkeys, change),
     ...(challenge && { challenges: withChallenge(challenges, challenge) }),
     ...changedIdentities(present, change),
-    ...(change.email !== undefined && { email: change.email }),
-    ...(present &&
-      (present.codes ?? change.newCode ?? change.usedCode) !== undefined && {
-        codes: changedCodes(present, change, nowMs),
-      }),
+    ...changedEmails(present, change),
+    ...((present?.codes ?? change.newCode ?? change.usedCode) !== undefined && {
+      codes: changedCodes(present ?? { session }, change, nowMs),
+    }),
+  };
+}
+
+function changedEmails(present: Account | null, { email, newCode, removedEmail }: AccountChange): Partial<Account> {
+  return {
+    ...(email !== undefined && { email, pendingEmail: null }),
+    ...(newCode?.purpose === 'confirm-email' && { pendingEmail: newCode.email }),
+    ...(email && present?.removedEmail && { removedEmail: null }),
+    ...(removedEmail && { removedEmail }),
   };
 }
 

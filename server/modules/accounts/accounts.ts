@@ -2,7 +2,7 @@
 import type { ModuleService, Route } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { accountOf, changedAccount, nameOfPerson, noPassword, type AccountChange } from './account.ts';
-import { isEmail, isSameEmail } from '#server/graph/email.ts';
+import { isSameEmail, normalizedEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
@@ -11,8 +11,8 @@ import { keyBytesMax } from '#server/graph/limits.ts';
 import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
 import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
-import { checkedEmail } from './emails.ts';
-import { hasIdentity, identitiesOf } from './identities.ts';
+import { changeOfEmail, checkedEmail, emailsOf, firstEmail, type StatedEmail } from './emails.ts';
+import { hasIdentity, identitiesOf, type Identity } from './identities.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
 import { findCode, personOfCode, wrongCode } from './one-time-codes.ts';
 import { OpenId, type OpenIdAnswer, type OpenIdOptions } from './open-id.ts';
@@ -25,13 +25,28 @@ import { routesBack } from './way-back.ts';
 interface AccountsOptions
   extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
   readonly clusterSecret: string;
+  /** The name of the `@subject` property in the schema. */
+  readonly subjectField: string;
   readonly verifiedTokensMax: number;
   readonly openId: OpenIdOptions['openId'];
   readonly log: OpenIdOptions['log'];
 }
 
 /** Commits a new person with their account, acting under the name. */
-type CreatePerson = (withAccount: PropertyChanges, name: string) => Promise<EntityId>;
+type CreatePerson = (withAccount: PropertyChanges, name: string) => Promise<Created>;
+
+export interface Created {
+  readonly person: EntityId;
+  /** The commit may be that of an earlier attempt. */
+  readonly replayed: boolean;
+}
+
+interface NewAccount {
+  readonly name: string;
+  readonly properties: PropertyChanges;
+  readonly stated: StatedEmail | null;
+  readonly change: AccountChange & { readonly session: number };
+}
 
 /** One of the ways to sign in. */
 export interface Proof {
@@ -61,6 +76,7 @@ interface AccountState {
   readonly name: string | null;
   readonly role: 'operate' | 'write';
   readonly email: string | null;
+  readonly pendingEmail: string | null;
   readonly providers: readonly string[];
   readonly passkeys: number;
 }
@@ -114,21 +130,24 @@ export class Accounts implements ModuleService {
     const name = this.#nameIn(properties);
     await checkNewPassword(password, name);
     if (!caller.isOperator) this.#limits.countSignUp(caller.address);
-    const email = this.links.emailOfNew(name, given.email ?? null);
-    const account = changedAccount(null, { password: await hashPassword(password), session: Date.now() }, Date.now());
-    const session = await create({ ...properties, [credentialsProperty]: account }, name).then(
-      (person): Session => ({ person, number: account.session, name }),
-      async (error: unknown) => {
-        if (!(error instanceof GraphError) || !['CONFLICT', 'IDEMPOTENCY_MISMATCH'].includes(error.code)) throw error;
-        // The client may have sent this before, and lost the answer.
-        const find = async () => [await this.#people.named(name)];
-        const known = await this.#verify(caller, { name, password, find }).catch(() => null);
-        if (known === null) throw error;
-        return this.sessions.of(known);
-      },
-    );
-    if (email !== null) await this.links.welcome(caller, await this.sessions.confirm(session), email);
-    return this.sessions.begin(session);
+    const stated = typeof given.email === 'string' ? { email: checkedEmail(given.email), isVerified: false } : null;
+    if (this.#options.subject.isEmail && stated !== null && !isSameEmail(name, stated.email))
+      throw new GraphError('BAD_INPUT', 'the input has the address of the account: leave email out', {
+        field: 'email',
+      });
+    const change = { password: await hashPassword(caller, password), session: Date.now() };
+    try {
+      const { person, replayed } = await this.#create(caller, { name, properties, stated, change }, create);
+      if (!replayed) return await this.sessions.begin({ person, number: change.session, name });
+      throw new GraphError('IDEMPOTENCY_MISMATCH', 'this idempotency key was already used with another password');
+    } catch (error) {
+      if (!(error instanceof GraphError) || !['CONFLICT', 'IDEMPOTENCY_MISMATCH'].includes(error.code)) throw error;
+      // The client may have sent this before, and lost the answer. It gets a session only if it has the password.
+      const find = async () => [await this.#people.named(name)];
+      const known = await this.#verify(caller, { name, password, find }).catch(() => null);
+      if (known === null) throw error;
+      return this.sessions.begin(this.sessions.of(known));
+    }
   }
 
   /** `name`: that of the account, or its confirmed address. */
@@ -136,7 +155,7 @@ export class Accounts implements ModuleService {
     const find = async () => {
       const [first = null, second = null] = await this.#people.meantBy(name);
       // An address may be confirmed by one account and be the name of another. Both are always tried, so that the time does not tell.
-      return isEmail(name) ? [first, second] : [first];
+      return normalizedEmail(name.trim()) === null ? [first] : [first, second];
     };
     return this.sessions.begin(this.sessions.of(await this.#verify(caller, { name, password, find })));
   }
@@ -215,11 +234,13 @@ export class Accounts implements ModuleService {
   stateOf(person: Entity | null): AccountState | null {
     const account = accountOf(person);
     if (person === null || account === null) return null;
+    const { confirmed, pending } = emailsOf(person, this.#options.subject);
     return {
       person,
       name: nameOfPerson(person, this.#options.subject),
       role: account.operates ? 'operate' : 'write',
-      email: account.email ?? null,
+      email: confirmed,
+      pendingEmail: pending,
       providers: identitiesOf(account).map((identity) => this.#openId.nameOf(identity)),
       passkeys: account.passkeys?.length ?? 0,
     };
@@ -228,19 +249,25 @@ export class Accounts implements ModuleService {
   /** For operators. All sessions of the person end, unless it only repeats their address. */
   async setAccount(caller: Caller, settings: AccountSettings): Promise<void> {
     const { email = null, name, operates = null, password = null } = settings;
-    const person = await this.#people.named(name);
+    const { subject } = this.#options;
+    const person = await this.#people.named(name, { isAnyCase: subject.isEmail === true });
     if (person === null) throw new GraphError('NOT_FOUND', `there is no ${name.slice(0, keyBytesMax)}`);
     const account = accountOf(person);
     if (password === null && !email && account === null)
       throw new GraphError('BAD_INPUT', `${name} has no account yet: give it a password or an address`);
     if (password !== null) await checkNewPassword(password, name);
-    const ofEmail = email ? this.links.changeOfEmail(person, checkedEmail(email)) : { email: null };
-    if (email === account?.email && email !== null && password === null && operates === null && !ofEmail.renames)
-      return;
+    const next = email ? checkedEmail(email) : null;
+    if (next !== null && next === emailsOf(person, subject).confirmed && (password ?? operates) === null) return;
+    const isRemoval = email === '' && account !== null;
+    const ofEmail = next !== null || isRemoval ? changeOfEmail(person, next, subject) : { email: null };
     const { replayed } = await this.#writer.commit(caller, person.id, {
       ...(account === null && { password: noPassword }),
       // The other ways into the account may be those of somebody who has stolen it.
-      ...(password !== null && { password: await hashPassword(password), removesPasskeys: true, identity: null }),
+      ...(password !== null && {
+        password: await hashPassword(caller, password),
+        removesPasskeys: true,
+        identity: null,
+      }),
       ...((email ?? password) !== null && ofEmail),
       ...(operates !== null && { operates }),
       session: Date.now(),
@@ -289,10 +316,12 @@ export class Accounts implements ModuleService {
 
   async signInWithOpenId(caller: Caller, answer: OpenIdAnswer): Promise<SignedIn> {
     this.#limits.countAttemptFrom(caller.address);
-    const identified = await this.#openId.identify(answer, null);
-    const person = await this.#people.withIdentity(identified.identity.id);
+    const { identity, readEmail } = await this.#openId.identify(answer, null);
+    const person = await this.#people.withIdentity(identity.id);
     if (person !== null) return this.sessions.begin(this.sessions.of(person));
-    const ticket = await identified.ticket();
+    const stated = await readEmail();
+    if (stated !== null) await this.#refuseSecondAccount(identity, stated);
+    const ticket = await this.#openId.newTicket(identity, stated);
     throw new GraphError('NOT_FOUND', 'this identity has no account yet', { ticket });
   }
 
@@ -301,18 +330,13 @@ export class Accounts implements ModuleService {
     { properties, ticket }: { readonly ticket: string; readonly properties: PropertyChanges },
     create: CreatePerson,
   ): Promise<SignedIn> {
-    const [name, identified] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
+    const [name, { identity, issuedAtMs, stated }] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
     this.#limits.countSignUp(caller.address);
-    // Where names are addresses, the provider must have verified that one.
-    const email = this.#options.isNamedByEmail && !isSameEmail(identified.email, name) ? null : identified.email;
-    const unconfirmed = email === null ? this.links.emailOfNew(name, null) : null;
-    const change = { newIdentity: identified.identity, email, password: noPassword, session: identified.issuedAtMs };
-    const account = changedAccount(null, change, Date.now());
-    const person = await create({ ...properties, [credentialsProperty]: account }, name);
+    const change = { newIdentity: identity, password: noPassword, session: issuedAtMs };
+    const { person } = await this.#create(caller, { name, properties, stated, change }, create);
     // The number comes from the ticket. So a retry gets the first session of the account, and never a later one.
-    const session = { person, number: account.session, name };
-    const created = await this.sessions.confirm(session);
-    if (unconfirmed !== null) await this.links.welcome(caller, created, unconfirmed);
+    const session = { person, number: issuedAtMs, name };
+    await this.sessions.confirm(session);
     return this.sessions.begin(session);
   }
 
@@ -341,6 +365,40 @@ export class Accounts implements ModuleService {
   async deleteAccount(caller: Caller, proof: Proof, along: readonly AssociationType[]): Promise<void> {
     const session = this.sessions.of((await this.#proven(caller, proof)).person);
     await this.#writer.deletePerson({ ...caller, session }, along);
+  }
+
+  /** One commit has the person, their account, and its confirmed address or the code of its first link. */
+  async #create(
+    caller: Caller,
+    { change, name, properties, stated }: NewAccount,
+    create: CreatePerson,
+  ): Promise<Created> {
+    const { subject } = this.#options;
+    const first = firstEmail(name, stated, subject);
+    const link = first?.isVerified === false ? this.links.firstLink(caller, first.email, change.session) : null;
+    const ofEmail = first?.isVerified ? { email: first.email } : link?.change;
+    const account = changedAccount(null, { ...change, ...ofEmail }, Date.now());
+    const withAccount = { ...properties, [subject.property]: name, [credentialsProperty]: account };
+    const created = await create(withAccount, name).catch((error: unknown) => {
+      if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN')
+        void link?.send(() => this.#people.named(name, { isAnyCase: true }));
+      throw error;
+    });
+    await link?.send(() => this.#people.latest(created.person));
+    return created;
+  }
+
+  /**
+   * Throws CONFLICT if the provider's address leads to an account. Anybody can state an unverified address, so that
+   * counts only for an identity that the account once had.
+   */
+  async #refuseSecondAccount({ id }: Identity, { email, isVerified }: StatedEmail): Promise<void> {
+    const [person = null] = await this.#people.meantBy(email);
+    const { claimable, confirmed } = emailsOf(person, this.#options.subject);
+    if (!isSameEmail(confirmed ?? claimable, email)) return;
+    if (!isVerified && !accountOf(person)?.formerIdentities?.includes(id)) return;
+    const advice = 'sign in to it or reset its password, and then connect this provider';
+    throw new GraphError('CONFLICT', `${email} already has an account: ${advice}`, { field: 'email' });
   }
 
   /** The ids of the person's identities at one provider, or at all. */
@@ -378,7 +436,7 @@ export class Accounts implements ModuleService {
     await checkNewPassword(password, session.name);
     // The leader takes the change only while the session goes on, so this is the number that the account gets.
     const number = Math.max(session.number + 1, Date.now());
-    const change = { ...others, password: await hashPassword(password), session: number };
+    const change = { ...others, password: await hashPassword(caller, password), session: number };
     const { replayed } = await this.#writer.commit({ ...caller, session }, session.person, change);
     return replayed ? null : { ...session, number };
   }
@@ -387,7 +445,7 @@ export class Accounts implements ModuleService {
   async #sessionOfRetry({ address }: Caller, person: Entity | null, password: string): Promise<Session> {
     const session = this.sessions.of(person);
     this.#limits.countAttempt({ address, name: session.name });
-    if (await verifyPassword(password, accountOf(person)?.password ?? null)) return session;
+    if (await verifyPassword({ address }, password, accountOf(person)?.password ?? null)) return session;
     throw new GraphError(
       'IDEMPOTENCY_MISMATCH',
       'a password was set under this idempotency key, but it was another one, or has been changed since',
@@ -398,7 +456,7 @@ export class Accounts implements ModuleService {
     const given = properties[this.#options.subject.property];
     if (typeof given !== 'string') throw new GraphError('BAD_INPUT', 'the input lacks the name of the account');
     if (given.length > keyBytesMax) throw new GraphError('TOO_LARGE', 'the name of the account is too long');
-    return storedKey(given);
+    return this.#options.subject.isEmail ? checkedEmail(given, this.#options.subjectField) : storedKey(given);
   }
 
   /** The person as whom the client acts, as the last commit of the cluster left them. */
@@ -426,7 +484,7 @@ export class Accounts implements ModuleService {
   ): Promise<Entity> {
     this.#limits.countAttempt({ address, name: attempt.name });
     for (const person of await attempt.find())
-      if ((await verifyPassword(attempt.password, accountOf(person)?.password ?? null)) && person !== null)
+      if ((await verifyPassword({ address }, attempt.password, accountOf(person)?.password ?? null)) && person !== null)
         return person;
     throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong', { reason: 'CREDENTIALS_WRONG' });
   }

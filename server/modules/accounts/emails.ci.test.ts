@@ -1,7 +1,8 @@
 // Goal: a confirmed address signs in to one account, and nobody keeps its owner out or keeps a way into their account.
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import { startMs } from '#server/gateway/testing/memory-node.ts';
 import { textAt } from '#server/gateway/testing/test-gateway.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { Authenticator } from './testing/authenticator.ts';
 import { password, serveWithAccounts, type Person } from './testing/gateway-with-accounts.ts';
@@ -16,12 +17,12 @@ const setEmail = (name: string, email: string) => `mutation { setAccount(name: "
 const note = 'mutation { createNote(input: {}) { note { id } } }';
 
 /** `subject`: the property of `Person` that is the name of an account. */
-async function serve(subject: 'email' | 'handle') {
+async function serve(subject: 'email' | 'handle', stated = '') {
   // The log of a node in memory begins at this time.
   vi.setSystemTime(startMs);
   onTestFinished(() => void vi.useRealTimers());
   const types = `
-    type Person @entity(key: "${subject}") @subject @access(read: ["self"], write: ["self"]) { ${subject}: String! }
+    type Person @entity(key: "${subject}") @subject${stated} @access(read: ["self"], write: ["self"]) { ${subject}: String! }
     type Note @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) { text: String }`;
   const gateway = await serveWithAccounts({ types, social: false });
   /** The code of the only link that was sent since the last call. */
@@ -75,7 +76,7 @@ test('a retry of signing up sends no second link, and a wrong address creates no
 test('links that strangers have asked for do not keep the owner of the address from signing up', async () => {
   const { deliveries, signUp } = await serve('handle');
   for (let nth = 0; nth <= 10; nth++) await signUp(`person${nth}`, 'ada@example.org');
-  expect(deliveries).toHaveLength(10);
+  expect(deliveries).toHaveLength(5);
 });
 
 test('an address belongs to whoever confirms it first, until they change it or leave', async () => {
@@ -208,4 +209,91 @@ test('a person who is brought back loses an address that was taken meanwhile', a
   await data('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });
   expect(await data('{ myEmail }', await begin(signIn('ada')))).toEqual({ myEmail: null });
   expect((await begin(signIn('ada@example.org'))).id).toBe(heir.id);
+});
+
+test('an account that 0.6.0 has renamed is closed to its former mailbox, and to the codes in it', async () => {
+  const { codeOf, codeTo, confirmed, data, deliveries, operator, service, tried } = await serve('email');
+  const ada = await confirmed('desk@firm.example');
+  await data(forgot('desk@firm.example'));
+  const code = codeTo('desk@firm.example');
+  const [{ graph }, { id }] = [service.state, decodeGlobalId(ada.id)];
+  const [before, keys] = [graph.entity(id), [...graph.keys].filter(([key]) => key.includes('__Email'))];
+  await data(
+    `mutation { updatePerson(input: { id: "${ada.id}", email: "ada@home.example" }) { __typename } }`,
+    operator,
+  );
+  // That release has left the account and the key of its address as they were.
+  assert(before !== null && keys.length === 1);
+  service.state.graph.entities.set(id, { ...before, properties: { ...before.properties, email: 'ada@home.example' } });
+  for (const [key] of keys) service.state.graph.keys.set(key, id);
+
+  await data(forgot('desk@firm.example'));
+  expect(deliveries).toEqual([]);
+  expect([await tried(reset(code)), await tried(signIn('desk@firm.example'))]).toEqual([
+    'BAD_INPUT',
+    'UNAUTHENTICATED',
+  ]);
+  expect([await data('{ myEmail }', ada), await codeOf(note, ada)]).toEqual([{ myEmail: null }, 'FORBIDDEN']);
+  await confirmed('desk@firm.example');
+  await data(forgot('ada@home.example'));
+  expect(await tried(reset(codeTo('ada@home.example')))).toBe('done');
+});
+
+test('a name that an operator removes as the address gets no reset until it is confirmed again', async () => {
+  const { codeTo, data, deliveries, operator, signUp, tried } = await serve('email');
+  const email = 'desk@firm.example';
+  await signUp(email);
+  codeTo(email);
+  await data(forgot(email));
+  await data(setEmail(email, ''), operator);
+  expect(await tried(reset(codeTo(email)))).toBe('BAD_INPUT');
+  await data(forgot(email));
+  expect(deliveries).toEqual([]);
+  await data(setEmail(email, email), operator);
+  await data(forgot(email));
+  expect(await tried(reset(codeTo(email)))).toBe('done');
+});
+
+test('all spellings of an address lead to one account, and share its attempts', async () => {
+  const { codeOf, confirmed, data, operator, signUp, tried } = await serve('handle');
+  await confirmed('jo', 'jo@bücher.example');
+  await signUp('bo');
+  expect(await codeOf(setEmail('bo', 'jo@xn--bcher-kva.example'), operator)).toBe('CONFLICT');
+  await data(setEmail('jo', 'jo@xn--bcher-kva.example '), operator);
+  for (let dots = 0; dots < 10; dots++)
+    expect(await tried(signIn(` JO@bücher.example${'.'.repeat(dots)}`))).toBe('done');
+  expect(await tried(signIn('jo@xn--bcher-kva.example'))).toBe('RATE_LIMITED');
+});
+
+test.each([
+  ['email', '', 'BAD_INPUT'],
+  ['email', '(isEmail: false)', 'done'],
+  ['handle', '(isEmail: true)', 'BAD_INPUT'],
+] as const)('with %s @subject%s, a sign-up under a name that is no address is %s', async (subject, stated, outcome) => {
+  const { signUpText, tried } = await serve(subject, stated);
+  expect(await tried(signUpText('bo@example,org'))).toBe(outcome);
+});
+
+test('a sign-up is one commit, and operators see its pending address after the code has ended', async () => {
+  const { begin, codeOf, data, operator, service, signUp } = await serve('handle');
+  const ada = await signUp('ada', 'ada@exmaple.org');
+  expect(service.mutations).toHaveLength(1);
+  const query = '{ it: accountWithName(name: "ADA") { email pendingEmail } }';
+  expect([await codeOf(query, ada), await codeOf(query)]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
+  await data('mutation { signOutEverywhere }', ada);
+  await data('mutation { removePasskeys }', await begin(signIn('ada')));
+  expect(await data(query, operator)).toEqual({ it: { email: null, pendingEmail: 'ada@exmaple.org' } });
+  await data(setEmail('ada', 'ada@example.org'), operator);
+  expect(await data(query, operator)).toEqual({ it: { email: 'ada@example.org', pendingEmail: null } });
+});
+
+test('the link is sent if a sign-up is committed after its node has stopped waiting', async () => {
+  const { codeOf, codeTo, deliveries, service, signUpText, tried } = await serve('handle');
+  const mutate = vi.spyOn(service, 'mutate').mockRejectedValue(new GraphError('OUTCOME_UNKNOWN', 'no answer'));
+  expect(await tried(signUpText('ada', 'ada@example.org'))).toBe('OUTCOME_UNKNOWN');
+  const [request] = mutate.mock.lastCall ?? assert.fail();
+  mutate.mockRestore();
+  await service.mutate(request);
+  await expect.poll(() => deliveries, { timeout: 30_000 }).toHaveLength(1);
+  expect(await codeOf(confirm(codeTo('ada@example.org'), `password: "${password}"`))).toBe('done');
 });

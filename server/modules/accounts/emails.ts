@@ -1,28 +1,87 @@
-/** How accounts are found by their confirmed address, and how an address relates to the name of an account. */
+/**
+ * The email address of an account. It is pending from when somebody states it, and confirmed once a mailed code, a
+ * provider or an operator has vouched for it. Read it with `emailsOf`, never from the stored account.
+ */
 import { hash } from 'node:crypto';
-import type { Declarations } from '#server/graph/declarations.ts';
-import { foldedEmail, isEmail } from '#server/graph/email.ts';
+import { confirmedEmail, emailSpellings, inSmallLetters, isSameEmail, normalizedEmail } from '#server/graph/email.ts';
+import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { accountOf, nameOfPerson, type Account, type AccountChange } from './account.ts';
 
-/** The keys that find a person by their confirmed address. A key may outlive the address, so whoever finds a person by it compares theirs. */
-export const emails = '__Email';
+interface Emails {
+  /** It signs in, and gets the links of resets. */
+  readonly confirmed: string | null;
+  /** The latest one that waits for its confirmation. */
+  readonly pending: string | null;
+  /** A name that is an unconfirmed address. Whoever reads its mail may take the account over, unless it is an operator's. */
+  readonly claimable: string | null;
+}
 
-export function emailKey(email: string): string {
-  return hash('sha256', foldedEmail(email), 'base64url');
+export function emailsOf(person: Entity | null, subject: SubjectProperty): Emails {
+  const account = accountOf(person);
+  if (account === null) return { confirmed: null, pending: null, claimable: null };
+  const confirmed = confirmedEmail(person, subject);
+  const name = subject.isEmail && confirmed === null ? normalizedEmail(nameOfPerson(person, subject) ?? '') : null;
+  const pendingName = name !== null && isSameEmail(account.removedEmail, name) ? null : name;
+  // For stored data of 0.6.0: only the code of the link has the pending address.
+  const { pendingEmail = account.codes?.findLast(({ purpose }) => purpose === 'confirm-email')?.email } = account;
+  const requested = pendingEmail && !isSameEmail(account.email, pendingEmail) ? pendingEmail : null;
+  return { confirmed, pending: requested ?? pendingName, claimable: account.operates ? null : pendingName };
+}
+
+/** The account without a former address, and without the codes of resets that were sent to one. */
+export function currentAccount(person: Entity | null, subject: SubjectProperty): Account | null {
+  const account = accountOf(person);
+  if (account === null) return null;
+  const { claimable, confirmed } = emailsOf(person, subject);
+  const { codes = [], email = null } = account;
+  const kept = codes.filter(
+    (code) => code.purpose === 'confirm-email' || isSameEmail(code.claims ? claimable : confirmed, code.email),
+  );
+  return email === confirmed && kept.length === codes.length ? account : { ...account, email: confirmed, codes: kept };
+}
+
+/** An address that comes with a sign-up. Only a provider gives a verified one. */
+export interface StatedEmail {
+  readonly email: string;
+  readonly isVerified: boolean;
+}
+
+/** The address with which an account begins. Where names are addresses it is the name, whatever else is stated. */
+export function firstEmail(name: string, stated: StatedEmail | null, subject: SubjectProperty): StatedEmail | null {
+  if (!subject.isEmail) return stated;
+  return { email: name, isVerified: stated?.isVerified === true && isSameEmail(stated.email, name) };
+}
+
+/** The change that makes this the confirmed address of the person. Null removes their address. */
+export function changeOfEmail(person: Entity, email: string | null, subject: SubjectProperty): AccountChange {
+  const name = nameOfPerson(person, subject);
+  if (!subject.isEmail) return { email };
+  if (email === null) return { email, removedEmail: name };
+  return { email, ...(!isSameEmail(name, email) && { renames: true }) };
 }
 
 /** The address as it is stored and mailed to. Throws BAD_INPUT. */
-export function checkedEmail(text: string): string {
-  if (isEmail(text)) return text.normalize('NFC');
-  throw new GraphError('BAD_INPUT', 'email must be one address, such as ada@example.org', { field: 'email' });
+export function checkedEmail(text: string, field = 'email'): string {
+  const email = normalizedEmail(text);
+  if (email !== null) return email;
+  throw new GraphError('BAD_INPUT', `${field} must be one address, such as ada@example.org`, { field });
 }
 
-/**
- * Whether the names of accounts are their addresses: the `@subject` property has a name such as `email`. The values cannot tell that, since a public
- * handle such as `ada@social.example` must never be replaced by a private address.
- */
-export function isNamedByEmail({ entities, rules }: Declarations): boolean {
-  if (!rules?.subject) return false;
-  const { property, type } = rules.subject;
-  return /mail/i.test(entities.get(type)?.properties.get(property)?.renamed ?? property);
+/** The keys that find a person by their confirmed address. A key may outlive it, so whoever finds a person asks `hasConfirmed`. */
+export const emails = '__Email';
+
+/** The key of an address as it is stored. */
+export function emailKey(email: string): string {
+  return hash('sha256', inSmallLetters(email), 'base64url');
+}
+
+/** The keys of all spellings of an address, that of the given one first. */
+export function emailKeys(email: string): readonly string[] {
+  return emailSpellings(email).map(emailKey);
+}
+
+export function hasConfirmed(person: Entity | null, email: string, subject: SubjectProperty): boolean {
+  return isSameEmail(emailsOf(person, subject).confirmed, email);
 }

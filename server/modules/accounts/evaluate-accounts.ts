@@ -14,9 +14,9 @@ import {
   type Account,
   type AccountChange,
 } from './account.ts';
-import { emailKey, emails, isNamedByEmail } from './emails.ts';
+import { currentAccount, emailKey, emailKeys, emails, emailsOf, hasConfirmed } from './emails.ts';
 import { hasIdentity, identitiesOf, identityKeys } from './identities.ts';
-import { isSameEmail } from '#server/graph/email.ts';
+import { emailSpellings, isSameEmail } from '#server/graph/email.ts';
 import { updateEntity } from '#server/graph/evaluation/evaluate-entity.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
@@ -43,6 +43,8 @@ export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
   'change-account': accountChange,
   // A leader of 0.5.0 refuses this name. It would neither keep addresses unique nor store several identities.
   'change-account-keys': accountChange,
+  // A leader of 0.6.0 refuses this name. It would ignore `removedEmail`.
+  'remove-account-email': accountChange,
   'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {
     check: ({ ids, upTo }, declarations) => {
@@ -92,10 +94,9 @@ function changeAccount(
   const { draft } = context;
   const { property, type } = subjectOf(draft);
   const person = existingEntity(context, id, type);
-  const account = changedAccount(accountOf(person), change, draft.now);
+  const account = changedAccount(currentAccount(person, subjectOf(draft)), change, draft.now);
   const { email, renames = false } = change;
-  if (typeof email === 'string' && ![null, id].includes(emailHolder(draft, email)))
-    throw new Refusal('CONFLICT', 'another account has confirmed this address').about({ field: 'email' });
+  if (typeof email === 'string' && ![null, id].includes(emailHolder(draft, email))) throw takenEmail();
   putAccount(draft, person, account);
   if (!renames || typeof email !== 'string') return;
   const properties = { [property]: email };
@@ -122,6 +123,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     const before = stored !== null && now === null ? { ...stored, deletingKey: null } : stored;
     const [former, name] = [nameOfPerson(before, subject), nameOfPerson(now, subject)];
     followIdentities(draft, id, accountOf(before));
+    dropFormerEmail(draft, id, former);
     followEmail(draft, id, accountOf(before));
     const account = accountOf(draft.entity(id) ?? before);
     if (account === null || name === former) continue;
@@ -150,7 +152,7 @@ function foldNames(
   draft.need(keys.map((key) => ({ kind: 'unique', type: foldedNames, key })));
   draft.need(keys.flatMap((key) => draft.unique(foldedNames, key) ?? []).map((id) => ({ kind: 'entity', id })));
   const confirmed = people.flatMap((person) => {
-    const email = accountOf(person)?.email;
+    const email = emailsOf(person, subject).confirmed;
     return typeof email === 'string' ? [{ id: person.id, email }] : [];
   });
   draft.need(confirmed.map(({ email }) => ({ kind: 'unique', type: emails, key: emailKey(email) })));
@@ -187,45 +189,66 @@ function followIdentities(draft: GraphDraft, id: EntityId, former: Account | nul
   }
 }
 
+/** Where names are addresses, a new name ends the former address and all mailed codes, whoever has written it. */
+function dropFormerEmail(draft: GraphDraft, id: EntityId, formerName: string | null): void {
+  const [person, subject] = [draft.entity(id), subjectOf(draft)];
+  const account = subject.isEmail ? currentAccount(person, subject) : null;
+  if (person === null || account === null) return;
+  if (formerName !== null && !isSameEmail(nameOfPerson(person, subject), formerName))
+    putAccount(draft, person, { ...account, pendingEmail: null, codes: [] });
+  else if (account !== accountOf(person)) putAccount(draft, person, account);
+}
+
 /**
- * Keeps the key of a confirmed address. An account that arrives with the address of another one loses it: a provider has verified it, or its person
- * is brought back. For stored data of 0.5.0: an account that shares its address gets the key with its first change after that is free.
+ * Keeps the key of a confirmed address. A new account with the address of another one is refused; a person who is
+ * brought back loses it. For stored data of 0.5.0: an account that shares its address gets the key with its first change
+ * after that is free.
  */
 function followEmail(draft: GraphDraft, id: EntityId, former: Account | null): void {
   const person = draft.entity(id);
   const account = accountOf(person);
   if (account === former) return;
-  const [before, email] = [former?.email ?? null, account?.email ?? null];
-  if (before !== null && !isSameEmail(email, before) && draft.unique(emails, emailKey(before)) === id)
-    draft.removeKey(emails, emailKey(before));
-  if (person === null || account === null || email === null) return;
-  if (draft.unique(emails, emailKey(email)) === id) return;
-  if (emailHolder(draft, email) === null) draft.putKey(emails, emailKey(email), id);
+  const email = emailsOf(person, subjectOf(draft)).confirmed;
+  const [formerKey, key] = [former?.email ? emailKey(former.email) : null, email && emailKey(email)];
+  if (formerKey !== null && formerKey !== key && draft.unique(emails, formerKey) === id)
+    draft.removeKey(emails, formerKey);
+  if (person === null || account === null || email === null || key === null) return;
+  if (draft.unique(emails, key) === id) return;
+  if ([null, id].includes(emailHolder(draft, email))) draft.putKey(emails, key, id);
+  else if (createdIn(id) === draft.index) throw takenEmail();
   else if (former === null) putAccount(draft, person, { ...account, email: null });
 }
 
-/** The person to whom the key of an address leads, if they still have it. */
+/** The person to whom a key of an address leads, if they still have it. */
 function emailHolder(draft: GraphDraft, email: string): EntityId | null {
-  const id = draft.unique(emails, emailKey(email));
-  return id !== null && !isDoomed(draft, id) && isSameEmail(accountOf(draft.entity(id))?.email, email) ? id : null;
+  const ids = emailKeys(email).flatMap((key) => draft.unique(emails, key) ?? []);
+  return ids.find((id) => !isDoomed(draft, id) && hasConfirmed(draft.entity(id), email, subjectOf(draft))) ?? null;
+}
+
+function takenEmail(): Refusal {
+  return new Refusal('CONFLICT', 'another account has confirmed this address').about({ field: 'email' });
 }
 
 function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string): void {
-  const { property, space } = subjectOf(draft);
-  draft.need([
-    { kind: 'unique', type: space, key: foldedName(name) },
-    { kind: 'unique', type: foldedNames, key: foldedKey(name) },
-  ]);
-  const holders = [draft.unique(space, foldedName(name)), foldedHolder(draft, name)?.id ?? null];
+  const { isEmail = false, property, space } = subjectOf(draft);
+  const holders = (isEmail ? emailSpellings(name) : [name]).flatMap((spelling) => {
+    draft.need([
+      { kind: 'unique', type: space, key: foldedName(spelling) },
+      { kind: 'unique', type: foldedNames, key: foldedKey(spelling) },
+    ]);
+    return [draft.unique(space, foldedName(spelling)), foldedHolder(draft, spelling)?.id ?? null];
+  });
   // Otherwise `chaır@example.org` would keep the owner of `chair@example.org` out.
   const isOtherEmail = (holder: EntityId): boolean =>
-    isNamedByEmail(draft.declarations) && !isSameEmail(nameOfPerson(draft.entity(holder), subjectOf(draft)), name);
+    isEmail && !isSameEmail(nameOfPerson(draft.entity(holder), subjectOf(draft)), name);
   if (holders.every((holder) => holder === null || holder === id || isDoomed(draft, holder) || isOtherEmail(holder)))
     return;
   const declaration = draft.declarations.entities.get(type);
   assert(declaration !== undefined, `the entity type ${type} is not declared`);
   const { details, message } = takenKey(declaration, property, name);
-  throw new Refusal('CONFLICT', `${message}, apart from capital letters`).about(details);
+  throw new Refusal('CONFLICT', `${message}, ${isEmail ? 'in another spelling' : 'apart from capital letters'}`).about(
+    details,
+  );
 }
 
 function putFoldedKey(draft: GraphDraft, person: Entity): void {

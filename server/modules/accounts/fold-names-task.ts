@@ -2,8 +2,8 @@ import type { LeaderTask, LeaderTools } from '#server/cluster/leader/background-
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { accountOf, nameOfPerson } from './account.ts';
-import { emailKey, emails } from './emails.ts';
+import { nameOfPerson } from './account.ts';
+import { emailKey, emails, emailsOf } from './emails.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
 
 /** How often the leader looks for new people. */
@@ -66,7 +66,10 @@ export class FoldNamesTask implements LeaderTask {
     const needed = values.flatMap((value) => {
       if (value.kind !== 'entity' || value.entity === null) return [];
       const { id } = value.entity;
-      const [name, email] = [nameOfPerson(value.entity, this.#subject), accountOf(value.entity)?.email];
+      const [name, email] = [
+        nameOfPerson(value.entity, this.#subject),
+        emailsOf(value.entity, this.#subject).confirmed,
+      ];
       return [
         ...(name === null || name === foldedName(name) ? [] : [{ id, key: uniqueKey(foldedKey(name)) }]),
         ...(typeof email === 'string' ? [{ id, key: uniqueKey(emailKey(email), emails) }] : []),

@@ -17,6 +17,8 @@ export type StoredIdentities = {
   readonly identity?: string | null;
   /** All of them. They count only while the first is `identity`, so a reset under a leader of 0.5.0 ends them all. */
   readonly identities?: readonly Identity[];
+  /** The ids of those that were last removed all at once, as by a reset. They sign nobody in. */
+  readonly formerIdentities?: readonly string[];
 };
 
 export type IdentityChange = {
@@ -42,7 +44,10 @@ export function hasIdentity(account: StoredIdentities | null, id: string): boole
 /** What a change replaces in the account. Throws GraphError. */
 export function changedIdentities(present: StoredIdentities | null, change: IdentityChange): StoredIdentities {
   const { identity, keptIdentity, newIdentity, removedIdentities } = change;
-  if (identity !== undefined) return { identity, identities: [] };
+  if (identity !== undefined) {
+    const formerIdentities = identitiesOf(present).map(({ id }) => id);
+    return { identity, identities: [], ...(formerIdentities.length > 0 && { formerIdentities }) };
+  }
   if (newIdentity === undefined && removedIdentities === undefined) return {};
   const kept = identitiesOf(present).filter(
     ({ id, issuer }) => !removedIdentities?.includes(id) && id !== newIdentity?.id && issuer !== newIdentity?.issuer,

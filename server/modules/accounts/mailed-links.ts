@@ -1,28 +1,40 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Commit } from '#server/cluster/node-service.ts';
 import type { ModuleHost } from '#server/gateway/context/module-services.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { isEmail, isSameEmail } from '#server/graph/email.ts';
 import { accountOf, nameOfPerson, type AccountChange } from './account.ts';
 import type { AccountLimits } from './account-limits.ts';
 import type { AccountWriter, Caller } from './account-writer.ts';
-import { checkedEmail } from './emails.ts';
-import { findCode, hashOfCode, newCode, validCodes, wrongCode, type StoredCode } from './one-time-codes.ts';
+import { changeOfEmail, checkedEmail, currentAccount, emailsOf } from './emails.ts';
+import { codeOf, findCode, hashOfCode, newSecret, type StoredCode } from './one-time-codes.ts';
 import type { People, PeopleOptions } from './people.ts';
 import type { Sessions } from './sessions.ts';
 
 export interface LinkSettings extends Pick<ModuleHost, 'deliver'> {
   /** Links begin with it. No part of a request may decide where a link leads, or its sender could get the code. */
   readonly siteUrl: string;
-  /** The names of accounts are their addresses. */
-  readonly isNamedByEmail: boolean;
 }
 
-interface LinksOptions extends LinkSettings, Pick<PeopleOptions, 'subject'> {
+interface LinksOptions extends LinkSettings, PeopleOptions {
   readonly limits: AccountLimits;
   readonly people: People;
   readonly sessions: Sessions;
   readonly writer: AccountWriter;
 }
+
+type Link = Pick<StoredCode, 'claims' | 'email' | 'purpose'>;
+
+/** The link of a sign-up. */
+interface FirstLink {
+  /** Puts its code into the new account. */
+  readonly change: AccountChange;
+  /** Mails it if the person has that code, which holds for one attempt of a sign-up at most. It never rejects. */
+  send(find: () => Promise<Entity | null>): Promise<void>;
+}
+
+/** The pauses between the looks for a new account, while it is unknown whether its sign-up is committed. */
+const lookPausesMs = [250, 1_000, 2_000, 5_000, 15_000, 60_000];
 
 /** Sends the links with one-time codes that confirm an address or reset a password. */
 export class MailedLinks {
@@ -35,56 +47,44 @@ export class MailedLinks {
   async requestConfirmation(caller: Caller, person: Entity, text: string): Promise<void> {
     const email = checkedEmail(text);
     this.#options.limits.countLink(caller.address);
-    this.#options.limits.countRecipient(email);
+    this.#options.limits.countRecipient({ address: caller.address, email });
     await this.#send(caller, person, { purpose: 'confirm-email', email });
   }
 
-  /** The address that a new account is asked to confirm. Throws BAD_INPUT, so call it before the account is created. */
-  emailOfNew(name: string, given: string | null): string | null {
-    const { isNamedByEmail } = this.#options;
-    if (isNamedByEmail && given !== null && !isSameEmail(name, given))
-      throw new GraphError('BAD_INPUT', 'the input has the address of the account: leave email out', {
-        field: 'email',
-      });
-    const text = isNamedByEmail && isEmail(name) ? name : given;
-    return text === null ? null : checkedEmail(text);
-  }
-
-  /** Sends the first link of a new account, unless an earlier attempt has. It does so also if the address is taken, which only its reader learns. */
-  async welcome(caller: Caller, person: Entity, email: string): Promise<void> {
-    const account = accountOf(person);
-    if (account === null || typeof account.email === 'string' || validCodes(account, Date.now()).length > 0) return;
-    // Signing up goes on without the link, or strangers could prevent it by asking for links to this address.
-    if (!this.#options.limits.takeRecipient(email)) return;
-    const session = this.#options.sessions.of(person);
-    await this.#send({ ...caller, session, idempotency: undefined }, person, {
-      purpose: 'confirm-email',
-      email,
-      ifFirst: true,
-    });
+  /** It is sent also if the address is taken, which only its reader learns. `session`: the number of the new account. */
+  firstLink(caller: Caller, email: string, session: number): FirstLink {
+    const [secret, link] = [newSecret(), { purpose: 'confirm-email', email } as const];
+    const hash = hashOfCode(secret);
+    const send: FirstLink['send'] = async (find) => {
+      const isSettled = async (): Promise<boolean> => {
+        const person = await find().catch(() => null);
+        if (person !== null && hasCode(person, hash)) await this.#welcome(caller, person, link, secret);
+        return person !== null;
+      };
+      const keepLooking = async (): Promise<void> => {
+        for (const ms of lookPausesMs) if (await pause(ms, null, { ref: false }).then(isSettled)) return;
+      };
+      // Only this attempt knows the code, so a retry cannot send it.
+      if (!(await isSettled())) void keepLooking();
+    };
+    return { change: { newCode: { ...link, hash, session } }, send };
   }
 
   async confirm(caller: Caller, person: Entity, code: string): Promise<void> {
+    const { subject, writer } = this.#options;
     const { email, hash } = findCode(accountOf(person), code, 'confirm-email');
-    await this.#options.writer.commit(caller, person.id, { usedCode: hash, ...this.changeOfEmail(person, email) });
-  }
-
-  /** The change that makes this the confirmed address of the person. */
-  changeOfEmail(person: Entity, email: string): AccountChange {
-    const renames = this.#options.isNamedByEmail && !isSameEmail(this.#nameOf(person), email);
-    return { email, ...(renames && { renames }) };
+    await writer.commit(caller, person.id, { usedCode: hash, ...changeOfEmail(person, email, subject) });
   }
 
   /** It makes one commit and gives the same answer, whether or not a link is sent. `text`: a name or an address. */
   async requestReset(caller: Caller, text: string): Promise<void> {
-    const { limits, people, writer } = this.#options;
+    const { limits, people, subject, writer } = this.#options;
     limits.countLink(caller.address);
     const [person = null] = await people.meantBy(text);
-    const confirmed = accountOf(person)?.email ?? null;
-    const claimed = person === null || isSameEmail(confirmed, text) ? null : this.#claimable(person, text);
-    const email = claimed ?? confirmed;
+    const { claimable, confirmed } = emailsOf(person, subject);
+    const email = confirmed ?? claimable;
     if (person === null || email === null) return writer.commitNothing(caller);
-    const link = { purpose: 'reset-password', email, ...(claimed !== null && { claims: true }) } as const;
+    const link = { purpose: 'reset-password', email, ...(confirmed === null && { claims: true }) } as const;
     await this.#send(caller, person, link).catch((error: unknown) => {
       if (!(error instanceof GraphError) || !['LIMIT_EXCEEDED', 'NOT_FOUND'].includes(error.code)) throw error;
     });
@@ -92,45 +92,51 @@ export class MailedLinks {
 
   /** What the code of a reset changes beside the password. Throws BAD_INPUT. */
   changeOfReset(person: Entity | null, code: string): AccountChange {
-    const { claims = false, email, hash } = findCode(accountOf(person), code, 'reset-password');
-    if (claims && (person === null || this.#claimable(person, email) === null)) throw wrongCode();
+    const account = currentAccount(person, this.#options.subject);
+    const { claims = false, email, hash } = findCode(account, code, 'reset-password');
     // The other ways into the account may be those of somebody who has stolen it, or has taken its name first.
     return { usedCode: hash, removesPasskeys: true, identity: null, ...(claims && { email }) };
   }
 
-  /** The name of the account, if it is this address and whoever reads its mail may take the account over. Nobody becomes an operator that way. */
-  #claimable(person: Entity, email: string): string | null {
-    const name = this.#nameOf(person);
-    if (!this.#options.isNamedByEmail || accountOf(person)?.operates !== false || name === null) return null;
-    return isEmail(name) && isSameEmail(name, email) ? name : null;
+  async #welcome(caller: Caller, person: Entity, link: Link, secret: string): Promise<void> {
+    const { limits, service } = this.#options;
+    // Signing up goes on without the link, or strangers could prevent it by asking for links to this address.
+    if (!limits.takeRecipient({ address: caller.address, email: link.email })) return;
+    const code = codeOf(person.id, secret);
+    // For mixed nodes of 0.6.0: they know a code only by the hash of all of it. The others take it even if this fails.
+    if (service.clusterState().members.some(({ report }) => report.version.startsWith('0.6.')))
+      await this.#store({ ...caller, session: null, idempotency: undefined }, person, link, code).catch(() => null);
+    this.#deliver(caller, person, link, code);
   }
 
-  #nameOf(person: Entity): string | null {
-    return nameOfPerson(person, this.#options.subject);
-  }
-
-  async #send(
-    caller: Caller,
-    person: Entity,
-    { ifFirst = false, ...about }: Pick<StoredCode, 'claims' | 'email' | 'purpose'> & Pick<AccountChange, 'ifFirst'>,
-  ): Promise<void> {
-    const { email, purpose } = about;
-    const { deliver, people, siteUrl, sessions, writer } = this.#options;
-    const { name, number } = sessions.of(person);
-    const code = newCode(person.id);
-    // Browsers send a fragment to no server, so the code is in no log of a proxy.
-    const link = `${siteUrl}/#${purpose}=${code}`;
-    const input = { purpose, email, name, link, code };
-    const delivery = { function: 'sendAccountLink', input, secret: code, line: `Link for ${name} <${email}>: ${link}` };
-    const stored = { ...about, hash: hashOfCode(code), session: number };
-    // `mutationStatus` would show a refusal, and so that the account has an address.
-    const change = { newCode: stored, ifFirst, ifRoom: purpose === 'reset-password' };
-    const { index } = await writer.commit(caller, person.id, change).catch((error: unknown) => {
+  async #send(caller: Caller, person: Entity, link: Link): Promise<void> {
+    const code = codeOf(person.id, newSecret());
+    const { index } = await this.#store(caller, person, link, code).catch((error: unknown) => {
       // The code may be stored. A retry then sends nothing, since only this attempt knows it.
-      if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN') deliver(delivery);
+      if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN') this.#deliver(caller, person, link, code);
       throw error;
     });
-    const { codes = [] } = accountOf(await people.here(person.id, index)) ?? {};
-    if (codes.some(({ hash }) => hash === stored.hash)) deliver(delivery);
+    if (hasCode(await this.#options.people.here(person.id, index), hashOfCode(code)))
+      this.#deliver(caller, person, link, code);
   }
+
+  async #store(caller: Caller, person: Entity, link: Link, code: string): Promise<Commit> {
+    const { sessions, writer } = this.#options;
+    const newCode = { ...link, hash: hashOfCode(code), session: sessions.of(person).number };
+    // `mutationStatus` would show a refusal, and so that the account has an address.
+    return writer.commit(caller, person.id, { newCode, ifRoom: link.purpose === 'reset-password' });
+  }
+
+  #deliver({ address }: Caller, person: Entity, { email, purpose }: Link, code: string): void {
+    const { deliver, siteUrl, subject } = this.#options;
+    const name = nameOfPerson(person, subject) ?? email;
+    // Browsers send a fragment to no server, so the code is in no log of a proxy.
+    const link = `${siteUrl}/#${purpose}=${code}`;
+    const [input, line] = [{ purpose, email, name, link, code }, `Link for ${name} <${email}>: ${link}`];
+    deliver({ function: 'sendAccountLink', client: address, input, secret: code, line });
+  }
+}
+
+function hasCode(person: Entity | null, hash: string): boolean {
+  return accountOf(person)?.codes?.some((code) => code.hash === hash) === true;
 }

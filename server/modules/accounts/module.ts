@@ -2,7 +2,6 @@ import { verifiedTokensFor } from '#server/config/memory.ts';
 import type { Module } from '../module.ts';
 import { Accounts } from './accounts.ts';
 import { accountOperations, followAccounts, inSession } from './evaluate-accounts.ts';
-import { isNamedByEmail } from './emails.ts';
 import { FoldNamesTask } from './fold-names-task.ts';
 import { accountResolvers } from './resolvers.ts';
 import { withAccounts } from './schema.ts';
@@ -30,7 +29,8 @@ export const accounts: Module = {
       ...host,
       clusterSecret,
       subject,
-      isNamedByEmail: isNamedByEmail(declarations),
+      subjectField:
+        declarations.entities.get(subject.type)?.properties.get(subject.property)?.renamed ?? subject.property,
       openId,
       siteUrl,
       limits,

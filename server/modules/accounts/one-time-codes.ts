@@ -24,7 +24,7 @@ export type CodeChange = {
   readonly newCode?: Omit<StoredCode, 'untilMs'>;
   /** Beyond the limit, the new code is left out instead of refused. */
   readonly ifRoom?: boolean;
-  /** The new code is left out if the account has one. So two attempts of a sign-up that overlap send one link. */
+  /** For mixed nodes of 0.6.0, which add the first code after the sign-up: it is left out if the account has one. */
   readonly ifFirst?: boolean;
   /** The hash of a code that must still be valid. The other codes of the account end. */
   readonly usedCode?: string;
@@ -41,9 +41,14 @@ const codeMs = 30 * 60_000;
 /** For each purpose. A further one is refused: if it replaced the oldest, anybody could end the code that a person is about to use. */
 const codesMax = 3;
 
-/** It names its person, so no index is needed to find them. */
-export function newCode(person: EntityId): string {
-  return `${person}-${randomBytes(32).toString('hex')}`;
+/** The random part of a code. */
+export function newSecret(): string {
+  return randomBytes(32).toString('hex');
+}
+
+/** A code names its person, so no index is needed to find them. */
+export function codeOf(person: EntityId, secret: string): string {
+  return `${person}-${secret}`;
 }
 
 /** A code has 256 random bits, so a fast hash is enough. */
@@ -59,8 +64,9 @@ export function personOfCode(code: string): EntityId {
 
 /** Throws BAD_INPUT unless the account has this code, and it is valid. */
 export function findCode(holder: Holder | null, code: string, purpose: Purpose): StoredCode {
-  const wanted = hashOfCode(code);
-  const found = holder && validCodes(holder, Date.now()).find((each) => each.hash === wanted);
+  // The code of a sign-up is stored before its person has an id, so its hash is that of the secret alone.
+  const wanted = new Set([code, code.replace(/^\d+-/, '')].map(hashOfCode));
+  const found = holder && validCodes(holder, Date.now()).find((each) => wanted.has(each.hash));
   if (found?.purpose !== purpose) throw wrongCode();
   return found;
 }

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readConfig } from '#server/config/read-config.ts';
+import { startMs } from '#server/gateway/testing/memory-node.ts';
 import { textAt } from '#server/gateway/testing/test-gateway.ts';
 import { password, serveWithAccounts, type Person } from './testing/gateway-with-accounts.ts';
 import { serveProvider } from './testing/provider.ts';
@@ -37,7 +38,7 @@ test('an identity has one account, and the same address does not lead to it', as
     expect(await codeOf(`mutation { ${signUpAs(handle, ticket)} { name } }`)).toBe('CONFLICT');
   expect(await data(signIn(await trip()))).toEqual({ it: { name: 'ada' } });
   state.user = 'bob';
-  expect(await codeOf(signIn(await trip()))).toBe('NOT_FOUND');
+  expect(await codeOf(signIn(await trip()))).toBe('CONFLICT');
   state.isVerified = false;
   const bob = await begin(signUpAs('bob', await newTicket()));
   expect(await data('{ myEmail }', bob)).toEqual({ myEmail: null });
@@ -150,4 +151,35 @@ test('people may return to a web view and to the site URL, also from a posted fo
     expect([origin, headers.location]).toEqual([siteUrl, `${page}?code=1`]);
   }
   expect(await gateway.codeOf(request('tauri://localhost/back'))).toBe('BAD_INPUT');
+});
+
+test.each([
+  ['email_verified', 0],
+  ['xms_edov', 0],
+  ['no_such_claim', 1],
+])('with %s an address needs %i links, and gets no second account after a reset', async (verifiedClaim, links) => {
+  vi.setSystemTime(startMs);
+  onTestFinished(() => void vi.useRealTimers());
+  const { ask, begin, data, deliveries, newTicket, state, trip } = await serve();
+  state.verifiedClaim = verifiedClaim;
+  const ada = await begin(signUpAs('ada', await newTicket()));
+  expect(deliveries).toHaveLength(links);
+  for (const { secret } of deliveries) await data(`mutation { confirmEmail(code: "${secret}") }`, ada);
+  await data('mutation { requestPasswordReset(name: "ada@example.org") }');
+  await begin(`resetPassword(code: "${deliveries.pop()?.secret}", password: "${password}")`);
+  const [error] = (await ask(signIn(await trip()))).errors ?? [];
+  expect([error?.extensions['code'], error?.extensions['ticket']]).toEqual(['CONFLICT', undefined]);
+});
+
+test('a ticket creates no account if its address was confirmed meanwhile', async () => {
+  const { codeOf, data, newTicket, operator, signUp } = await serve();
+  const ticket = await newTicket();
+  await signUp('ada');
+  await data('mutation { setAccount(name: "ada", email: "ADA@example.org") }', operator);
+  expect(await codeOf(`mutation { ${signUpAs('twin', ticket)} { name } }`)).toBe('CONFLICT');
+});
+
+test('scopes are joined as Apple asks', async () => {
+  const request = await (await serve()).data(`mutation { it: openIdRequest(returnTo: "${returnTo}") }`);
+  expect(textAt(request, 'it', 'url')).toContain('scope=openid%20email');
 });

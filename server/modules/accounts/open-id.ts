@@ -2,11 +2,12 @@ import { createPrivateKey, hash } from 'node:crypto';
 import { SignJWT } from 'jose';
 import type { Configuration } from 'openid-client';
 import type { Config, OpenIdProvider } from '#server/config/config.ts';
-import { isEmail } from '#server/graph/email.ts';
+import { normalizedEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { AccountTokens } from './account-tokens.ts';
+import type { StatedEmail } from './emails.ts';
 import type { Identity } from './identities.ts';
 import { isAnswerOf, originOf, redirectUri } from './way-back.ts';
 
@@ -31,13 +32,13 @@ export interface OpenIdAnswer {
 interface Identified {
   /** Made of issuer and subject, the only stable identifier (OpenID Connect Core, 5.7). */
   readonly identity: Identity;
-  /** Makes a ticket, which creates an account for the identity. It never signs in to another account. */
-  readonly ticket: () => Promise<string>;
+  /** Returns their address. That may take another request to the provider. */
+  readonly readEmail: () => Promise<StatedEmail | null>;
 }
 
+/** What creates an account for an identity. It never signs in to another account. */
 interface Ticket extends Pick<Identified, 'identity'> {
-  /** The address, if the provider has verified it. It never joins the identity to an account. */
-  readonly email: string | null;
+  readonly stated: StatedEmail | null;
   readonly issuedAtMs: number;
 }
 
@@ -108,6 +109,8 @@ export class OpenId {
       code_challenge: await client.calculatePKCECodeChallenge(verifier),
       code_challenge_method: 'S256',
     });
+    // Apple asks for %20 between scopes. A plus within a value is already written as %2B.
+    url.search = url.search.replaceAll('+', '%20');
     const token = {
       subject: ownerOf(session),
       untilSeconds: endSeconds(),
@@ -136,33 +139,32 @@ export class OpenId {
     });
     const claims = granted.claims() ?? refuse('it has sent no ID token');
     const id = hash('sha256', JSON.stringify([claims.iss, claims.sub]), 'base64url');
-    const ticket = async (): Promise<string> => {
-      let email = verifiedEmail(claims);
+    const readEmail = async (): Promise<StatedEmail | null> => {
+      const inToken = statedEmail(claims);
       // In this flow, only the UserInfo endpoint has to give the address (OpenID Connect Core, 5.4).
-      const isInToken = 'email' in claims && 'email_verified' in claims;
-      if (!isInToken && metadata.serverMetadata().userinfo_endpoint !== undefined)
-        email = await fetchUserInfo(metadata, granted.access_token, claims.sub).then(
-          verifiedEmail,
-          (error: unknown) => {
-            this.#warn(provider, 'user info', error);
-            return null;
-          },
-        );
-      const token = {
-        subject: id,
-        untilSeconds: endSeconds(),
-        claims: { email, issuer: provider.issuer, issuedAtMs: Date.now() },
-      };
-      return this.#options.tokens.sign('open-id ticket', token);
+      const isComplete = inToken !== null && (inToken.isVerified || 'email_verified' in claims);
+      if (isComplete || metadata.serverMetadata().userinfo_endpoint === undefined) return inToken;
+      const info = await fetchUserInfo(metadata, granted.access_token, claims.sub).catch((error: unknown) => {
+        this.#warn(provider, 'user info', error);
+        return {};
+      });
+      return statedEmail(info) ?? inToken;
     };
-    return { identity: { id, issuer: provider.issuer }, ticket };
+    return { identity: { id, issuer: provider.issuer }, readEmail };
+  }
+
+  newTicket({ id, issuer }: Identity, stated: StatedEmail | null): Promise<string> {
+    const ofEmail = stated && { [stated.isVerified ? 'email' : 'unverifiedEmail']: stated.email };
+    const claims = { ...ofEmail, issuer, issuedAtMs: Date.now() };
+    return this.#options.tokens.sign('open-id ticket', { subject: id, untilSeconds: endSeconds(), claims });
   }
 
   async readTicket(ticket: string): Promise<Ticket> {
-    const { sub, email, issuer, issuedAtMs = 0 } = (await this.#options.tokens.read(ticket, 'open-id ticket')) ?? {};
+    const claims = await this.#options.tokens.read(ticket, 'open-id ticket');
+    const { sub, email, unverifiedEmail, issuer, issuedAtMs = 0 } = claims ?? {};
     return {
       identity: { id: sub ?? refuse('the ticket has expired'), issuer: typeof issuer === 'string' ? issuer : null },
-      email: typeof email === 'string' ? email : null,
+      stated: statedEmail({ email, email_verified: true }) ?? statedEmail({ email: unverifiedEmail }),
       issuedAtMs: Number(issuedAtMs),
     };
   }
@@ -198,10 +200,11 @@ function providerName({ issuer, name }: Pick<OpenIdProvider, 'issuer' | 'name'>)
   return name ?? new URL(issuer).host;
 }
 
-function verifiedEmail({ email, email_verified: verified }: Readonly<Record<string, unknown>>): string | null {
-  // Apple may send it as a string.
-  const isVerified = verified === true || verified === 'true';
-  return isVerified && typeof email === 'string' && isEmail(email) ? email.normalize('NFC') : null;
+function statedEmail(claims: Readonly<Record<string, unknown>>): StatedEmail | null {
+  const email = typeof claims['email'] === 'string' ? normalizedEmail(claims['email']) : null;
+  // Microsoft has only its optional claim «email domain owner verified». Apple may send a string.
+  const verified = claims['email_verified'] ?? claims['xms_edov'];
+  return email === null ? null : { email, isVerified: verified === true || verified === 'true' };
 }
 
 async function discover(openId: OpenIdProvider): Promise<Configuration> {

@@ -1,4 +1,5 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { FairQueue, hasFairShareLeft } from '#consensus/collections/fair-queue.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { argon2id, type Argon2Input } from './argon2.ts';
 
@@ -13,10 +14,16 @@ const charactersMax = 256;
 const unitsMax = 8 * charactersMax;
 /** Each hash takes its memory and a thread, usually of Node's pool, which also reads the disk. */
 const atOnceMax = 2;
-const waitingMax = 64;
+/** One client gets half of these places at most. */
+const waitingMax = 128;
 
 let running = 0;
-const waiting: (() => void)[] = [];
+const waiting = new FairQueue<() => void>();
+
+/** Who waits for a hash. Clients take turns by their IP addresses. */
+interface Client {
+  readonly address: string;
+}
 
 /** Rejects with BAD_INPUT if the password is too short, too long or easy to guess. `name`: that of the account. */
 export async function checkNewPassword(password: string, name: string): Promise<void> {
@@ -43,19 +50,19 @@ async function commonPasswords(): Promise<readonly string[]> {
 }
 
 /** The hash in the PHC format: `$argon2id$v=19$m=19456,t=2,p=1$SALT$HASH`. */
-export async function hashPassword(password: string): Promise<string> {
+export async function hashPassword(client: Client, password: string): Promise<string> {
   const nonce = randomBytes(saltBytes);
   const { memory, parallelism, passes } = cost;
-  const tag = await hashed(password, { nonce, memory, parallelism, passes });
+  const tag = await hashed(client, password, { nonce, memory, parallelism, passes });
   return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${unpaddedBase64(nonce)}$${unpaddedBase64(tag)}`;
 }
 
 /** Whether the password fits the stored hash. That is null without an account, which takes as long, so that nobody learns which accounts exist. */
-export async function verifyPassword(password: string, stored: string | null): Promise<boolean> {
+export async function verifyPassword(client: Client, password: string, stored: string | null): Promise<boolean> {
   if (password === '' || password.length > unitsMax) return false;
   const parts = /^\$argon2id\$v=19\$m=(\d+),t=(\d+),p=(\d+)\$([\w+/]+)\$([\w+/]+)$/.exec(stored ?? '');
   const [, memory, passes, parallelism, salt = '', tag = ''] = parts ?? [];
-  const found = await hashed(password, {
+  const found = await hashed(client, password, {
     nonce: parts === null ? Buffer.alloc(saltBytes) : Buffer.from(salt, 'base64'),
     memory: Number(memory ?? cost.memory),
     passes: Number(passes ?? cost.passes),
@@ -69,16 +76,21 @@ function unpaddedBase64(bytes: Buffer): string {
   return bytes.toString('base64').replaceAll('=', '');
 }
 
-async function hashed(password: string, options: Omit<Argon2Input, 'message' | 'tagLength'>): Promise<Buffer> {
+async function hashed(
+  { address }: Client,
+  password: string,
+  options: Omit<Argon2Input, 'message' | 'tagLength'>,
+): Promise<Buffer> {
   if (running < atOnceMax) running += 1;
-  else if (waiting.length < waitingMax) await new Promise<void>((resolve) => waiting.push(resolve));
+  else if (hasFairShareLeft({ max: waitingMax, used: waiting.size, own: waiting.sizeOf(address) }))
+    await new Promise<void>((resolve) => waiting.add(address, resolve));
   else throw new GraphError('OVERLOADED', 'too many people sign in at this node: try again');
   try {
     // Composed, so that it is the same on every keyboard.
     return await argon2id({ ...options, message: Buffer.from(password.normalize('NFC')), tagLength });
   } finally {
     // The next one takes this slot, so that no newcomer can take it as well.
-    const next = waiting.shift();
+    const next = waiting.take();
     if (next === undefined) running -= 1;
     else next();
   }

@@ -1,8 +1,8 @@
 import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
 import { accountOf, nameOfPerson } from './account.ts';
-import { emailKey, emails } from './emails.ts';
+import { emailKeys, emails, hasConfirmed } from './emails.ts';
 import { hasIdentity, identityKeys } from './identities.ts';
-import { isEmail, isSameEmail } from '#server/graph/email.ts';
+import { emailSpellings, isSameEmail } from '#server/graph/email.ts';
 import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { Entity, ListPosition } from '#server/graph/entity.ts';
@@ -19,10 +19,47 @@ export interface PeopleOptions {
   readonly service: NodeService;
 }
 
-/** The person who has confirmed this address, in any case. */
-export function personWithEmail(reader: Pick<Reader, 'entity' | 'unique'>, email: string): MaybePromise<Entity | null> {
-  const found = andThen(reader.unique(emails, emailKey(email)), (id) => (id === null ? null : reader.entity(id)));
-  return andThen(found, (person) => (isSameEmail(accountOf(person)?.email, email) ? person : null));
+type KeyReader = Pick<Reader, 'entity' | 'unique'>;
+
+/** The person who has confirmed this address, in any spelling. */
+export function personWithEmail(
+  reader: KeyReader,
+  email: string,
+  subject: SubjectProperty,
+): MaybePromise<Entity | null> {
+  const keys = emailKeys(email.trim()).map((key) => ({ space: emails, key }));
+  return firstHolder(reader, keys, (person) => hasConfirmed(person, email.trim(), subject));
+}
+
+/** The person with this name. `isAnyCase`: if nobody has exactly that, another case or spelling will do. */
+export function personNamed(
+  reader: KeyReader,
+  text: string,
+  { isAnyCase = false, subject }: { readonly subject: SubjectProperty; readonly isAnyCase?: boolean },
+): MaybePromise<Entity | null> {
+  const [name, { isEmail = false, space }] = [isAnyCase ? text.trim() : text, subject];
+  if (name.length > keyBytesMax) return null;
+  const exact = spellingsOf(name).map((key) => ({ space, key }));
+  const folded = (isEmail ? emailSpellings(name) : [name]).flatMap((spelling) => [
+    { space, key: foldedName(spelling) },
+    { space: foldedNames, key: foldedKey(spelling) },
+  ]);
+  return firstHolder(reader, isAnyCase ? [...exact, ...folded] : exact, (person) => {
+    const found = nameOfPerson(person, subject);
+    return isEmail ? isSameEmail(found, name) : found !== null && foldedName(found) === foldedName(name);
+  });
+}
+
+/** All keys are looked up, so that the time does not tell which of them is there. */
+function firstHolder(
+  reader: KeyReader,
+  keys: readonly { readonly space: string; readonly key: string }[],
+  isMeant: (person: Entity | null) => boolean,
+): MaybePromise<Entity | null> {
+  const holders = keys.map(({ key, space }) =>
+    andThen(reader.unique(space, key), (id) => (id === null ? null : reader.entity(id))),
+  );
+  return andThen(allOf(holders), (people) => people.find(isMeant) ?? null);
 }
 
 /** Reads people with their accounts, whatever the rules hide. All methods fail with GraphError if the node cannot read. */
@@ -43,24 +80,10 @@ export class People {
     return this.#read('LINEARIZABLE', (reader) => reader.entity(id));
   }
 
-  /** The same by the name. `isAnyCase`: if nobody has exactly this name, one that differs by case will do. */
+  /** The same by the name: see `personNamed`. */
   async named(name: string, { isAnyCase = false } = {}): Promise<Entity | null> {
     const { subject } = this.#options;
-    if (name.length > keyBytesMax) return null;
-    const exact = spellingsOf(name).map((key) => ({ space: subject.space, key }));
-    const folded = [
-      { space: subject.space, key: foldedName(name) },
-      { space: foldedNames, key: foldedKey(name) },
-    ];
-    return this.#read('LINEARIZABLE', async (reader) => {
-      // All keys are looked up, so that the time does not tell which of them is there.
-      const keys = isAnyCase ? [...exact, ...folded] : exact;
-      const ids = await Promise.all(keys.map(async ({ key, space }) => reader.unique(space, key)));
-      const id = ids.find((each) => each !== null) ?? null;
-      const person = id === null ? null : await reader.entity(id);
-      const found = nameOfPerson(person, subject);
-      return found !== null && foldedName(found) === foldedName(name) ? person : null;
-    });
+    return this.#read('LINEARIZABLE', (reader) => personNamed(reader, name, { isAnyCase, subject }));
   }
 
   /**
@@ -69,13 +92,13 @@ export class People {
    */
   async meantBy(text: string): Promise<readonly Entity[]> {
     const [confirmed, named] = await Promise.all([this.#withEmail(text), this.named(text, { isAnyCase: true })]);
-    const isBoth = isSameEmail(accountOf(named)?.email, text);
+    const isBoth = hasConfirmed(named, text, this.#options.subject);
     if (confirmed?.id === named?.id) return named === null ? [] : [named];
     return (isBoth ? [named, confirmed] : [confirmed, named]).filter((person) => person !== null);
   }
 
   async #withEmail(email: string): Promise<Entity | null> {
-    return isEmail(email) ? this.#read('LINEARIZABLE', (reader) => personWithEmail(reader, email)) : null;
+    return this.#read('LINEARIZABLE', (reader) => personWithEmail(reader, email, this.#options.subject));
   }
 
   async withIdentity(identity: string): Promise<Entity | null> {

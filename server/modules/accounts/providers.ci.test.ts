@@ -15,10 +15,11 @@ const proof = ({ answer, attempt }: Back) => `attempt: "${attempt}", answer: "${
 const signIn = (back: Back) => `mutation { it: signInWithOpenId(${proof(back)}) { name } }`;
 const remove = (provider: string, given: string) => `mutation { removeOpenId(provider: "${provider}", ${given}) }`;
 
-/** The first provider has the settings of 0.5.0, and the other one is named `second`. Both call their user `ada`. */
+/** The first provider has the settings of 0.5.0, and the other one is named `second`. Both call their user `ada`; only the first verifies her address. */
 async function serve() {
   const [one, other] = [await serveProvider(), await serveProvider()];
   one.register(returnTo);
+  other.state.isVerified = false;
   other.register(`http://127.0.0.1:4000${backPath}`);
   const env = { ...one.variables(), ...other.variables('SECOND') };
   expect(unknownVariables(env)).toEqual([]);

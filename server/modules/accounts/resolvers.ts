@@ -8,17 +8,17 @@ import { assert, GraphError } from '#server/graph/errors.ts';
 import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import { hashCommand, type PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { canonicalJson } from '#server/graph/json.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf } from './account.ts';
-import { personWithEmail } from './people.ts';
+import { personNamed, personWithEmail } from './people.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Caller, Idempotency } from './account-writer.ts';
 import { listsAlong } from './lists-along.ts';
-import { Accounts, type AccountSettings, type OpenIdRequest, type Proof } from './accounts.ts';
+import { Accounts, type AccountSettings, type Created, type OpenIdRequest, type Proof } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
@@ -116,11 +116,17 @@ const operatorQueries: FieldResolvers = {
     ),
   accountsOfPeople: (_, args: PeopleIds, context) =>
     andThen(peopleIn(args, context), (all) => all.map((person) => accountsOf(context).stateOf(person))),
-  accountWithEmail: (_, { email }: { readonly email: string }, context) => {
-    refuseRestricted(context);
-    return andThen(personWithEmail(context.reader, email), (person) => accountsOf(context).stateOf(person));
-  },
+  accountWithEmail: (_, { email }: { readonly email: string }, context) =>
+    stateOfFound(context, (subject) => personWithEmail(context.reader, email, subject)),
+  accountWithName: (_, { name }: { readonly name: string }, context) =>
+    stateOfFound(context, (subject) => personNamed(context.reader, name, { subject, isAnyCase: true })),
 };
+
+function stateOfFound(context: OperationContext, find: (subject: SubjectProperty) => MaybePromise<Entity | null>) {
+  refuseRestricted(context);
+  const subject = context.declarations.rules?.subject;
+  return subject ? andThen(find(subject), (person) => accountsOf(context).stateOf(person)) : null;
+}
 
 function peopleIn({ people }: PeopleIds, context: OperationContext): MaybePromise<readonly (Entity | null)[]> {
   refuseRestricted(context);
@@ -222,19 +228,16 @@ function signUpWith(read: ReadInput): Resolver {
       const { operations } = read(input, declarations);
       const [first, ...others] = storedCommand({ operations }, declarations).operations;
       if (first?.kind !== 'create-entity') throw new GraphError('BAD_INPUT', 'the input creates nobody');
-      const create = async (properties: PropertyChanges, actor: string): Promise<EntityId> => {
+      const create = async (properties: PropertyChanges, actor: string): Promise<Created> => {
         // The hash of the password differs in each attempt, so it is no part of the intent.
         const intent = ['ticket' in proof ? proof.ticket : null, hashCommand({ operations })];
         const command = { operations: [{ ...first, properties }, ...others], actor, intent };
         const { commit, results } = await context.mutate(info, command, null).catch((error: unknown) => {
           throw errorOfInput(error);
         });
-        // A retry gets a session only if it has the password, which `signUp` checks after this error.
-        if (commit.replayed && !('ticket' in proof))
-          throw new GraphError('IDEMPOTENCY_MISMATCH', 'this idempotency key was already used with another password');
         const id = results[0]?.id ?? null;
         assert(id !== null, 'the result of a creation has an id');
-        return id;
+        return { person: id, replayed: commit.replayed };
       };
       const [accounts, caller, given] = [
         accountsOf(context),

@@ -55,6 +55,8 @@ function stateText(person: string, state: string): string {
       accountsOfPeople(${people}): [${state}]
       "For operators: the account that has confirmed an address."
       accountWithEmail("The address, in any case." email: String!): ${state}
+      "For operators: the account with a name."
+      accountWithName("The name, in any case." name: String!): ${state}
     }
     "An account, as operators see it."
     type ${state} {
@@ -66,6 +68,8 @@ function stateText(person: string, state: string): string {
       role: String!
       "The confirmed address."
       email: String
+      "The address that waits for its confirmation."
+      pendingEmail: String
       "The providers of OpenID Connect that are connected."
       providers: [String!]!
       "How many passkeys it has."
@@ -122,7 +126,7 @@ function openIdText(person: PersonOperations, session: string): string {
         provider: String
         ${proofText}
       ): JSON
-      "Signs in. NOT_FOUND: the identity has no account, and the error has a \`ticket\` to create one."
+      "Signs in. NOT_FOUND: the identity has no account, and the error has a \`ticket\` to create one. CONFLICT: its address has one."
       signInWithOpenId(${answer}): ${session}
       "Creates a ${person.type} with an account for an identity, and signs in."
       signUpWithOpenId("The new ${person.type}." input: ${person.createInput}! "That of the error." ticket: String!): ${session}

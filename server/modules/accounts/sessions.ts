@@ -59,9 +59,13 @@ export class Sessions implements SessionCheck {
   constructor(options: SessionsOptions) {
     this.#options = options;
     this.#known = new LRUCache({ max: options.verifiedTokensMax });
-    const { providers } = options;
+    const { providers, subject } = options;
     // For clients of 0.5.0: `provider`.
-    this.greeting = { accounts: true, ...(providers.length > 0 && { providers, provider: providers[0] }) };
+    this.greeting = {
+      accounts: true,
+      ...(subject.isEmail && { isNamedByEmail: true }),
+      ...(providers.length > 0 && { providers, provider: providers[0] }),
+    };
   }
 
   async begin({ name, number, person }: Session): Promise<SignedIn> {

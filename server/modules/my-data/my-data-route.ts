@@ -16,6 +16,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf, nameOfPerson } from '../accounts/account.ts';
+import { emailsOf } from '../accounts/emails.ts';
 import { identitiesOf } from '../accounts/identities.ts';
 import { listsAlong } from '../accounts/lists-along.ts';
 import type { DataLine } from './lines.ts';
@@ -134,6 +135,7 @@ async function findPerson({ declarations, unfiltered }: OperationContext, client
   const person = id === null ? null : await unfiltered.entity(id);
   if (!subject || person === null) throw new GraphError('NOT_FOUND', 'no person has the subject of this token');
   const account = session && accountOf(person);
+  const { confirmed, pending } = emailsOf(person, subject);
   const firstLine = {
     kind: 'download',
     version: 1,
@@ -142,7 +144,8 @@ async function findPerson({ declarations, unfiltered }: OperationContext, client
     subject: nameOfPerson(person, subject),
     ...(account && {
       account: {
-        email: account.email ?? null,
+        email: confirmed,
+        ...(pending !== null && { pendingEmail: pending }),
         operates: account.operates,
         providers: identitiesOf(account).map(({ issuer }) => ({ issuer })),
         passkeys: (account.passkeys ?? []).map(({ site }) => ({ site })),

@@ -248,7 +248,7 @@ export class Site {
     const { origin, searchParams } = new URL(url);
     const provider = this.#providers?.find(({ openId }) => openId.issuer === origin);
     if (provider === undefined) throw new Error(`${origin} is no provider of this app`);
-    provider.state.user = user;
+    Object.assign(provider.state, { user, email: `${user}@provider.example` });
     const [answer, back] = [await provider.visit(url), searchParams.get('redirect_uri')];
     if (back === pageOfApp) return answer;
     const { headers } = await fetch(`${back}${answer}`, { redirect: 'manual' });

@@ -20,13 +20,17 @@ export async function mailedCode(run: Run, tag: string, purpose: string): Promis
 }
 
 export async function confirmEmail(run: Run, session: Session): Promise<void> {
+  const name = run.graph.entities.get(session.tag)?.values['handle'];
+  const state = `query @read(consistency: LINEARIZABLE) { it: accountWithName(name: "${name}") { email pendingEmail } }`;
+  const before = await run.ask(run.operator(), { query: state }, { isVerbatim: true });
+  deepStrictEqual(itOf(before), { email: null, pendingEmail: emailOf(session.tag) });
   const query = `mutation { confirmEmail(code: "${await mailedCode(run, session.tag, 'confirm-email')}") }`;
   deepStrictEqual((await run.ask(run.clientOf(session)(), { query }, { isVerbatim: true })).errors, undefined);
   run.confirmed.add(session.tag);
 }
 
 export async function checkEmail(run: Run, tag: string): Promise<void> {
-  const query = `query @read(consistency: LINEARIZABLE) { it: accountWithEmail(email: "${emailOf(tag).toUpperCase()}") { name } }`;
+  const query = `query @read(consistency: LINEARIZABLE) { it: accountWithEmail(email: "${emailOf(tag).toUpperCase()} ") { name } }`;
   const result = await run.ask(run.operator(), { query }, { isVerbatim: true });
   const person = run.confirmed.has(tag) ? run.graph.entities.get(tag) : undefined;
   deepStrictEqual([result.errors, itOf(result)], [undefined, person ? { name: person.values['handle'] } : null]);

@@ -1,5 +1,5 @@
 /**
- * People sign in through two real providers. They give all their users the same address, which must never join two accounts. A user of the second
+ * People sign in through two real providers. Both give `NAME` the same address, which must never join two identities. A user of the second
  * provider is written `NAME@second`, and has the same `sub` as `NAME` at the first.
  */
 import { deepStrictEqual } from 'node:assert/strict';
@@ -27,6 +27,12 @@ export async function checkIdentity(run: Run, draws: Draws, user: string): Promi
   else run.compare(result, visitor, () => ({ name: holder.values['handle'] }));
   run.saw(holder ? 'an identity with an account' : 'an identity without an account');
   return result.errors?.[0]?.extensions['ticket'];
+}
+
+/** The address of this user has an account, so they get neither a session nor a ticket. */
+export async function checkTakenEmail(run: Run, draws: Draws, user: string): Promise<void> {
+  const back = await visitProvider(run, draws, { who: visitor, user });
+  run.compareRefusal(await send(run, draws, visitor, `signInWithOpenId(${back}) { name }`), ['CONFLICT']);
 }
 
 /** Disconnects the provider of this user. */

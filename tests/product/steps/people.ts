@@ -9,11 +9,11 @@ import { hasSecret } from '../model/app.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { itOf, visitor, type Run, type Session } from '../run.ts';
-import type { Asking } from '../site/site.ts';
+import { secondProvider, type Asking } from '../site/site.ts';
 import { checkStoredSession } from './client-sessions.ts';
 import { checkEmail, confirmEmail, emailOf, mailedCode } from './emails.ts';
 import { sendTyped } from './mutations.ts';
-import { addIdentity, checkIdentity } from './open-id.ts';
+import { addIdentity, checkIdentity, checkTakenEmail } from './open-id.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 const tokens = '{ token renewal }';
@@ -102,6 +102,7 @@ export const providerSteps = {
       run.identities.set(handle, change.tag);
       await run.commit(after);
       await checkIdentity(run, draws, handle);
+      await checkTakenEmail(run, draws.aside, `${handle}@${secondProvider}`);
       run.saw('an account without a password');
     },
   },

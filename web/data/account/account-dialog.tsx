@@ -9,6 +9,7 @@ export interface AccountState {
   readonly name: string | null;
   readonly role: 'write' | 'operate';
   readonly email: string | null;
+  readonly pendingEmail: string | null;
   readonly providers: readonly string[];
   readonly passkeys: number;
 }

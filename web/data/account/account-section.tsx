@@ -7,7 +7,7 @@ import type { Entity } from '../entity-documents.ts';
 import { AccountDialog, type AccountState, type Task } from './account-dialog.tsx';
 import { useSeesAccounts } from './sees-accounts.ts';
 
-const STATE = `query AccountOfPerson($id: ID!) { accounts: accountsOfPeople(people: [$id]) { name role email providers passkeys } }`;
+const STATE = `query AccountOfPerson($id: ID!) { accounts: accountsOfPeople(people: [$id]) { name role email pendingEmail providers passkeys } }`;
 
 /** The account of a person, with what `instaface account` does. Only operators get it. */
 export function AccountSection({
@@ -69,10 +69,12 @@ function Account({ id, name, onChange }: AccountProps): ReactNode {
   );
 }
 
-function State({ account: { email, passkeys, providers, role } }: { readonly account: AccountState }): ReactNode {
+function State({ account }: { readonly account: AccountState }): ReactNode {
+  const { email, passkeys, pendingEmail, providers, role } = account;
   const rows = {
     operator: role === 'operate' ? 'yes' : 'no',
     address: email,
+    ...(pendingEmail !== null && { 'pending address': pendingEmail }),
     providers: providers.join(', '),
     passkeys,
   };

@@ -7,11 +7,18 @@ import { Provider } from 'oidc-provider';
 import { onTestFinished } from 'vitest';
 
 /**
- * A real provider on loopback, until the test ends. It signs in `state.user` without a form. All users have the same address. With `appleKey` it
+ * A real provider on loopback, until the test ends. It signs in `state.user` without a form. Its address is `state.email`. With `appleKey` it
  * behaves as Apple does: it requires `form_post` and a secret that the owner `team` has signed with the key `k1`, and sends booleans as texts.
  */
 export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObject } = {}) {
-  const state = { user: 'ada', isVerified: true, isDown: false, hasKeys: true };
+  const state = {
+    user: 'ada',
+    email: 'ada@example.org',
+    verifiedClaim: 'email_verified',
+    isVerified: true,
+    isDown: false,
+    hasKeys: true,
+  };
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => server.close().closeAllConnections());
@@ -32,7 +39,7 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
           response_modes: [appleKey ? 'form_post' : 'query'],
         },
       ],
-      claims: { email: ['email', 'email_verified'] },
+      claims: { email: ['email', 'email_verified', 'xms_edov'] },
       // Otherwise the address is only at the UserInfo endpoint.
       conformIdTokenClaims: !appleKey,
       // Its own pages load fonts from the internet.
@@ -42,8 +49,8 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
         accountId: sub,
         claims: () => ({
           sub,
-          email: 'ada@example.org',
-          email_verified: appleKey ? String(state.isVerified) : state.isVerified,
+          email: state.email,
+          [state.verifiedClaim]: appleKey ? String(state.isVerified) : state.isVerified,
         }),
       }),
     });
