@@ -54,7 +54,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'server/graph/posts': { imports: [], packages: [] },
 
   // The engine.
-  'server/graph': { imports: ['server/graph/posts'], packages: ['node:crypto', 'node:zlib', 'msgpackr'] },
+  'server/graph': { imports: ['server/graph/posts'], packages: ['node:crypto', 'node:url', 'node:zlib', 'msgpackr'] },
   'server/observability': { imports: ['server/graph'], packages: ['node:', 'pino', 'prom-client', '@opentelemetry/'] },
   'server/config': {
     imports: ['consensus/collections', 'server/graph', 'server/observability', 'server/files/text'],
