@@ -27,6 +27,7 @@ import {
   signIn,
   type AlbumAnswer,
 } from '#tests/support/stored-data/fixture-app.ts';
+import { emails, guide, papers } from '#tests/support/stored-data/fixture-files.ts';
 import { sides } from '#tests/support/stored-data/fixture-gallery.ts';
 
 const envOf = (fixture: DataFixture) => ({ ...fixture.env, INSTAFACE_ACCOUNTS: '1' });
@@ -61,6 +62,8 @@ describe.each([
   ['backup file and archive of 0.4.0', 'pictures', fromBackup],
   ['data folder of 0.5.0', 'strict', fromFolder],
   ['backup file and archive of 0.5.0', 'strict', fromBackup],
+  ['data folder of 0.6.0', 'files', fromFolder],
+  ['backup file and archive of 0.6.0', 'files', fromBackup],
 ] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
@@ -94,7 +97,7 @@ describe.each([
   test('a picture has the same bytes', async () => {
     const { cover } = await album((await signIn(url(), 'noor')).token);
     // In a strict app, only operators get the original.
-    const sent = await (fixture === 'strict'
+    const sent = await (fixture === 'strict' || fixture === 'files'
       ? fetch(`${url()}/pictures/export?address=${cover}`, {
           method: 'POST',
           ...bearing((await signIn(url(), 'mira')).token),
@@ -164,5 +167,23 @@ describe.each([
     const again = { essay: essay.id, word: remarkWords[0] };
     const { errors } = await ask(url(), createRemark, again, bearing((await signIn(url(), 'mira')).token));
     expect(errors?.[0]?.extensions?.['code']).toBe('CONFLICT');
+  });
+
+  if (fixture === 'strict') return;
+
+  test('people sign in with their email addresses', async () => {
+    for (const name of ['mira', 'noor'] as const)
+      expect((await signIn(url(), name, emails[name])).person.handle).toBe(name);
+  });
+
+  test('files keep their bytes and names, and the private ones need their signature', async () => {
+    type Binder = { readonly guide: string; readonly guideDetails: object; readonly papers: readonly string[] };
+    const query = '{ binder(name: "Trip") { guide guideDetails { name } papers } }';
+    const { token } = await signIn(url(), 'noor');
+    const { binder } = await askForData<{ binder: Binder }>(url(), query, {}, bearing(token));
+    const texts = [binder.guide, ...binder.papers].map(async (path) => (await fetch(`${url()}/${path}`)).text());
+    expect(await Promise.all(texts)).toEqual(await Promise.all([guide, ...papers].map((file) => file.text())));
+    expect(binder.guideDetails).toEqual({ name: guide.name });
+    for (const paper of binder.papers) expect((await fetch(`${url()}/${paper.split('?')[0]}`)).ok).toBe(false);
   });
 });

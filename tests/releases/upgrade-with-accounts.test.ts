@@ -10,7 +10,7 @@ import { Authenticator } from '#server/modules/accounts/testing/authenticator.ts
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
-import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { formerRelease, readFixture, type FixtureName } from '#tests/support/stored-data/data-fixture.ts';
 import { bearing, signIn } from '#tests/support/stored-data/fixture-app.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -87,8 +87,9 @@ async function useResetLinkTwice(
   return [await use(), await use()];
 }
 
-test('accounts go on while the nodes of the former release are replaced', { timeout: 480_000 }, async () => {
-  const fixture = readFixture(formerRelease);
+/** Starts the program of a release on its data, with a provider and a person who has connected it. */
+async function startReleased(name: FixtureName) {
+  const fixture = readFixture(name);
   const old = unpackProgram(fixture.program);
   const { openId, register, visit } = await serveProvider();
   const secretFile = join(testFolder(), 'secret');
@@ -108,9 +109,49 @@ test('accounts go on while the nodes of the former release are replaced', { time
     await startSteadyCluster({ data: fixture.data, program: old.program, env, overrides: () => ({ say }) }),
   );
   onTestFinished(() => cluster.stop());
-  const { urls } = cluster;
-  const [first = '', , last = ''] = urls;
+  const [first = '', , last = ''] = cluster.urls;
   const operator = await operatorToken(cluster.node('n1').options.secret);
+  register(`${last}/`);
+  const visitProvider = async (more: string, token: string): Promise<string> => {
+    const query = `mutation { it: openIdRequest(returnTo: "${last}/" ${more}) }`;
+    const { it } = await askForData<{ it: { url: string; attempt: string } }>(last, query, {}, bearing(token));
+    return `attempt: "${it.attempt}", answer: "${await visit(it.url)}"`;
+  };
+  const older = await joinWithEmail(last, 'older', 'shared@example.org', lines);
+  const added = `mutation { addOpenId(${await visitProvider(`password: "${password}"`, older.token)}) }`;
+  expect([older.outcome, await codeOf(last, added, older.token)]).toEqual(['done', 'done']);
+
+  const untilHolder = (email: string, holder: string) => {
+    const query = `query @read(consistency: LINEARIZABLE) { it: accountWithEmail(email: "${email}") { name } }`;
+    return expect
+      .poll(async () => (await ask(last, query, {}, bearing(operator))).data, { timeout: stepMsMax })
+      .toEqual({ it: { name: holder } });
+  };
+  const expectOlderToSignIn = async (): Promise<void> => {
+    await untilHolder('SHARED@example.org', 'older');
+    const byEmail = await begin(last, `signIn(name: "shared@example.org", password: "${password}")`);
+    const byProvider = await begin(last, `signInWithOpenId(${await visitProvider('', older.token)})`);
+    expect(byProvider.person).toEqual(byEmail.person);
+    expect(await askForData(last, '{ myOpenIdProviders }', {}, bearing(older.token))).toEqual({
+      myOpenIdProviders: [new URL(openId.issuer).host],
+    });
+    expect((await joinWithEmail(last, 'third', 'shared@example.org', lines)).outcome).toBe('CONFLICT');
+  };
+  return { cluster, first, last, lines, operator, untilHolder, expectOlderToSignIn };
+}
+
+test('accounts of 0.5.0 keep an email address that they share, which leads to the oldest', async () => {
+  const { cluster, last, lines, expectOlderToSignIn } = await startReleased('strict');
+  const newer = await joinWithEmail(last, 'newer', 'Shared@example.org', lines);
+  expect(newer.outcome).toBe('done');
+  await cluster.replaceAll((options) => ({ ...options, program: ownProgram }));
+  await expectOlderToSignIn();
+  expect(await useResetLinkTwice(last, 'newer', newer.token, lines)).toEqual(['done', 'BAD_INPUT']);
+});
+
+test('accounts go on while the nodes of the former release are replaced', { timeout: 480_000 }, async () => {
+  const { cluster, first, last, lines, operator, untilHolder, expectOlderToSignIn } =
+    await startReleased(formerRelease);
   const lead = async (id: string): Promise<void> => {
     const leads = async (): Promise<boolean> => {
       const leader = await cluster.leader();
@@ -126,18 +167,6 @@ test('accounts go on while the nodes of the former release are replaced', { time
   await askForData(last, post, {}, bearing(noor.token));
   const befriend = `mutation { befriend(input: { user: "${noor.person.id}", friend: "${capitals.person.id}", properties: { met: 1 } }) { changed } }`;
 
-  register(`${last}/`);
-  const visitProvider = async (more: string, token: string): Promise<string> => {
-    const query = `mutation { it: openIdRequest(returnTo: "${last}/" ${more}) }`;
-    const { it } = await askForData<{ it: { url: string; attempt: string } }>(last, query, {}, bearing(token));
-    return `attempt: "${it.attempt}", answer: "${await visit(it.url)}"`;
-  };
-  // The former release lets several accounts confirm one address.
-  const older = await joinWithEmail(last, 'older', 'shared@example.org', lines);
-  const newer = await joinWithEmail(last, 'newer', 'Shared@example.org', lines);
-  const added = `mutation { addOpenId(${await visitProvider(`password: "${password}"`, older.token)}) }`;
-  expect([older.outcome, newer.outcome, await codeOf(last, added, older.token)]).toEqual(['done', 'done', 'done']);
-
   await cluster.replaceEach(
     (options) => ({ ...options, program: ownProgram }),
     async ({ options: { id } }) => {
@@ -146,9 +175,8 @@ test('accounts go on while the nodes of the former release are replaced', { time
       for (const leader of ['n1', 'n3']) {
         await lead(leader);
         await changeAccountAtEach([first, last], `under.${leader}`);
-        // A leader of the former release would not keep the address unique.
         const early = await joinWithEmail(first, `early.${leader}`, `early.${leader}@example.org`, lines);
-        expect(early.outcome).toBe(leader === 'n1' ? 'done' : 'SCHEMA_DIFFERS');
+        expect(early.outcome).toBe('done');
         const { token } = await joinWithEmail(last, `link.${leader}`, `${leader}@example.org`, lines);
         expect(await useResetLinkTwice(first, `link.${leader}`, token, lines)).toEqual(['done', 'BAD_INPUT']);
         expect(await codeOf(last, `mutation { ${signUp(`link.${leader}`)} { name } }`)).toBe('CONFLICT');
@@ -169,22 +197,8 @@ test('accounts go on while the nodes of the former release are replaced', { time
   );
   expect(await codeOf(last, `mutation { ${signUp('ADAlovelace')} { name } }`)).toBe('CONFLICT');
 
-  const nameAt = async (field: string) =>
-    (await ask(last, `query @read(consistency: LINEARIZABLE) { it: ${field} { name } }`, {}, bearing(operator))).data;
-  const holders = { 'n1@example.org': 'link.n1', 'n3@example.org': 'link.n3', 'SHARED@example.org': 'older' };
-  for (const [email, name] of Object.entries(holders))
-    await expect
-      .poll(() => nameAt(`accountWithEmail(email: "${email}")`), { timeout: stepMsMax })
-      .toEqual({ it: { name } });
-  const byEmail = await begin(last, `signIn(name: "shared@example.org", password: "${password}")`);
-  expect((await begin(last, `signInWithOpenId(${await visitProvider('', older.token)})`)).person).toEqual(
-    byEmail.person,
-  );
-  expect(await askForData(last, '{ myOpenIdProviders }', {}, bearing(older.token))).toEqual({
-    myOpenIdProviders: [new URL(openId.issuer).host],
-  });
-  expect(await useResetLinkTwice(last, 'newer', newer.token, lines)).toEqual(['done', 'BAD_INPUT']);
-  expect((await joinWithEmail(last, 'third', 'shared@example.org', lines)).outcome).toBe('CONFLICT');
+  for (const id of ['n1', 'n3']) await untilHolder(`${id}@example.org`, `link.${id}`);
+  await expectOlderToSignIn();
 
   // A node that is cut off still takes the token, but the leader does not.
   const [away] = await cluster.followers();

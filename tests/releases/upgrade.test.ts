@@ -119,15 +119,14 @@ test('nodes of the former release are replaced one by one under load, and nothin
     env: { ...options.env, ...(options.id === 'n2' && sqlOnly) },
   });
   await cluster.replaceEach(thisProgram, async (node) => {
-    // The former release cannot send its cache, so the first new node reads the database. The others copy from a new one.
+    // Each new node copies the cache of another one, which for the first runs the former release.
     await untilPreloaded(node.url);
-    const sources = { n1: /"from":"the database"/, n2: /"from":"n1"/, n3: /"from":"n[12]"/ }[node.options.id];
     expect(
       node
         .lastLines(1_000)
         .split('\n')
         .filter((line) => line.includes('holds the whole graph')),
-    ).toContainEqual(expect.stringMatching(sources ?? node.options.id));
+    ).toContainEqual(expect.stringMatching(/"from":"n\d"/));
     await lead(node.options.id);
     expect((await sendPicture(node.url)).status).toBe(201);
     const picture = await newPicture(node.url, node.options.id);
@@ -138,8 +137,7 @@ test('nodes of the former release are replaced one by one under load, and nothin
     await expectAllPrints(urls);
     // The last node to be replaced.
     await lead('n3');
-    if (node.options.id !== 'n3')
-      expect((await takeDown(node.url, picture)).errors).toMatchObject([{ extensions: { code: 'SCHEMA_DIFFERS' } }]);
+    expect((await takeDown(node.url, await newPicture(node.url, `${node.options.id} again`))).errors).toBeUndefined();
     for (const url of urls) expect(await undeleteNothing(url, fixture.backup)).toBe(0);
     await expectAllPrints(urls);
     expect(await silentMisses(urls)).toEqual([]);

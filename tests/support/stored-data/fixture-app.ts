@@ -39,10 +39,10 @@ export function bearing(token: string): { readonly headers: Readonly<Record<stri
   return { headers: { authorization: `Bearer ${token}` } };
 }
 
-export async function signIn(url: string, name: keyof typeof passwords): Promise<Session> {
+export async function signIn(url: string, name: keyof typeof passwords, typed: string = name): Promise<Session> {
   const document = `mutation ($name: String!, $password: String!) {
     signIn(name: $name, password: $password) { token renewal person { id handle } } }`;
-  return (await askForData<{ signIn: Session }>(url, document, { name, password: passwords[name] })).signIn;
+  return (await askForData<{ signIn: Session }>(url, document, { name: typed, password: passwords[name] })).signIn;
 }
 
 const createEssay = 'mutation ($input: CreateEssayInput!) { createEssay(input: $input) { essay { id } } }';

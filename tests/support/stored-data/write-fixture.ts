@@ -1,10 +1,9 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/strict
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/files
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
 // That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded
-// idempotency keys, an unfinished large deletion, all that `fixture-app.ts` and `fixture-gallery.ts` write, a
-// backup file and an archive.
+// idempotency keys, an unfinished large deletion, all that the files `fixture-*.ts` write, a backup file and an archive.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,6 +20,7 @@ import { contentsQuery, photosQuery } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
 import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
 import { writeApp, writeLostEssay } from './fixture-app.ts';
+import { writeFilesAndEmails } from './fixture-files.ts';
 import { listsOfPrints, readPrints, writeGallery } from './fixture-gallery.ts';
 import { unpackProgram } from './program-copy.ts';
 
@@ -93,6 +93,7 @@ async function startWithApp(): Promise<TestCluster> {
     const token = await operatorToken(leader.options.secret);
     await writeApp(leader.url, token);
     await writeGallery(leader.url, token);
+    await writeFilesAndEmails(leader.url, token);
     await Promise.all(first.nodes.map((node) => node.stop(10_000)));
     return await startCluster({ program: old.program, env, data: first.folder });
   } finally {
