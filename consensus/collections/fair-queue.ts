@@ -1,3 +1,5 @@
+/** The rules by which clients share queues and pools, so that one who exceeds a bound pays for it alone. */
+
 /** The waiting items of one client. Those before `next` have been taken. */
 interface Line<Item> {
   readonly items: Item[];
@@ -29,9 +31,10 @@ export class FairQueue<Item> {
     this.#size += 1;
   }
 
-  /** Removes and returns the oldest item of the client whose turn it is. */
-  take(): Item | undefined {
+  /** Removes and returns the oldest item of the client whose turn it is. One that `mayTake` rejects keeps its place. */
+  take(mayTake?: (client: string) => boolean): Item | undefined {
     for (const [client, line] of this.#lines) {
+      if (mayTake?.(client) === false) continue;
       const item = line.items[line.next++];
       this.#size -= 1;
       // Removing each item at once would move all the others.
@@ -46,6 +49,52 @@ export class FairQueue<Item> {
     return undefined;
   }
 }
+
+/**
+ * Turns for a queue that is served in batches: it returns the waiting items, with those of the clients that were just
+ * served at the end. A turn is then a whole batch, so many cheap items of one client weigh as much as a costly one of another.
+ */
+export function withServedLast<Item>(
+  waiting: Item[],
+  served: readonly Item[],
+  clientOf: (item: Item) => string,
+): Item[] {
+  if (waiting.length < 2) return waiting;
+  const clients = new Set(served.map(clientOf));
+  const { first = [], last = [] } = Object.groupBy(waiting, (item) => (clients.has(clientOf(item)) ? 'last' : 'first'));
+  return first.concat(last);
+}
+
+/** Counts how much of a pool each client holds. A client that holds nothing takes no memory. */
+export class ClientTally {
+  readonly #held = new Map<string, number>();
+  #total = 0;
+
+  get total(): number {
+    return this.#total;
+  }
+
+  of(client: string): number {
+    return this.#held.get(client) ?? 0;
+  }
+
+  /** A negative amount gives back. */
+  add(client: string, amount: number): void {
+    const held = this.of(client) + amount;
+    if (held === 0) this.#held.delete(client);
+    else this.#held.set(client, held);
+    this.#total += amount;
+  }
+
+  /** Whether the client may take this amount of a pool of that size. The node's own work may fill all of it. */
+  allows(client: string, { amount, max }: { readonly amount: number; readonly max: number }): boolean {
+    const own = client === noClient ? 0 : this.of(client);
+    return hasFairShareLeft({ max, used: this.#total + amount - 1, own });
+  }
+}
+
+/** The name under which a node counts its own work. */
+export const noClient = '';
 
 interface PoolUse {
   /** The size of the pool. */

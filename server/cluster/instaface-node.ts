@@ -8,6 +8,7 @@ import type { Channel, Payload } from '#consensus/transport/links.ts';
 import type { UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
+import type { OnCommand } from './leader/leader-queue.ts';
 import type { LeaderTask } from './leader/background-work.ts';
 import { readMemberAddress } from './membership/address-book.ts';
 import { isEventsRequest } from './protocol/event-protocol.ts';
@@ -92,6 +93,7 @@ export class InstafaceNode implements NodeService {
   readonly freeCacheBytes: NodeService['freeCacheBytes'] = () => this.#parts.readView.freeCacheBytes();
   readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.readView.isComputed(computation);
   readonly repeatAsLeader = (task: LeaderTask): void => this.#parts.background.repeat(task);
+  readonly whenCommitted = (listener: OnCommand): void => this.#parts.queue.whenCommitted(listener);
   /** This node's report about itself. */
   readonly report = (): NodeReport => this.#parts.report.build();
   readonly cacheStats = () => this.#parts.readView.cacheStats;

@@ -25,6 +25,8 @@ export interface ReadOptions {
   readonly atLeast: LogIndex;
   /** Milliseconds for the whole operation. Default: the setting `readDeadlineMs`. */
   readonly deadlineMs?: number;
+  /** Whose turns at the thread and the database the read takes. Default: those of the node itself. */
+  readonly client?: string | undefined;
 }
 
 /** The commit that holds a mutation. */
@@ -76,6 +78,8 @@ export interface ReadCost {
  * `endRun` until that returns true.
  */
 export interface ReadSession {
+  /** See `ReadOptions`. */
+  readonly client: string;
   /** With what the record of the schema adds. */
   readonly declarations: Declarations;
   /** Whether the graph has the key `deletionUnderWay`. It counts as no look-up. Undefined: the key is not in memory. */
@@ -134,6 +138,8 @@ export interface ReadSession {
 }
 
 export interface TouchOptions {
+  /** Whose share of the watched dependencies it takes. Default: that of the node itself. */
+  readonly client?: string;
   /** The dependencies to wait for (`server/graph/dependencies.ts`). Null: any entry that changes the graph. */
   readonly dependencies: readonly Dependency[] | null;
   /** Entries up to this index do not count. */

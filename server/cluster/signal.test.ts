@@ -1,6 +1,7 @@
 import { getEventListeners } from 'node:events';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { FairQueue } from '#consensus/collections/fair-queue.ts';
 import { Signal, topicsMax, topicsPerTickMax, wakesPerTickMax } from './signal.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 
@@ -130,7 +131,7 @@ test.each([
 ])('however often there is news about %s, each of its many callers is woken once', (_what, topics) => {
   const { signal } = new Bench();
   for (let caller = 0; caller < 1_000; caller++) void signal.wait({ topics });
-  const add = vi.spyOn(Set.prototype, 'add');
+  const add = vi.spyOn(FairQueue.prototype, 'add');
   onTestFinished(() => add.mockRestore());
   for (let nth = 0; nth < 1_000; nth++) signal.wake(topics === null ? null : 'a');
   expect(add).toHaveBeenCalledTimes(1_000);
@@ -175,4 +176,23 @@ test('the topics of a repeated wait count once against the bound, until its Abor
   ended.abort();
   void signal.wait({ topics: [4, 5] });
   expect(noted()).toEqual([0, 4, 5]);
+});
+
+test('a caller goes on before the thousand that another client has woken', async () => {
+  const bench = new Bench();
+  for (const name of upTo(1_000)) bench.wait(name, { client: 'ada' });
+  bench.wait(-1, { client: 'bob' });
+  bench.signal.wakeAll();
+  await Promise.resolve();
+  expect(bench.woken.slice(0, 3)).toEqual([0, -1, 1]);
+});
+
+test('a client that has its share of the topics leaves the rest to others', async () => {
+  const bench = new Bench();
+  bench.wait(0, { client: 'ada', topics: upTo(topicsMax / 2).map(() => 'a') });
+  bench.wait(1, { client: 'ada', topics: ['a', 'b'] });
+  bench.wait(2, { client: 'bob', topics: ['a', 'b'] });
+  bench.signal.wake(null);
+  await bench.turn();
+  expect(bench.woken).toEqual([1]);
 });

@@ -1,5 +1,6 @@
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
+import { ClientTally, FairQueue, noClient } from '#consensus/collections/fair-queue.ts';
 import type { Clock } from './clock.ts';
 
 /** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must get its time slice. */
@@ -7,10 +8,11 @@ export const wakesPerTickMax = 64;
 /** Removing so many topics takes a few milliseconds. Then the next callers wait for a later macrotask. */
 export const topicsPerTickMax = 32_768;
 
-/** The most topics that are noted for all callers together. A caller whose topics do not fit is woken like one that waits for anything. */
+/** The most topics that are noted for all callers together. A caller whose topics do not fit into its client's share is woken like one that waits for anything. */
 export const topicsMax = 1_000_000;
 
 interface Wait<Topic> {
+  readonly client?: string | undefined;
   /** Only these wake the caller. Null: anything does. */
   readonly topics?: Iterable<Topic> | null;
   readonly withinMs?: number;
@@ -26,6 +28,7 @@ interface Wait<Topic> {
 
 /** A caller, as it is noted under its topics. */
 interface Caller<Topic, News> {
+  readonly client: string;
   topics: readonly (Topic | null)[];
   /** The topics under which it is no longer noted, because they had news. Null: it waits only once. */
   readonly spent: Set<Topic | null> | null;
@@ -38,6 +41,8 @@ interface Waiter<News> {
   readonly deadline: number;
   /** How many topics it waits for. */
   readonly topics: number;
+  /** It was woken, and has not gone on yet. */
+  isDue: boolean;
   news: News | undefined;
   readonly onNews: (() => void) | undefined;
   /** Null once it was called, so that its memory can be freed: V8 may keep removed members of a Set for long (see `BriefMap`). */
@@ -46,7 +51,7 @@ interface Waiter<News> {
 
 /**
  * Something that others wait for: a change of a state, or news about a topic. Callers go on in the order in which they were woken, spread
- * over several macrotasks: thousands of them at once would hold up the event loop for seconds.
+ * over several macrotasks: thousands of them at once would hold up the event loop for seconds. Their clients take turns.
  */
 export class Signal<Topic = never, News = undefined> {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'soon'>;
@@ -55,10 +60,10 @@ export class Signal<Topic = never, News = undefined> {
   readonly #waiting = new BriefMap<Topic | null, Set<Caller<Topic, News>>>();
   readonly #repeating = new WeakMap<AbortSignal, Caller<Topic, News>>();
   /** Callers that were woken and have not gone on yet. */
-  readonly #due = new Set<Waiter<News>>();
+  readonly #due = new FairQueue<Waiter<News>>();
   #isPlanned = false;
   #size = 0;
-  #topics = 0;
+  readonly #topics = new ClientTally();
   /** The topics of the callers that went on since the last planned macrotask. One entry may wake many callers, each by another topic. */
   #wokenTopics = 0;
 
@@ -73,24 +78,31 @@ export class Signal<Topic = never, News = undefined> {
   }
 
   /** Resolves to the first news from now on, or to undefined when the time is over or the AbortSignal aborts. */
-  wait({ topics = null, withinMs = Infinity, signal, isRepeated = false, onNews }: Wait<Topic> = {}): Promise<
-    News | undefined
-  > {
+  wait({
+    client = noClient,
+    topics = null,
+    withinMs = Infinity,
+    signal,
+    isRepeated = false,
+    onNews,
+  }: Wait<Topic> = {}): Promise<News | undefined> {
     if (signal?.aborted === true) return Promise.resolve(undefined);
     const given = topics === null ? [null] : [...topics];
-    const caller = isRepeated && signal ? this.#repeatingUntil(signal) : { topics: [], spent: null, waiter: null };
-    const ofOthers = this.#topics - caller.topics.length;
+    const caller =
+      isRepeated && signal ? this.#repeatingUntil(signal, client) : { client, topics: [], spent: null, waiter: null };
+    const amount = given.length - caller.topics.length;
+    const isFitting = amount <= 0 || this.#topics.allows(client, { amount, max: topicsMax });
     // One topic takes no more memory than waiting for anything.
-    const wanted = given.length > 1 && ofOthers + given.length > topicsMax ? [null] : given;
+    const wanted = given.length > 1 && !isFitting ? [null] : given;
     return new Promise((resolve) => {
       const wake = (): void => {
         waiter.wake = null;
-        this.#end(caller, waiter);
+        this.#end(caller);
         signal?.removeEventListener('abort', wake);
         resolve(waiter.news);
       };
       const deadline = this.#clock.monotonicMs() + withinMs;
-      const waiter: Waiter<News> = { deadline, topics: wanted.length, news: undefined, onNews, wake };
+      const waiter: Waiter<News> = { deadline, topics: wanted.length, isDue: false, news: undefined, onNews, wake };
       caller.waiter = waiter;
       this.#note(caller, wanted);
       this.#size += 1;
@@ -104,12 +116,13 @@ export class Signal<Topic = never, News = undefined> {
     // One entry may be about a topic thousands of times. From the second time on, that costs a look-up.
     const waiting = this.#waiting.delete(topic);
     if (waiting === undefined) return;
-    for (const { waiter, spent } of waiting) {
+    for (const { client, waiter, spent } of waiting) {
       spent?.add(topic);
-      if (waiter === null || this.#due.has(waiter)) continue;
+      if (waiter === null || waiter.isDue) continue;
+      waiter.isDue = true;
       waiter.news = news;
       waiter.onNews?.();
-      this.#due.add(waiter);
+      this.#due.add(client, waiter);
     }
     if (!this.#isPlanned) this.#wakeSome();
   }
@@ -120,10 +133,9 @@ export class Signal<Topic = never, News = undefined> {
   }
 
   #wakeSome(): void {
-    let woken = 0;
-    for (const waiter of this.#due) {
-      if (woken === wakesPerTickMax || this.#wokenTopics >= topicsPerTickMax) break;
-      woken += 1;
+    for (let woken = 0; woken < wakesPerTickMax && this.#wokenTopics < topicsPerTickMax; woken++) {
+      const waiter = this.#due.take();
+      if (waiter === undefined) break;
       this.#wokenTopics += waiter.topics;
       waiter.wake?.();
     }
@@ -135,18 +147,17 @@ export class Signal<Topic = never, News = undefined> {
     });
   }
 
-  #repeatingUntil(signal: AbortSignal): Caller<Topic, News> {
+  #repeatingUntil(signal: AbortSignal, client: string): Caller<Topic, News> {
     const known = this.#repeating.get(signal);
     if (known !== undefined) return known;
-    const caller: Caller<Topic, News> = { topics: [], spent: new Set(), waiter: null };
+    const caller: Caller<Topic, News> = { client, topics: [], spent: new Set(), waiter: null };
     this.#repeating.set(signal, caller);
     signal.addEventListener('abort', () => this.#forget(caller), { once: true });
     return caller;
   }
 
-  #end(caller: Caller<Topic, News>, waiter: Waiter<News>): void {
+  #end(caller: Caller<Topic, News>): void {
     caller.waiter = null;
-    this.#due.delete(waiter);
     this.#size -= 1;
     if (this.#size === 0) this.#timer.stop();
     if (caller.spent === null) this.#forget(caller);
@@ -165,12 +176,12 @@ export class Signal<Topic = never, News = undefined> {
     for (const topic of left) this.#leave(caller, topic);
     spent?.clear();
     caller.topics = topics;
-    this.#topics += topics.length - before.length;
+    this.#topics.add(caller.client, topics.length - before.length);
   }
 
   #forget(caller: Caller<Topic, News>): void {
     for (const topic of caller.topics) this.#leave(caller, topic);
-    this.#topics -= caller.topics.length;
+    this.#topics.add(caller.client, -caller.topics.length);
     caller.topics = [];
   }
 

@@ -149,3 +149,23 @@ test('a job may be deleted while it runs', async () => {
   }
   expect(lines.filter((line) => /"(warn|error)"/.test(line))).toEqual([]);
 });
+
+test('a job does not wait for the many that another person has asked for', async () => {
+  const { graph } = await appWith(
+    `type Person @entity(key: "login") @subject { login: String! }
+    type Receipt @entity { note: String }
+    extend type Mutation { order(count: Int!): Boolean }`,
+    `export function order({ count }, graph) {
+      for (let nth = 0; nth < count; nth++) graph.later(work, { hangs: count > 1 });
+    }
+    export async function work({ hangs }, client) {
+      await client.execute('mutation { createReceipt(input: {}) { __typename } }');
+      if (hangs) await new Promise(() => {});
+    }`,
+    { ...options, social: false },
+  );
+  await graph.as('ada').mutate('mutation { order(count: 700) }');
+  await expect.poll(() => receiptsIn(graph), patiently).toBe(16);
+  await graph.as('bob').mutate('mutation { order(count: 1) }');
+  await expect.poll(() => receiptsIn(graph), patiently).toBe(17);
+});

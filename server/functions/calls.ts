@@ -70,7 +70,7 @@ export class Calls {
     const [id, running] = [randomUUID(), { caller, mayMutate, index: caller.atLeast }];
     this.#running.set(id, running);
     const outcome = await this.#runner
-      .runOnce({ ...given, function: name, key, caller: { id, me: caller.me } })
+      .runOnce({ ...given, function: name, key, client: caller.client, caller: { id, me: caller.me } })
       .finally(() => this.#running.delete(id));
     if (outcome.kind === 'done') return { result: outcome.result, index: running.index };
     if (outcome.kind === 'failed') throw this.#failure(call, outcome.error);
@@ -85,7 +85,7 @@ export class Calls {
       callers.length >= atOnceMax ||
       callers.filter(({ client }) => client === caller.client).length >= atOnceMax / 4 ||
       (isVisitor(caller) && callers.filter(isVisitor).length >= atOnceMax / 2);
-    if (isFull || this.#isClosed || !this.#runner.isReady)
+    if (isFull || this.#isClosed || !this.#runner.isReadyFor(caller.client))
       throw new GraphError('OVERLOADED', 'this node cannot run another function for this client now: try again');
   }
 

@@ -33,8 +33,17 @@ export interface RunningCall {
   index: LogIndex;
 }
 
+interface ChargedOperation extends SentByJob {
+  /** The client that has asked for its job, and whose share of the node it takes. */
+  readonly client?: string | undefined;
+}
+
 /** `known`: the receipts that a job has so far. */
-export type ExecuteOperation = (operation: SentByJob, known: Receipts, call?: RunningCall) => Promise<OperationAnswer>;
+export type ExecuteOperation = (
+  operation: ChargedOperation,
+  known: Receipts,
+  call?: RunningCall,
+) => Promise<OperationAnswer>;
 
 interface Gateway {
   readonly engine: OperationEngine;
@@ -45,7 +54,7 @@ interface Gateway {
 /** Executes the operations of an app's async functions, with the rights of an operator or of their caller. */
 export function operationsAt({ access, engine }: Gateway, node: string): ExecuteOperation {
   const requestIds = new RequestIds(node);
-  return async ({ query, variables, idempotencyKey, isOfCaller }, known, call) => {
+  return async ({ query, variables, idempotencyKey, isOfCaller, client: charged }, known, call) => {
     const added = new Map<string, MutationAnswer>();
     const client = isOfCaller ? call?.caller : operator;
     if (!client?.role) return refused('UNAUTHENTICATED', 'the caller has no valid token');
@@ -57,7 +66,7 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
       {
         ...client,
         // A caller is also charged for what its function does as an operator.
-        client: (call?.caller ?? client).client,
+        client: call?.caller.client ?? charged ?? operator.client,
         role: client.role,
         isOfFunction: true,
         atLeast: call?.index ?? none,

@@ -21,6 +21,8 @@ export interface JobCall {
   readonly input: unknown;
   /** The same in each attempt. */
   readonly key: string;
+  /** The client that has asked for it. */
+  readonly client?: string;
   /** Who waits for the result. `id`: that of this attempt. */
   readonly caller?: { readonly id: string; readonly me: string | null };
   /** A route gets it instead of the input. */
@@ -44,6 +46,8 @@ export interface LeaderCalls {
 
 export interface JobProcessCalls {
   run(job: JobCall, msMax: number): Promise<JobEnd>;
+  /** Resolves when the file is loaded or has failed to, unless a function blocks the process. */
+  ping(): Promise<void>;
 }
 
 /** Packages send messages of their own to the parent of a process. These are the ones of the jobs. */
@@ -64,7 +68,7 @@ const exit = process.exit.bind(process);
 const runs = new AsyncLocalStorage<Run>();
 
 const leader = createBirpc<LeaderCalls, JobProcessCalls>(
-  { run },
+  { run, ping: () => loaded },
   {
     // The callback takes the error if the leader has gone.
     post: (ofJobs: unknown) => process.send?.({ ofJobs } satisfies JobMessage, () => undefined),
@@ -95,6 +99,8 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   };
   const call = async (): Promise<void> => {
     const called = (await app)[name];
+    // The first `ping` is answered before a function can block the process.
+    await nextTick();
     state.isLoaded = true;
     if (typeof called !== 'function') throw new TypeError(`the file of the functions exports no ${name}`);
     const apply = (...given: unknown[]): unknown => Reflect.apply(called, undefined, given);
@@ -166,7 +172,7 @@ const watch = `setInterval(() => process.ppid === ${process.ppid} || process.kil
 new Worker(watch, { eval: true, execArgv: [] }).unref();
 const app = importFile(file);
 // Each job reports this error.
-app.catch(() => undefined);
+const loaded = Promise.allSettled([app]).then(() => undefined);
 
 function requestOf({ url, method, headers, body }: SentRequest, signal: AbortSignal): Request {
   return new Request(url, { method, headers, signal, ...(method !== 'GET' && { body }) });

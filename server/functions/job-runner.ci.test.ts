@@ -128,3 +128,15 @@ test('jobs that are stopped have not failed', async () => {
   await runner.stop();
   expect([await sound, await run('pid')]).toEqual([{ kind: 'interrupted' }, { kind: 'done' }]);
 });
+
+test("a client that blocks a process does not hold up another's jobs, and cannot end their next process", async () => {
+  const { count, release, runner } = runnerWith();
+  const run = (client: string, name: string, input = '') => runner.run({ function: name, input, key: name, client }, null);
+  void run('ada', 'faulty', 'client.execute("blocks"); for (;;);');
+  await expect.poll(() => count('blocks'), patiently).toBe(1);
+  const sound = run('bob', 'sound');
+  await expect.poll(() => count('wait'), patiently).toBe(1);
+  expect(await run('ada', 'faulty', 'process.kill(process.pid, "SIGKILL")')).toMatchObject(failedWith('SIGKILL'));
+  release();
+  expect([(await sound).kind, count('wait')]).toEqual(['done', 1]);
+});

@@ -2,6 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createBirpc, type BirpcReturn } from 'birpc';
+import { LRUCache } from 'lru-cache';
+import { noClient } from '#consensus/collections/fair-queue.ts';
 import { afterRunning } from '#consensus/collections/pauses.ts';
 import { inheritedOptions } from './inherited-options.ts';
 import type { JobError } from './job-client.ts';
@@ -20,57 +22,79 @@ export type JobOutcome =
 
 /** Begins the error of a job that has ended or blocked its process. Stored jobs are recognized by it, so it must not change. */
 const endedProcess = 'its process has ended';
-/** One for new jobs, and the others for jobs that run alone or are the last ones of their process. */
+const stopped = 'it was stopped';
+/** The size of a pool: one for new jobs, and the others for jobs that run alone or are the last ones of their process. */
 const processesMax = 4;
+/** If a process does not answer within this time, the jobs of other clients get a new one. */
+const blockedMs = 500;
+/** For how long, and for how many clients, it is remembered that their job may have blocked or ended a process. */
+const suspicion = { ttl: 5 * 60_000, max: 1_000 };
 /** A process reports the time limit of a job itself. If it has not after this much longer, it is blocked. */
 const graceMs = 5_000;
+const noProcess: JobOutcome = {
+  kind: 'failed',
+  error: { code: 'OVERLOADED', message: 'no process is free for this function: try again' },
+};
 const processFile = fileURLToPath(new URL(`job-process${extname(import.meta.url)}`, import.meta.url));
 
 /**
  * Runs jobs in processes, so that the mistake of one harms neither the node nor the others. Usually all share one process. If that ends
  * while several run, none of them has failed: each is run again alone, which shows whose fault it was.
+ *
+ * One client's input can block or end a process again and again. So the clients whose jobs were running at such a
+ * moment use a second pool of processes for a while.
  */
 export class JobRunner {
   readonly #options: JobRunnerOptions;
-  readonly #processes = new Set<JobProcess>();
-  #shared: JobProcess | null = null;
+  readonly #suspects = new LRUCache<string, true>(suspicion);
+  readonly #pools: Readonly<Record<'usual' | 'suspects', ProcessPool>>;
   /** Counts the calls of `stop`. */
   #stops = 0;
 
   constructor(options: JobRunnerOptions) {
     this.#options = options;
+    const onSuspect = (client: string): void => void (client !== noClient && this.#suspects.set(client, true));
+    const pool = () => new ProcessPool({ ...options, onSuspect });
+    this.#pools = { usual: pool(), suspects: pool() };
   }
 
   /** When it resolves, the job no longer runs. `lastError`: that of its previous attempt. */
   async run(job: JobCall, lastError: string | null): Promise<JobOutcome> {
     const stops = this.#stops;
     for (let isAlone = lastError?.startsWith(endedProcess) === true; ; isAlone = true) {
-      while (stops === this.#stops && !this.#hasRoom({ isAlone }))
-        await Promise.race([...this.#processes].map(({ ended }) => ended));
+      const pool = this.#poolOf(job);
+      if (!isAlone) await pool.replaceIfBlocked(job);
+      while (stops === this.#stops && !pool.hasRoom({ isAlone })) await pool.untilOneEnds();
       if (stops !== this.#stops) return { kind: 'interrupted' };
-      const outcome = await this.#processFor({ isAlone }).run(job, { isLast: isAlone });
+      const outcome = await pool.processFor({ isAlone }).run(job, { isLast: isAlone });
       if (outcome.kind !== 'done' && stops !== this.#stops) return { kind: 'interrupted' };
       if (outcome.kind !== 'interrupted') return outcome;
     }
   }
 
   /** Whether a function can begin without waiting for a process to end. */
-  get isReady(): boolean {
-    return this.#hasRoom({ isAlone: false });
+  isReadyFor(client: string): boolean {
+    return this.#poolOf({ client }).hasRoom({ isAlone: false });
   }
 
-  /** For a caller who waits: the function is never run again, and the outcome comes in time even if it still runs. Check `isReady` first. */
+  /** For a caller who waits: the function is never run again, and the outcome comes in time even if it still runs. Check `isReadyFor` first. */
   async runOnce(job: JobCall): Promise<JobOutcome> {
     const { jobMsMax } = this.#options;
     const stops = this.#stops;
     const late = Promise.withResolvers<JobOutcome>();
     const message = `the function ${job.function} took more than ${jobMsMax / 1_000} s`;
     const error = { code: 'FUNCTION_FAILED', message, details: { reason: 'TIMEOUT' } };
-    const timer = setTimeout(() => late.resolve({ kind: 'failed', error }), jobMsMax);
-    const outcome = await Promise.race([
-      this.#processFor({ isAlone: false }).run(job, { isLast: false }),
-      late.promise,
-    ]);
+    let isLate = false;
+    const timer = setTimeout(() => {
+      isLate = true;
+      late.resolve({ kind: 'failed', error });
+    }, jobMsMax);
+    const pool = this.#poolOf(job);
+    await Promise.race([pool.replaceIfBlocked(job), late.promise]);
+    // A function must not begin after its caller was told that it has failed.
+    const mayBegin = !isLate && stops === this.#stops && pool.hasRoom({ isAlone: false });
+    const run = mayBegin ? pool.processFor({ isAlone: false }).run(job, { isLast: false }) : Promise.resolve(noProcess);
+    const outcome = await Promise.race([late.promise, run]);
     clearTimeout(timer);
     return outcome.kind !== 'done' && stops !== this.#stops ? { kind: 'interrupted' } : outcome;
   }
@@ -78,16 +102,51 @@ export class JobRunner {
   /** Ends all jobs. Later ones get a new process. */
   async stop(): Promise<void> {
     this.#stops += 1;
-    await Promise.all([...this.#processes].map((each) => each.kill('it was stopped')));
+    await Promise.all(Object.values(this.#pools).map((pool) => pool.stop()));
   }
 
-  #hasRoom({ isAlone }: { readonly isAlone: boolean }): boolean {
+  #poolOf({ client = noClient }: Pick<JobCall, 'client'>): ProcessPool {
+    return this.#suspects.has(client) ? this.#pools.suspects : this.#pools.usual;
+  }
+}
+
+interface PoolOptions extends JobRunnerOptions {
+  readonly onSuspect: (client: string) => void;
+}
+
+class ProcessPool {
+  readonly #options: PoolOptions;
+  readonly #processes = new Set<JobProcess>();
+  #shared: JobProcess | null = null;
+
+  constructor(options: PoolOptions) {
+    this.#options = options;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#processes].map((each) => each.kill(stopped)));
+  }
+
+  untilOneEnds(): Promise<void> {
+    return Promise.race([...this.#processes].map(({ ended }) => ended));
+  }
+
+  /** Gives up the shared process if only other clients have jobs there, and it does not answer. */
+  async replaceIfBlocked({ client = noClient }: JobCall): Promise<void> {
+    const shared = this.#shared;
+    if (shared?.takesJobs !== true || shared.clients.length === 0 || shared.clients.includes(client)) return;
+    if ((await shared.answers()) || shared.clients.length === 0) return;
+    for (const suspect of shared.clients) this.#options.onSuspect(suspect);
+    if (this.#processes.size < processesMax) shared.takesJobs = false;
+  }
+
+  hasRoom({ isAlone }: { readonly isAlone: boolean }): boolean {
     const isShared = this.#shared?.takesJobs === true;
     if (!isAlone) return isShared || this.#processes.size < processesMax;
     return this.#processes.size + (isShared ? 0 : 1) < processesMax;
   }
 
-  #processFor({ isAlone }: { readonly isAlone: boolean }): JobProcess {
+  processFor({ isAlone }: { readonly isAlone: boolean }): JobProcess {
     if (!isAlone && this.#shared?.takesJobs === true) return this.#shared;
     const started: JobProcess = new JobProcess(this.#options, () => this.#processes.delete(started));
     this.#processes.add(started);
@@ -101,12 +160,14 @@ class JobProcess {
   readonly ended: Promise<void>;
   readonly #child: ChildProcess;
   readonly #calls: BirpcReturn<JobProcessCalls, LeaderCalls>;
-  readonly #jobMsMax: number;
-  #running = 0;
+  readonly #options: PoolOptions;
+  readonly #loaded: Promise<void>;
+  /** The client of each running job. */
+  readonly clients: string[] = [];
   /** Why the process has ended, and how many jobs were running then. */
   #end: { readonly reason: string; readonly running: number } | null = null;
 
-  constructor(options: JobRunnerOptions, onEnded: () => void) {
+  constructor(options: PoolOptions, onEnded: () => void) {
     const { env, execArgv } = inheritedOptions(process);
     const child = spawn(process.execPath, [...execArgv, processFile, options.file], {
       env,
@@ -116,7 +177,7 @@ class JobProcess {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;
-    this.#jobMsMax = options.jobMsMax;
+    this.#options = options;
     this.#calls = createBirpc<JobProcessCalls, LeaderCalls>(
       { execute: (...given) => options.execute(...given), log: (...given) => options.log(...given) },
       {
@@ -127,6 +188,7 @@ class JobProcess {
         timeout: -1,
       },
     );
+    this.#loaded = this.#calls.ping().catch(() => undefined);
     this.ended = new Promise((resolve) => {
       const end = (reason: string): void => {
         this.#noteEnd(reason);
@@ -141,20 +203,31 @@ class JobProcess {
     });
   }
 
+  /** Whether it answers in time, or ends. Its start does not count. */
+  async answers(): Promise<boolean> {
+    await this.#loaded;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const cancel = afterRunning(blockedMs, () => resolve(false));
+    void Promise.allSettled([this.#calls.ping()]).then(() => resolve(true));
+    return promise.finally(cancel);
+  }
+
   /** `interrupted`: the process has ended, and another job may be the reason. `isLast`: it gets no further job. */
   async run(job: JobCall, { isLast }: { readonly isLast: boolean }): Promise<JobOutcome> {
-    const msMax = this.#jobMsMax;
+    const { jobMsMax: msMax, onSuspect } = this.#options;
+    const { client = noClient } = job;
     if (isLast) this.takesJobs = false;
-    this.#running += 1;
+    this.clients.push(client);
     const cancel = afterRunning(
       msMax + graceMs,
       () => void this.kill(`it was blocked for more than ${msMax / 1_000} s`),
     );
     const end = await this.#calls.run(job, msMax).catch(() => null);
     cancel();
-    this.#running -= 1;
+    this.clients.splice(this.clients.indexOf(client), 1);
+    if (end === null ? this.#end?.reason !== stopped : end.spoilsProcess) onSuspect(client);
     if (end === null || end.spoilsProcess) this.takesJobs = false;
-    if (!this.takesJobs && this.#running === 0) void this.kill('its jobs have ended');
+    if (!this.takesJobs && this.clients.length === 0) void this.kill('its jobs have ended');
     // The next attempt must not begin while this one still runs.
     const isRetried = job.caller === undefined;
     if (end === null || (end.spoilsProcess && isRetried)) await this.ended;
@@ -172,6 +245,6 @@ class JobProcess {
 
   #noteEnd(reason: string): void {
     this.takesJobs = false;
-    this.#end ??= { reason, running: this.#running };
+    this.#end ??= { reason, running: this.clients.length };
   }
 }

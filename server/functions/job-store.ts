@@ -1,7 +1,18 @@
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { ExecuteOperation } from './function-operations.ts';
+import type { Job } from './job-attempts.ts';
+
+interface DuePage {
+  readonly due: {
+    readonly nodes: readonly Pick<Job, 'id' | 'function'>[];
+    readonly pageInfo: { readonly endCursor: string | null; readonly hasNextPage: boolean };
+  };
+  /** The first job that is not due yet, if there is one. */
+  readonly next: { readonly nodes: readonly Pick<Job, 'at'>[] };
+}
 
 /** Reads and writes the entities of jobs, as an operator. A refusal is a GraphError. */
 export class JobStore {
@@ -16,6 +27,32 @@ export class JobStore {
   /** The query must select a connection under the name `jobs`. */
   async list<Item>(query: string, variables: Properties = {}): Promise<readonly Item[]> {
     return (await this.execute<{ readonly jobs: { readonly nodes: readonly Item[] } }>(query, variables)).jobs.nodes;
+  }
+
+  /** Lists the jobs that are due, the oldest first. */
+  duePage({ nowMs, ...page }: {
+ readonly nowMs: number;
+    readonly first: number;
+    readonly after: string | null;
+    readonly atLeast: LogIndex;
+  }): Promise<DuePage> {
+    const { all } = this.#operations;
+    const query = `query ($first: Int!, $after: String, $now: DateTime!, $atLeast: LogIndex!) @read(atLeast: $atLeast) {
+      due: ${all}(first: $first, after: $after, where: { at: { lte: $now } }, orderBy: { at: ASC }) {
+        nodes { id function } pageInfo { endCursor hasNextPage }
+      }
+      next: ${all}(first: 1, where: { at: { gt: $now } }, orderBy: { at: ASC }) { nodes { at } }
+    }`;
+    return this.execute(query, { ...page, now: new Date(nowMs).toISOString() });
+  }
+
+  /** Reads a job. Resolves to null if it is gone or no longer due. */
+  async ifDue(id: string, atLeast: LogIndex): Promise<Job | null> {
+    const query = `query ($id: ID!, $atLeast: LogIndex!) @read(atLeast: $atLeast) {
+      job: ${this.#operations.one}(id: $id) { id function input at schedule firstAt failures error receipts updatedAt }
+    }`;
+    const { job } = await this.execute<{ readonly job: Job | null }>(query, { id, atLeast });
+    return job !== null && Date.parse(job.at) <= Date.now() ? job : null;
   }
 
   async change(act: 'create' | 'update' | 'delete', input: object): Promise<void> {

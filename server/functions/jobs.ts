@@ -5,7 +5,9 @@ import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { dependencyOnType } from '#server/graph/dependencies.ts';
+import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Log } from '#server/observability/logger.ts';
+import { DueJobs, type DueJob } from './due-jobs.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
 import { afterFailure, attemptOf, jobRunKey, type Job } from './job-attempts.ts';
 import type { JobError, SentByJob } from './job-client.ts';
@@ -19,7 +21,7 @@ import type { ExecuteOperation } from './function-operations.ts';
 
 export interface JobsOptions {
   readonly functions: Pick<FunctionsOfApp, 'file' | 'jobs' | 'loaded' | 'outline'>;
-  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader'>;
+  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader' | 'whenCommitted'>;
   readonly execute: ExecuteOperation;
   readonly timings: { readonly idempotencyKeyHours: number };
   readonly log: Log;
@@ -31,7 +33,6 @@ interface RunReceipts {
   areAll: boolean;
 }
 
-const atOnceMax = 16;
 const jobMsMax = 60_000;
 /** How long the leader waits at most before it looks again. */
 const lookMsMax = 60_000;
@@ -54,10 +55,9 @@ export class Jobs {
   readonly #runner: JobRunner;
   readonly #store: JobStore;
   readonly #migrations: Migrations;
-  /** The ids of jobs, from their begin until their end is written. */
-  readonly #running = new Set<string>();
-  /** By the keys of the running jobs. */
-  readonly #receipts = new Map<string, RunReceipts>();
+  readonly #due: DueJobs;
+  /** The running jobs, by their keys. */
+  readonly #running = new Map<string, { readonly client: string; readonly receipts: RunReceipts }>();
   readonly #pauses = new LogPauses();
   #isClosed = false;
   /** Aborted when this node's latest term as leader has ended. */
@@ -71,12 +71,18 @@ export class Jobs {
     const { functions, log, service } = options;
     this.#options = options;
     this.#store = new JobStore(functions.jobs, options.execute);
+    this.#due = new DueJobs(this.#store);
     this.#migrations = new Migrations(functions, this.#store);
     this.#runner = new JobRunner({
       file: functions.file,
       jobMsMax,
       execute: (key, operation) => this.#executeFor(key, operation),
       log: (level, name, text) => log[level]({ function: name }, text),
+    });
+    service.whenCommitted((client, effects) => {
+      for (const effect of effects)
+        if (effect.kind === 'entity-put' && effect.created && effect.entity.type === functions.jobs.type)
+          this.#due.onAsked({ id: encodeGlobalId(effect.entity.type, effect.entity.id), client });
     });
     service.repeatAsLeader({ name: 'jobs', firstMs: 0, retryMs, run: (leading) => this.#follow(leading) });
   }
@@ -94,6 +100,7 @@ export class Jobs {
   /** The next leader does the jobs now. */
   #interrupt(): Promise<void> {
     this.#woken.abort();
+    this.#due.clear();
     return this.#runner.stop();
   }
 
@@ -153,23 +160,11 @@ export class Jobs {
 
   /** Begins the jobs that are due after the commit `atLeast`, and returns how long it takes until the next one is. */
   async #beginDue(atLeast: LogIndex, leading: AbortSignal): Promise<number> {
-    if (this.#running.size >= atOnceMax) return lookMsMax;
-    // One of these may end while the list is read, and still be in it as due.
-    const running = new Set(this.#running);
-    const jobs = await this.#store.list<Job>(
-      `query ($first: Int!, $atLeast: LogIndex!) @read(atLeast: $atLeast) {
-        jobs: ${this.#options.functions.jobs.all}(first: $first, where: { at: { gte: "0001-01-01T00:00:00Z" } }, orderBy: { at: ASC }) {
-          nodes { id function input at schedule firstAt failures error receipts updatedAt }
-        }
-      }`,
-      { first: running.size + atOnceMax + 1, atLeast },
-    );
-    for (const job of jobs.filter(({ id }) => !running.has(id))) {
-      const waitMs = Date.parse(job.at) - Date.now();
-      if (waitMs > 0) return Math.min(waitMs, lookMsMax);
-      if (this.#running.size >= atOnceMax || this.#isClosed || leading.aborted) break;
-      this.#running.add(job.id);
-      void this.#do(job)
+    const waitMs = await this.#due.read(atLeast);
+    while (!this.#isClosed && !leading.aborted) {
+      const job = this.#due.take();
+      if (job === undefined) break;
+      void this.#do(job, leading)
         .catch(async (error: unknown) => {
           if (!this.#isLeading) return;
           this.#options.log.warn(
@@ -179,15 +174,17 @@ export class Jobs {
           await delay(processClock, retryMs);
         })
         .finally(() => {
-          this.#running.delete(job.id);
+          this.#due.onEnded(job);
           this.#woken.abort();
         });
     }
-    return lookMsMax;
+    return Math.min(waitMs, lookMsMax);
   }
 
-  async #do(due: Job): Promise<void> {
-    const { functions, timings } = this.#options;
+  async #do({ id, client }: DueJob, leading: AbortSignal): Promise<void> {
+    const { functions, service, timings } = this.#options;
+    const due = await this.#store.ifDue(id, service.raftStatus().appliedIndex);
+    if (due === null || this.#isClosed || leading.aborted) return;
     const { schedule } = functions.loaded;
     const times =
       due.schedule !== null && Object.hasOwn(schedule, due.schedule) ? (schedule[due.schedule] ?? null) : null;
@@ -198,8 +195,8 @@ export class Jobs {
     const call = page === null ? { function: job.function, input: job.input, key: jobRunKey(job) } : callForPage(page);
     const { key } = call;
     const receipts = { answers: { ...receiptsIn(job.receipts) }, areAll: job.receipts !== tooMany };
-    this.#receipts.set(key, receipts);
-    const outcome = await this.#runner.run(call, job.error).finally(() => this.#receipts.delete(key));
+    this.#running.set(key, { client, receipts });
+    const outcome = await this.#runner.run({ ...call, client }, job.error).finally(() => this.#running.delete(key));
     if (outcome.kind === 'failed') return this.#writeFailure(job, { times, error: outcome.error, receipts });
     if (outcome.kind === 'interrupted') return;
     if (page !== null)
@@ -210,10 +207,13 @@ export class Jobs {
   }
 
   async #executeFor(key: string, operation: SentByJob): ReturnType<LeaderCalls['execute']> {
-    const own = this.#receipts.get(key);
+    const own = this.#running.get(key);
     try {
-      const { data, error, receipts } = await this.#options.execute(operation, own?.answers ?? {});
-      if (own !== undefined) addReceipts(own, receipts);
+      const { data, error, receipts } = await this.#options.execute(
+        { ...operation, client: own?.client },
+        own?.receipts.answers ?? {},
+      );
+      if (own !== undefined) addReceipts(own.receipts, receipts);
       return { data, error };
     } catch (error) {
       // The gateway thread that had the operation has ended.

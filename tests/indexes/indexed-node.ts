@@ -136,7 +136,8 @@ export class IndexedNode {
     const parts = { cache, touched, indexes, fills: this.#fills, progress: this.#progress, clock };
     const read = { floor: cache.appliedIndex, isLocal: false, deadline, waitedMs: 0 };
     const schema = { declarations: { ...declarations, digest: '' } };
-    return new NodeReadSession({ ...parts, ...read, schema, willArrive: () => true });
+    return new NodeReadSession({
+client: 'ada', ...parts, ...read, schema, willArrive: () => true });
   }
 
   /** `reason`: null if memory has answered. `isTouched`: whether a live query would have been woken since. */

@@ -31,6 +31,7 @@ const statuses = {
   archive: 628,
   pictures: 610,
   strict: 624,
+  files: 614,
 } as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {

@@ -27,7 +27,7 @@ export class FillAnswers {
   async answer(payload: unknown): Promise<SentFillAnswer> {
     const { raftStatus, clock, progress, fills, cache } = this.#options;
     const request = readFillRequest(payload);
-    const { keys, queries, min, waitMs, isBackground } = request;
+    const { client, keys, queries, min, waitMs, isBackground } = request;
     if (raftStatus.now.role !== 'leader') throw new GraphError('NO_LEADER', 'this node is not the leader');
     const deadline = clock.monotonicMs() + waitMs;
     const cost: FetchCost = { leaderFetches: 0, databaseFetches: 0 };
@@ -36,8 +36,8 @@ export class FillAnswers {
     await this.#tickFor(weight);
     const pinned = new PinnedValues(cache);
     const [asked, isLoaded] = await Promise.all([
-      fills.query(queries, { min, deadline, isBackground, cost }),
-      this.#loadMissing(pinned, keys, { min, deadline, isBackground, cost }),
+      fills.query(queries, { client, min, deadline, isBackground, cost }),
+      this.#loadMissing(pinned, keys, { client, min, deadline, isBackground, cost }),
     ]);
     if (isLoaded) await this.#tickFor(weight);
     // From here to the return nothing waits, so all values are true at the applied index.

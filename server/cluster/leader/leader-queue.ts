@@ -11,11 +11,12 @@ import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import type { RaftStatus } from '#consensus/core/types.ts';
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
-import type { CommandRequest } from '#server/graph/evaluation/command.ts';
+import { ClientTally, withServedLast } from '#consensus/collections/fair-queue.ts';
+import { senderOf, type CommandRequest } from '#server/graph/evaluation/command.ts';
 import type { LeaderState } from '#server/graph/deletion/check-progress.ts';
 import { GraphError, assert, type ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
-import type { KeyedEntry, RecordedMutation } from '#server/graph/payload/log-payload.ts';
+import type { Effect, KeyedEntry, RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
@@ -26,6 +27,7 @@ import { EntriesInFlight, type EntryInFlight } from './entries-in-flight.ts';
 import type { EntryHead } from './log-clock.ts';
 import type { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
+import { BacklogShares } from './backlog-shares.ts';
 import { Batch } from './batch.ts';
 import { PendingCommand, copiesMax, CommandPreparation, type CommandPreparationOptions } from './pending-command.ts';
 import { leaderState } from './deletion-checks.ts';
@@ -68,6 +70,9 @@ const evaluationMsMax = 10;
 /** How many checks of large deletions go on after their deadline. Each takes memory, and turns from other commands. */
 const outlastingMax = 4;
 
+/** Gets the effects of each command that this node has committed as the leader, and the client that sent it. */
+export type OnCommand = (sender: string, effects: readonly Effect[]) => void;
+
 export class LeaderQueue {
   readonly #options: LeaderQueueOptions;
   readonly #preparation: CommandPreparation;
@@ -75,6 +80,9 @@ export class LeaderQueue {
   #leaderTerm: Term | null = null;
   /** Every command under way, by its client's key. Bounded by `queueCommandsMax`. */
   readonly #commands = new BriefMap<string, PendingCommand>();
+  #senders = new ClientTally();
+  readonly #backlog: BacklogShares;
+  #onCommand: OnCommand | null = null;
   /** The large deletions among them. */
   readonly #deleting = new Set<PendingCommand>();
   /** Those with `outlastsRequests` that are not appended yet. */
@@ -93,6 +101,7 @@ export class LeaderQueue {
 
   constructor(options: LeaderQueueOptions) {
     this.#options = options;
+    this.#backlog = new BacklogShares(options.retention);
     this.#preparation = new CommandPreparation({
       ...options,
       isCurrent: (pending) => this.#leaderTerm !== null && this.#commands.get(pending.key.own) === pending,
@@ -125,6 +134,10 @@ export class LeaderQueue {
     } catch (error) {
       return Promise.resolve(this.#rejection(error));
     }
+  }
+
+  whenCommitted(listener: OnCommand): void {
+    this.#onCommand = listener;
   }
 
   /** Plans the next append. */
@@ -170,10 +183,11 @@ export class LeaderQueue {
 
   #begin(request: CommandRequest, key: SentKey): PendingCommand {
     const { limits, cache, clock } = this.#options;
-    if (this.#commands.size >= limits.queueCommandsMax)
+    if (!this.#senders.allows(senderOf(request), { amount: 1, max: limits.queueCommandsMax }))
       throw new GraphError('OVERLOADED', `${this.#commands.size} commands are already waiting at the leader`);
     const pending = new PendingCommand({ request, key, pinned: new PinnedValues(cache), clock });
     this.#commands.set(key.own, pending);
+    this.#senders.add(pending.sender, 1);
     return pending;
   }
 
@@ -244,6 +258,7 @@ export class LeaderQueue {
     });
     const commands: PendingCommand[] = [];
     const later: PendingCommand[] = [];
+    const served: PendingCommand[] = [];
     const endMs = clock.monotonicMs() + evaluationMsMax;
     let taken = 0;
     for (const pending of this.#ready) {
@@ -254,9 +269,10 @@ export class LeaderQueue {
       if (added === 'full') break;
       taken += 1;
       if (added === 'added') commands.push(pending);
-      if (added === 'later') later.push(pending);
+      (added === 'later' ? later : served).push(pending);
     }
     this.#ready.splice(0, taken, ...later);
+    this.#ready = withServedLast(this.#ready, served, ({ sender }) => sender);
     return { batch, commands };
   }
 
@@ -279,6 +295,9 @@ export class LeaderQueue {
     if (decision === 'ask-table') this.#prepare(pending);
     else if (decision !== 'new') this.#settleRecorded(pending, decision);
     if (decision !== 'new') return 'settled';
+    const { retention, storeReads } = this.#options;
+    // While the database is away, the backlog is no client's doing.
+    if (!this.#backlog.hasRoomFor(pending.sender) && !storeReads.isUnavailable) throw databaseBehind(retention);
     const { name } = pending.key;
     // Another client has used the key. Once its mutation is applied, this one gets a key of its own.
     if (this.#keysInFlight.has(name)) return 'later';
@@ -376,6 +395,10 @@ export class LeaderQueue {
       const isSame = records[position]?.key === pending.key.name && outcome !== undefined;
       assert(isSame, `entry ${index} holds another command at position ${position}`);
       const commit = { index, term, leader, time, replayed: false };
+      const effects = changes?.records[position]?.effects ?? [];
+      // The record of the command is a row too.
+      this.#backlog.add({ index, client: pending.sender, rows: effects.length + 1 });
+      this.#onCommand?.(pending.sender, effects);
       for (const id of pending.marked) deletions.noteSender(id, pending.request.command);
       if (outcome.kind === 'done') this.#settleOrHold(pending, { kind: 'done', commit, results: outcome.results });
       else if (outcome.kind === 'refused') this.#settle(pending, { ...outcome, commit });
@@ -425,7 +448,10 @@ export class LeaderQueue {
 
   #forget(pending: PendingCommand): void {
     const { own } = pending.key;
-    if (this.#commands.get(own) === pending) this.#commands.delete(own);
+    if (this.#commands.get(own) === pending) {
+      this.#commands.delete(own);
+      this.#senders.add(pending.sender, -1);
+    }
     this.#deleting.delete(pending);
     this.#outlasting.delete(pending);
   }
@@ -478,6 +504,7 @@ export class LeaderQueue {
     this.#ready = [];
     const commands = [...this.#commands].map(([, pending]) => pending);
     this.#commands.clear();
+    this.#senders = new ClientTally();
     this.#timer.stop();
     for (const pending of commands) {
       const appended = pending.state === 'appended' || pending.state === 'deleting';

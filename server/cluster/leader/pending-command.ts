@@ -183,7 +183,7 @@ export class CommandPreparation {
       const { size } = pending.pinned;
       if (pending.rounds >= (functions === null ? roundsMax : functionRoundsMax))
         throw new GraphError('BUSY', 'the data that this mutation depends on keeps changing: try again');
-      const options = { min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
+      const options = { client: pending.sender, min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
       const [asOfIndex] = await Promise.all([
         fills.load(pending.pinned, missing, options),
         decision === 'ask-table' ? deduplicator.askTable(pending.key) : null,

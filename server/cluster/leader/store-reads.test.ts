@@ -270,3 +270,21 @@ test('a long read that runs out of time raises no alarm, and those who have wait
   expect(await Promise.all(sums)).toEqual(['DEADLINE_EXCEEDED', 'OVERLOADED']);
   expect([bench.alarms, long.length]).toEqual([0, 1]);
 });
+
+test('the query of a client is read before most of those that another has sent earlier', async () => {
+  const read: StoreQuery[] = [];
+  const bench = new Bench({
+    read: async ({ queries }) => {
+      read.push(...queries);
+      const results = queries.map(() => ({ kind: 'count', count: 0 }) as const);
+      return { asOfIndex: 1 as LogIndex, values: [], results, mutations: [] };
+    },
+    materialized: () => 1 as LogIndex,
+  });
+  const count = (client: string, type: string) =>
+    bench.reads.read({ keys: [], queries: [{ kind: 'count-of-type', type }], mutations: [] }, { client, deadline: Infinity });
+  const all = Promise.all([...Array.from({ length: 2_000 }, (_, nth) => count('ada', `T${nth}`)), count('bob', 'Own')]);
+  while (read.length < 2_001) await bench.clock.advance(1);
+  await all;
+  expect(read.slice(0, 65)).toContainEqual({ kind: 'count-of-type', type: 'Own' });
+});

@@ -1,4 +1,5 @@
 import { BriefMap } from '#consensus/collections/brief-map.ts';
+import { ClientTally, noClient, withServedLast } from '#consensus/collections/fair-queue.ts';
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import { SharedDemand, withoutDeadline, type Demand } from '#server/cache/demand.ts';
 import {
@@ -19,7 +20,7 @@ import { tooLongRead } from '../protocol/fill-protocol.ts';
 import { Signal } from '../signal.ts';
 import type { DatabaseState } from './materializer.ts';
 
-/** How many look-ups may wait. Beyond this, callers are refused. */
+/** How many look-ups may wait. A client is refused beyond its share of them. */
 const lookupsWaitingMax = 100_000;
 
 /** If a claim or a look-up by key takes longer, the database counts as hanging. */
@@ -30,6 +31,9 @@ const gatherMsMax = 20;
 
 /** Background work gives way to so many reads in a row. It must go on, since it ends the misses. */
 const overtakingMax = 3;
+
+/** How many queries of one client a read takes along. All callers of a read wait for all of its queries. */
+const queriesOfClientMax = 64;
 
 /** The queries that read one short range of an index. */
 const quickKinds: ReadonlySet<StoreQuery['kind']> = new Set(['page', 'deleting', 'table-page', 'lists-page']);
@@ -57,6 +61,8 @@ interface LookedUp {
 /** The look-ups of one caller, or of several who ask for the same. */
 interface Waiting extends PromiseWithResolvers<LookedUp> {
   readonly lookups: Lookups;
+  /** The first who has asked. */
+  readonly client: string;
   demand: Demand;
   /** When the last of them asked. */
   sinceMs: number;
@@ -78,7 +84,7 @@ interface StoreReadsOptions {
  * The leader's reads from the database. There are three queues, each with one read at a time for many callers. Quick look-ups (by key) do not
  * wait behind searches and sorted lists. These do not wait behind long reads, such as a sum over a million entities, which take seconds. Only the
  * database can tell that a read is long, so each one is tried in the slow queue first. Equal queries are sent once.
- * In each queue, clients go before background work, and nothing is read for callers that have given up.
+ * In each queue, clients take turns and go before background work. Nothing is read for callers that have given up.
  */
 export class StoreReads {
   readonly #options: StoreReadsOptions;
@@ -218,7 +224,7 @@ export class StoreReads {
   }
 
   #enqueue(queue: ReadQueue, lookups: Lookups, demand = withoutDeadline): Promise<LookedUp> {
-    if (queue.size + sizeOf(lookups) > lookupsWaitingMax)
+    if (!queue.lookups.allows(demand.client ?? noClient, { amount: sizeOf(lookups), max: lookupsWaitingMax }))
       return Promise.reject(new GraphError('OVERLOADED', `${queue.size} look-ups are waiting for the database`));
     const answer = queue.add(lookups, demand, { nowMs: this.#options.clock.monotonicMs(), least: this.materialized });
     this.#schedule(queue);
@@ -335,14 +341,14 @@ class ReadQueue {
   /** The last entry in the database when the read under way began. */
   readFrom: number = Number.POSITIVE_INFINITY;
   #waiting: Waiting[] = [];
-  #size = 0;
+  readonly lookups = new ClientTally();
   /** How many reads in a row have gone before waiting background work. */
   #overtaking = 0;
   /** The latest read of queries that waits or runs, by the text of its look-ups. */
   readonly #unanswered = new BriefMap<string, Waiting>();
 
   get size(): number {
-    return this.#size;
+    return this.lookups.total;
   }
 
   /** A caller shares an equal read that waits, and also one that runs if the database was at `least` when it began. */
@@ -359,9 +365,17 @@ class ReadQueue {
       equal.demand = new SharedDemand().add(equal.demand).add(demand);
       return equal.promise;
     }
-    const waiting: Waiting = { lookups, demand, sinceMs: nowMs, readFrom: null, ...Promise.withResolvers<LookedUp>() };
+    const { client = noClient } = demand;
+    const waiting: Waiting = {
+      lookups,
+      client,
+      demand,
+      sinceMs: nowMs,
+      readFrom: null,
+      ...Promise.withResolvers<LookedUp>(),
+    };
     this.#waiting.push(waiting);
-    this.#size += sizeOf(lookups);
+    this.lookups.add(client, sizeOf(lookups));
     if (text !== null) {
       const forget = () => this.#unanswered.get(text) === waiting && this.#unanswered.delete(text);
       this.#unanswered.set(text, waiting);
@@ -374,8 +388,11 @@ class ReadQueue {
   take(): readonly Waiting[] {
     let weight = 0;
     const taken = new Set<Waiting>();
+    const queries = new ClientTally();
     for (const waiting of this.#nextInTurn()) {
-      const { lookups } = waiting;
+      const { client, lookups } = waiting;
+      if (client !== noClient && queries.of(client) >= queriesOfClientMax) continue;
+      queries.add(client, lookups.queries.length);
       weight += lookups.queries.length + lookups.mutations.length;
       for (const key of lookups.keys) weight += weightOf(key);
       for (const query of lookups.queries)
@@ -408,8 +425,8 @@ class ReadQueue {
     const { taken = [], left = [] } = Object.groupBy(this.#waiting, (each, position) =>
       isTaken(each, position) ? 'taken' : 'left',
     );
-    this.#waiting = left;
-    for (const { lookups } of taken) this.#size -= sizeOf(lookups);
+    this.#waiting = withServedLast(left, taken, ({ client }) => client);
+    for (const { client, lookups } of taken) this.lookups.add(client, -sizeOf(lookups));
     return taken;
   }
 }

@@ -106,6 +106,7 @@ const isRequest = is.fields({
   waitMs: is.number,
   /** See `Demand`. */
   isBackground: is.optional(is.flag),
+  client: is.optional(is.string),
 });
 export type FillRequest = is.Checked<typeof isRequest>;
 

@@ -1,5 +1,6 @@
 import { type Links, LinkError } from '#consensus/transport/links.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
+import { noClient } from '#consensus/collections/fair-queue.ts';
 import type { Demand } from '#server/cache/demand.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { SingleFlight, type Loaded } from '#server/cache/single-flight.ts';
@@ -63,7 +64,7 @@ interface Fetched {
   readonly values: readonly CacheValue[];
 }
 
-type Wanted = Pick<FillRequest, 'keys' | 'queries' | 'min' | 'isBackground'>;
+type Wanted = Pick<FillRequest, 'keys' | 'queries' | 'min' | 'isBackground' | 'client'>;
 
 /** Some of the keys of a fill, and the leader's answer to them. */
 interface Part {
@@ -173,16 +174,16 @@ export class Fills {
     const queries = this.#options.hasFormerTexts?.() === true ? wanted.map(withFormerConditions) : wanted;
     if (queries.length === 0) return { asOfIndex: 0 as LogIndex, results: [] };
     const isCounting = queries.some(({ kind }) => kind === 'groups' || kind === 'count-indexed');
-    const { min, deadline, isBackground = queries.every(isPageOfTable) } = options;
+    const { client = noClient, min, deadline, isBackground = queries.every(isPageOfTable) } = options;
     return this.#retrying({ ...options, late: isCounting ? tooLongRead : notArrived }, async () => {
       if (this.#options.raftStatus.now.role !== 'leader') {
-        const asked = this.#ask({ keys: [], queries, min, isBackground }, options.cost ?? null, deadline);
+        const asked = this.#ask({ keys: [], queries, min, isBackground, client }, options.cost ?? null, deadline);
         const answer = await this.#untilLeaderChanges(asked);
         return { asOfIndex: answer.resultsAsOfIndex, results: answer.results };
       }
       const { storeReads } = this.#options;
       await storeReads.reached(min, deadline);
-      const answer = await storeReads.read({ keys: [], queries, mutations: [] }, { deadline, isBackground });
+      const answer = await storeReads.read({ keys: [], queries, mutations: [] }, { client, deadline, isBackground });
       this.#pay(options.cost ?? null, { leaderFetches: 0, databaseFetches: answer.statements });
       return answer;
     });
@@ -261,7 +262,10 @@ export class Fills {
       return answer;
     }
     const asked = portionsOf(keys, weightOf).map((part) =>
-      this.#askInParts({ keys: part, queries: [], min, isBackground: demand.isBackground === true }, cost),
+      this.#askInParts(
+        { keys: part, queries: [], min, isBackground: demand.isBackground === true, client: demand.client ?? noClient },
+        cost,
+      ),
     );
     const parts = (await Promise.all(asked)).flat();
     for (const part of parts) this.#remember(part.keys, part.answer, demand);

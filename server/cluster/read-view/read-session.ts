@@ -1,3 +1,4 @@
+import { noClient } from '#consensus/collections/fair-queue.ts';
 import { ReadIndexFailed, type RaftNode } from '#consensus/driver/raft-node.ts';
 import { checkHistory, type HistoryGap } from '#server/graph/cluster-identity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -28,7 +29,9 @@ export interface AnsweredCommits {
 }
 
 interface ReadGateOptions
-  extends Pick<NodeCore, 'raftStatus'>, Omit<ReadSessionOptions, 'floor' | 'isLocal' | 'deadline' | 'waitedMs'> {
+  extends
+    Pick<NodeCore, 'raftStatus'>,
+    Omit<ReadSessionOptions, 'client' | 'floor' | 'isLocal' | 'deadline' | 'waitedMs'> {
   readonly raft: Pick<RaftNode, 'readIndex'>;
   /** The timeout of a read index, which several reads share. */
   readonly readDeadlineMs: number;
@@ -40,6 +43,7 @@ interface ReadGateOptions
 
 /** A session that has to wait before it begins. Times are monotonic milliseconds. */
 interface Opening {
+  readonly client: string;
   readonly atLeast: LogIndex;
   readonly started: number;
   readonly deadline: number;
@@ -78,17 +82,18 @@ export class ReadGate {
     if (options.consistency !== 'LOCAL') checkHistory(gaps, options.atLeast);
     const started = clock.monotonicMs();
     const deadline = started + (options.deadlineMs ?? readDeadlineMs);
+    const { client = noClient } = options;
     switch (options.consistency) {
       case 'LOCAL':
-        return this.#session({ floor: 0 as LogIndex, isLocal: true, deadline, waitedMs: 0 });
+        return this.#session({ client, floor: 0 as LogIndex, isLocal: true, deadline, waitedMs: 0 });
       case 'SESSION': {
         const floor = later(this.#answered(), options.atLeast);
         if (this.#hasFirstIndex && floor <= progress.applied)
-          return this.#session({ floor, isLocal: false, deadline, waitedMs: 0 });
-        return this.#openSession({ atLeast: options.atLeast, started, deadline });
+          return this.#session({ client, floor, isLocal: false, deadline, waitedMs: 0 });
+        return this.#openSession({ client, atLeast: options.atLeast, started, deadline });
       }
       case 'LINEARIZABLE':
-        return this.#openLinearizable({ atLeast: options.atLeast, started, deadline });
+        return this.#openLinearizable({ client, atLeast: options.atLeast, started, deadline });
     }
   }
 
@@ -102,7 +107,7 @@ export class ReadGate {
     return this.#openOnceApplied(later(index, options.atLeast), options);
   }
 
-  async #openOnceApplied(floor: LogIndex, { started, deadline }: Opening): Promise<ReadSession> {
+  async #openOnceApplied(floor: LogIndex, { client, started, deadline }: Opening): Promise<ReadSession> {
     const { clock, raftStatus } = this.#options;
     try {
       await untilApplied(floor, deadline, this.#options);
@@ -111,10 +116,10 @@ export class ReadGate {
         throw new GraphError('NO_LEADER', `${error.message}, and knows no leader`, error.details);
       throw error;
     }
-    return this.#session({ floor, isLocal: false, deadline, waitedMs: clock.monotonicMs() - started });
+    return this.#session({ client, floor, isLocal: false, deadline, waitedMs: clock.monotonicMs() - started });
   }
 
-  #session(options: Pick<ReadSessionOptions, 'floor' | 'isLocal' | 'deadline' | 'waitedMs'>): ReadSession {
+  #session(options: Pick<ReadSessionOptions, 'client' | 'floor' | 'isLocal' | 'deadline' | 'waitedMs'>): ReadSession {
     const { cache, touched, fills, indexes, schema, progress, clock, willArrive } = this.#options;
     return new NodeReadSession({ cache, touched, fills, indexes, schema, progress, clock, willArrive, ...options });
   }
@@ -159,6 +164,7 @@ function later(left: LogIndex, right: LogIndex): LogIndex {
 }
 
 interface ReadSessionOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
+  readonly client: string;
   readonly touched: LastTouched;
   readonly fills: Pick<Fills, 'load' | 'query'>;
   readonly indexes: NodeIndexes;
@@ -229,6 +235,10 @@ export class NodeReadSession implements ReadSession {
     this.#waitMs = options.waitedMs;
     this.#deadline = options.deadline;
     this.#readMs = options.deadline - options.clock.monotonicMs();
+  }
+
+  get client(): string {
+    return this.#options.client;
   }
 
   get declarations(): Declarations {
@@ -348,7 +358,7 @@ export class NodeReadSession implements ReadSession {
     // Values older than the tail could not be brought forward. LOCAL reads have no lower bound, so the leader may answer at a later
     // index than this node has applied. The node then waits for that index, because all values of an answer must belong to one.
     const min = Math.max(this.#floor, this.#askFrom, isLocal ? 0 : cache.tail.horizon) as LogIndex;
-    const options = { min, deadline, cost: this.#fetches };
+    const options = { client: this.client, min, deadline, cost: this.#fetches };
     const [asOfIndex, answer] = await Promise.all([
       fills.load(this.#pinned, keys, options),
       this.#askDatabase(queries, options),

@@ -37,11 +37,18 @@ export class TouchWatch {
   }
 
   /** See `NodeService.untilTouched`. */
-  async untilTouched({ dependencies, after, signal, isRepeated = false, onTouched }: TouchOptions): Promise<boolean> {
+  async untilTouched({
+    client,
+    dependencies,
+    after,
+    signal,
+    isRepeated = false,
+    onTouched,
+  }: TouchOptions): Promise<boolean> {
     if (dependencies === null ? this.#last > after : this.#touched.isTouched(dependencies, after)) {
       onTouched?.();
       return dependencies !== null;
     }
-    return (await this.#signal.wait({ topics: dependencies, signal, isRepeated, onNews: onTouched })) ?? true;
+    return (await this.#signal.wait({ client, topics: dependencies, signal, isRepeated, onNews: onTouched })) ?? true;
   }
 }

@@ -10,6 +10,7 @@ export const longWorkMsMax = 5_000;
 export type Steps<Result> = Generator<void, Result, void>;
 
 interface LongWorkOptions {
+  readonly client: string;
   /** Called when work is put off. What it reads later must still belong to the log index of its run. */
   readonly onPause: () => void;
   /** Called when the operation has worked for too long. */
@@ -102,7 +103,7 @@ export class LongWork {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
     this.#options.onPause();
-    void inLaterSlice(() => this.#resume());
+    void inLaterSlice(this.#options.client, () => this.#resume());
   }
 
   #resume(): void {

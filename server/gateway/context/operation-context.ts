@@ -1,3 +1,4 @@
+import { noClient } from '#consensus/collections/fair-queue.ts';
 import type { GraphQLResolveInfo, ResponsePath } from 'graphql';
 import type { ClientRole } from '#server/config/config.ts';
 import type { Computation, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
@@ -402,7 +403,9 @@ export class OperationContext {
   visibleChanges(): VisibleChanges | null {
     this.followRules();
     const actor = this.#actor;
-    return this.seesAll || actor === undefined ? null : new VisibleChanges(this.service, this.#inForce, actor);
+    return this.seesAll || actor === undefined
+      ? null
+      : new VisibleChanges(this.service, this.#inForce, actor, this.clientName);
   }
 
   /** Marks a field whose list may be incomplete, since finding all items would take too long. */
@@ -413,6 +416,11 @@ export class OperationContext {
 
   get partial(): readonly string[] {
     return this.#partial === null ? [] : [...this.#partial];
+  }
+
+  /** The name under which the node shares its time among clients. No answer depends on it. */
+  get clientName(): string {
+    return this.#options.request.client ?? noClient;
   }
 
   /** The latest commit of the operation's own mutations; 0 before any. */
@@ -426,7 +434,11 @@ export class OperationContext {
   ): Promise<{ readonly value: Value; readonly index: LogIndex }> {
     const options = this.#outsideGraph;
     const { service } = options;
-    const session = await service.openRead({ consistency: 'LINEARIZABLE', atLeast: this.#latestCommit });
+    const session = await service.openRead({
+      consistency: 'LINEARIZABLE',
+      atLeast: this.#latestCommit,
+      client: this.clientName,
+    });
     const value = await readAtOneIndex(session, (reader) =>
       read(new OperationContext({ ...options, reader, session })),
     );

@@ -1,3 +1,4 @@
+import { noClient } from '#consensus/collections/fair-queue.ts';
 import DataLoader from 'dataloader';
 import { cacheKeyText, fillWeightMax, portionsOf, weightOf } from '#server/graph/cache-key.ts';
 import type { ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
@@ -101,6 +102,7 @@ export class Reader {
   /** For work within a field that may outlast a time slice. It ends with its run. */
   get work(): LongWork {
     return (this.#work ??= new LongWork({
+      client: this.#session?.client ?? noClient,
       onPause: () => this.#session?.willYield(),
       onTooLong: (error) => (this.#failure ??= error),
     }));
@@ -396,7 +398,7 @@ export class Reader {
 
   #sendWhenWhole(send: () => void): void {
     if (this.#unsent < fillWeightMax && (this.#isFindingMore?.() === true || this.#work?.isWaiting === true))
-      return void inLaterSlice(() => this.#sendWhenWhole(send));
+      return void inLaterSlice(this.#session?.client ?? noClient, () => this.#sendWhenWhole(send));
     this.#unsent = 0;
     send();
   }

@@ -14,7 +14,7 @@ beforeEach(async () => {
 function flood(schedule: typeof inSlice): { readonly done: readonly number[]; readonly all: Promise<unknown> } {
   const done: number[] = [];
   const tasks = Array.from({ length: 100 }, async (_, nth) =>
-    schedule(() => {
+    schedule('ada', () => {
       nowMs += 4;
       done.push(nth);
     }),
@@ -31,11 +31,11 @@ test('background work waits for its turn, and is done in the order of the calls'
 
 test('background work takes its next step before the next such work begins, although the slice is over', async () => {
   const done: string[] = [];
-  const first = inBackground(() => {
+  const first = inBackground('ada', () => {
     nowMs += 20;
-    return inSlice(() => done.push('first'));
+    return inSlice('ada', () => done.push('first'));
   });
-  await Promise.all([first, inBackground(() => done.push('second'))]);
+  await Promise.all([first, inBackground('ada', () => done.push('second'))]);
   expect(done).toEqual(['first', 'second']);
 });
 
@@ -47,7 +47,7 @@ test.each([
   const { all } = flood(others);
   for (let step = 0; step < 5; step++) {
     const sinceMs = nowMs;
-    expect(await own(() => (nowMs += 10) - 10 - sinceMs)).toBeLessThanOrEqual(12);
+    expect(await own('ada', () => (nowMs += 10) - 10 - sinceMs)).toBeLessThanOrEqual(12);
   }
   await all;
 });
@@ -55,10 +55,22 @@ test.each([
 test('a task that throws rejects only its own promise', async () => {
   const { done, all } = flood(inBackground);
   const failure = new Error('failed');
-  const failing = inBackground(() => {
+  const failing = inBackground('ada', () => {
     throw failure;
   });
   await expect(failing).rejects.toBe(failure);
   await all;
   expect(done).toHaveLength(100);
 });
+
+test.each([inSlice, inLaterSlice, inBackground])(
+  'a client waits at most two slices for the tasks of another',
+  async (schedule) => {
+    const { all } = flood(schedule);
+    for (let step = 0; step < 5; step++) {
+      const sinceMs = nowMs;
+      expect(await schedule('bob', () => nowMs - sinceMs)).toBeLessThanOrEqual(24);
+    }
+    await all;
+  },
+);

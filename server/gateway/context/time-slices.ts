@@ -5,8 +5,16 @@
  *
  * Live queries that must run again have a second queue, and the two queues take turns. One commit may wake thousands. In the first queue, they would
  * delay every step of a request, and an interrupted run would wait behind them until its log index is outdated.
+ *
+ * In each queue, the clients that a slice has served go to the end. So a thousand costly queries of one client delay
+ * another client by a slice or two.
  */
+import { ClientTally, withServedLast } from '#consensus/collections/fair-queue.ts';
 import type { MaybePromise } from './maybe-promise.ts';
+
+interface Queue {
+  tasks: { readonly client: string; readonly run: () => void }[];
+}
 
 const sliceMs = 10;
 /** An answer may overrun the time slice by this much, so that short ones are not interrupted: reading at an index of the past costs more. */
@@ -15,12 +23,12 @@ export const shortWorkMs = 5;
 /** Monotonic milliseconds. Null: no work has been done since the event loop last went round. */
 let endsAtMs: number | null = null;
 /** Bounded by the operations and connections that a node admits. */
-const waiting: (() => void)[] = [];
+const waiting: Queue = { tasks: [] };
 /** Bounded by the live queries that a node admits. */
-const background: (() => void)[] = [];
+const background: Queue = { tasks: [] };
 let isBackgroundFirst = false;
 /** How many of the waiting tasks came through `inSlice`. */
-let waitingStarts = 0;
+const waitingStarts = new ClientTally();
 /** A waiting task is being done. What it begins has waited already. */
 let isResuming = false;
 let isPlanned = false;
@@ -36,39 +44,40 @@ export function isSliceOver(): boolean {
   return nowMs >= endsAtMs;
 }
 
-/** Does the work at once if the slice has time left, and otherwise in a later one. Such work is begun in the order of the calls. */
-export function inSlice<Value>(work: () => MaybePromise<Value>): MaybePromise<Value> {
-  if (isResuming || (waitingStarts === 0 && !isSliceOver())) return work();
-  waitingStarts += 1;
-  return inLaterSlice(() => {
-    waitingStarts -= 1;
+/** Does the work at once if the slice has time left, and otherwise in a later one. Such work of one client is begun in the order of the calls. */
+export function inSlice<Value>(client: string, work: () => MaybePromise<Value>): MaybePromise<Value> {
+  if (isResuming || (waitingStarts.of(client) === 0 && !isSliceOver())) return work();
+  waitingStarts.add(client, 1);
+  return inLaterSlice(client, () => {
+    waitingStarts.add(client, -1);
     return work();
   });
 }
 
 /** Goes on with long work after the event loop has gone round, and after the work that waits already. */
-export function inLaterSlice<Value>(work: () => MaybePromise<Value>): Promise<Value> {
-  return queued(waiting, work);
+export function inLaterSlice<Value>(client: string, work: () => MaybePromise<Value>): Promise<Value> {
+  return queued(waiting, client, work);
 }
 
 /**
  * For work that no request waits for. Requests do not queue behind it, and it goes first in every second slice. It always waits for its turn. Begun at
  * once, its next step could wait in the other queue, and the next live query would then repeat its run instead of sharing it.
  */
-export function inBackground<Value>(work: () => MaybePromise<Value>): Promise<Value> {
-  return queued(background, work);
+export function inBackground<Value>(client: string, work: () => MaybePromise<Value>): Promise<Value> {
+  return queued(background, client, work);
 }
 
-function queued<Value>(queue: (() => void)[], work: () => MaybePromise<Value>): Promise<Value> {
+function queued<Value>(queue: Queue, client: string, work: () => MaybePromise<Value>): Promise<Value> {
   planNextSlice();
   return new Promise((resolve, reject) => {
-    queue.push(() => {
+    const run = (): void => {
       try {
         resolve(work());
       } catch (error) {
         reject(error);
       }
-    });
+    };
+    queue.tasks.push({ client, run });
   });
 }
 
@@ -82,26 +91,27 @@ function planNextSlice(): void {
 
 function resume(): void {
   isPlanned = false;
-  if (waiting.length + background.length === 0) return;
+  if (waiting.tasks.length + background.tasks.length === 0) return;
   // No timer runs between the requests that have just been read and this call. If they took long, heartbeats come first.
   hasGivenWay = !hasGivenWay && endsAtMs !== null && performance.now() > endsAtMs + sliceMs;
   if (hasGivenWay) return planNextSlice();
   endsAtMs = performance.now() + sliceMs;
-  isBackgroundFirst = background.length > 0 && (waiting.length === 0 || !isBackgroundFirst);
+  isBackgroundFirst = background.tasks.length > 0 && (waiting.tasks.length === 0 || !isBackgroundFirst);
   const [first, second] = isBackgroundFirst ? [background, waiting] : [waiting, background];
   // Work that is interrupted in this slice goes on in a later one.
-  const countOfSecond = second.length;
+  const countOfSecond = second.tasks.length;
   isResuming = true;
-  doTasks(first, first.length);
+  doTasks(first, first.tasks.length);
   if (countOfSecond > 0 && !isSliceOver()) doTasks(second, countOfSecond);
   isResuming = false;
-  if (waiting.length + background.length > 0) planNextSlice();
+  if (waiting.tasks.length + background.tasks.length > 0) planNextSlice();
 }
 
 /** Does the first task, and more until the slice is over. */
-function doTasks(queue: (() => void)[], countMax: number): void {
+function doTasks(queue: Queue, countMax: number): void {
   let done = 0;
-  do queue[done++]?.();
+  do queue.tasks[done++]?.run();
   while (done < countMax && !isSliceOver());
-  queue.splice(0, done);
+  const served = queue.tasks.splice(0, done);
+  queue.tasks = withServedLast(queue.tasks, served, ({ client }) => client);
 }

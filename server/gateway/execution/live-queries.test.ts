@@ -155,7 +155,7 @@ test('a request does not wait until all live queries that a commit has woken hav
   vi.spyOn(service, 'openRead').mockImplementation((options) => {
     skippedMs += 10;
     // The first session is that of the mutation.
-    if (++runs === 2) runsBeforeRequest = inLaterSlice(() => runs);
+    if (++runs === 2) runsBeforeRequest = inLaterSlice('another client', () => runs);
     return openRead(options);
   });
   await rename(ada, 'Ada');

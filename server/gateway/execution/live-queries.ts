@@ -85,7 +85,7 @@ class LiveQuery implements LiveProgress {
       if (read !== null) await this.#untilChanged(read, this.#signalUntil(read.outdatedAtMs));
       const answer = () => (signal.aborted ? null : this.#answer());
       // The client waits for the first answer as for that of any request.
-      const result = await (read === null ? answer() : inBackground(answer));
+      const result = await (read === null ? answer() : inBackground(this.#options.request.client, answer));
       if (result === null || signal.aborted) continue;
       // The request was rejected before its execution, and would be rejected again.
       if (result.data === undefined) this.#ended.abort();
@@ -111,15 +111,18 @@ class LiveQuery implements LiveProgress {
   async #untilChanged({ dependencies, trueSince: after }: WhatWasRead, signal: AbortSignal): Promise<void> {
     if (this.#failures > 0) return this.#pause(retryMs);
     const { service, counters, throttleMs: restMs } = this.#options;
+    const { client } = this.#options.request;
     // The client has taken the last answer, or had it already.
     const onTouched = (): void => void (this.shownIndex = after);
     const untilTouched = (): Promise<boolean> => {
       this.shownIndex = Infinity;
-      return service.untilTouched({ dependencies, after, signal, isRepeated: true, onTouched }).finally(onTouched);
+      return service
+        .untilTouched({ client, dependencies, after, signal, isRepeated: true, onTouched })
+        .finally(onTouched);
     };
     for (let polledAtMs = this.#madeAtMs; !signal.aborted; polledAtMs = performance.now()) {
       // It takes milliseconds to begin a wait for thousands of dependencies, and many queries may do so at once.
-      if (await inSlice(untilTouched)) break;
+      if (await inSlice(client, untilTouched)) break;
       counters.liveQueryPolled();
       await this.#pause(polledAtMs + pollMs - performance.now());
       if (dependencies === null) break;
@@ -135,7 +138,7 @@ class LiveQuery implements LiveProgress {
     const hasFailed = result.errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
     this.#failures = hasFailed ? this.#failures + 1 : 0;
     if (hasFailed && this.#failures < hiddenFailuresMax) return null;
-    const digest = await digestOf(result);
+    const digest = await digestOf(result, this.#options.request.client);
     if (digest === this.#sentDigest) return null;
     this.#sentDigest = digest;
     return result;
@@ -150,12 +153,12 @@ class LiveQuery implements LiveProgress {
 const digestOfText = oncePer(({ text }: JsonText) => hash('sha1', text));
 
 /** A short answer does not wait for a time slice, in which it would come after the runs of all other holders. */
-function digestOf({ data = null, errors }: ExecutionResult): MaybePromise<string> {
+function digestOf({ data = null, errors }: ExecutionResult, client: string): MaybePromise<string> {
   const digest = (): string =>
     data instanceof JsonText && errors === undefined
       ? digestOfText(data)
       : hash('sha1', dataJson(data) + (errors === undefined ? '' : JSON.stringify(errors)));
-  return data instanceof JsonText && data.text.length <= shortAnswerLength ? digest() : inSlice(digest);
+  return data instanceof JsonText && data.text.length <= shortAnswerLength ? digest() : inSlice(client, digest);
 }
 
 /** The allowed values of `throttle`, in milliseconds. */

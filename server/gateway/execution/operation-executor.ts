@@ -95,7 +95,7 @@ export class OperationExecutor {
 
   /** Never rejects and never throws: errors are in the result, in the form that clients see. `rootValue`: the event of a subscription. */
   execute(request: OperationRequest, rootValue?: unknown): MaybePromise<ExecutionResult> {
-    return inSlice(() => this.#execute(request, rootValue));
+    return inSlice(request.client, () => this.#execute(request, rootValue));
   }
 
   #execute(request: OperationRequest, rootValue: unknown): MaybePromise<ExecutionResult> {
@@ -103,7 +103,9 @@ export class OperationExecutor {
     try {
       const plan = planOperation(request, this.#options.costMax);
       const { operation } = request;
-      const session = andThen(this.#open(operation.readsGraph, plan), (open) => this.#withRules(request, open));
+      const session = andThen(this.#open(operation.readsGraph, plan, request.client), (open) =>
+        this.#withRules(request, open),
+      );
       // For an event of a subscription, the session must include the commit that the event is about.
       const isEvent = operation.type === OperationTypeNode.SUBSCRIPTION && plan.atLeast > 0;
       const opened = isEvent ? andThen(session, (open) => advanced(open, plan.atLeast)) : session;
@@ -192,7 +194,11 @@ export class OperationExecutor {
   }
 
   /** Opens a read session. If that fails, fields that need no look-up are still answered, and every look-up fails with the reason. */
-  #open(readsGraph: boolean, read: Pick<OperationPlan, 'consistency' | 'atLeast'>): MaybePromise<Opened> {
+  #open(
+    readsGraph: boolean,
+    read: Pick<OperationPlan, 'consistency' | 'atLeast'>,
+    client?: string,
+  ): MaybePromise<Opened> {
     if (!readsGraph) return { session: null, failure: null };
     const { consistency, atLeast } = read;
     const { service } = this.#options;
@@ -201,7 +207,7 @@ export class OperationExecutor {
       throw error;
     };
     try {
-      const session = service.openRead({ consistency, atLeast });
+      const session = service.openRead({ consistency, atLeast, client });
       if (!isPromise(session)) return { session, failure: null };
       return session.then((open) => ({ session: open, failure: null }), failed);
     } catch (error) {
@@ -317,12 +323,12 @@ export class OperationExecutor {
     const { asyncFields, type } = request.operation;
     const isMutation = type === OperationTypeNode.MUTATION;
     if (!isMutation && asyncFields.size === 0) return this.#run(execution);
-    const acted = inSlice(() => (isMutation ? program.act() : program.actTogether(asyncFields)));
+    const acted = inSlice(request.client, () => (isMutation ? program.act() : program.actTogether(asyncFields)));
     return andThen(acted, () => this.#run(execution));
   }
 
   #run(execution: Execution): MaybePromise<ExecutionResult> {
-    return inSlice(() => this.#runNow(execution));
+    return inSlice(execution.request.client, () => this.#runNow(execution));
   }
 
   #runNow(execution: Execution): MaybePromise<ExecutionResult> {
@@ -344,7 +350,7 @@ export class OperationExecutor {
     }
     if (!isPromise(result)) return this.#endRun(execution, result);
     // Writing a long answer as JSON takes a time slice too.
-    return result.then((made) => inSlice(() => this.#endRun(execution, made)), failed);
+    return result.then((made) => inSlice(execution.request.client, () => this.#endRun(execution, made)), failed);
   }
 
   /** Finishes the operation if the run read everything at one log index. Otherwise runs it again. */

@@ -268,7 +268,7 @@ export class ProgramRun {
     };
     while (this.#postponed.length + this.#paused > 0) {
       if (this.#postponed.length === 0) await new Promise<void>((resolve) => (this.#onResumed = resolve));
-      await inLaterSlice(completeSome);
+      await inLaterSlice(this.context.clientName, completeSome);
     }
     if (failed.some(({ path, required }) => required === path.length)) return null;
     for (const { path, required } of failed) setNull(data, path.slice(required));

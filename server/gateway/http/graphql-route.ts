@@ -78,7 +78,7 @@ export class GraphqlRoute {
           encoding: 'latin1',
         });
       if (body === null) return await this.#serveByYoga(exchange, asked);
-      const prepared = await inSlice(() =>
+      const prepared = await inSlice(client.name, () =>
         engine.prepare(
           operationInBody(request, body),
           originOf(request, asked, { access, actor, cacheKey, atLeast, asText: true }),
@@ -121,7 +121,7 @@ export class GraphqlRoute {
     };
     response.setHeaders(new Map(Object.entries({ ...commonHeaders, 'x-request-id': requestId })));
     watchPace(response);
-    await this.#yoga.handle(request, response, { exchange, body, prepare, execute });
+    await this.#yoga.handle(request, response, { exchange, client: client.name, body, prepare, execute });
   }
 
   /** Server-sent events must not end in good order: clients would take their subscription for complete, and not connect to another node. */

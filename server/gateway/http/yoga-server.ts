@@ -19,6 +19,7 @@ import { resultText } from './result-text.ts';
 /** What the gateway adds to a request that Yoga serves. */
 interface YogaContext {
   readonly exchange: Exchange;
+  readonly client: string;
   /** The whole body of a POST request; null: the operation is in the URL. */
   readonly body: Buffer | null;
   readonly prepare: (sent: SentOperation) => OperationRequest | RequestErrorResult;
@@ -51,7 +52,7 @@ export function yogaServer(engine: OperationEngine) {
 /** Yoga's parsers would accept text that is not UTF-8, round long numbers, and ignore `documentId` in the URL. */
 function useInputLimits(engine: OperationEngine): YogaPlugin {
   return {
-    onRequestParse({ request, requestParser, setRequestParser, serverContext: { exchange, body }, url }) {
+    onRequestParse({ request, requestParser, setRequestParser, serverContext: { exchange, client, body }, url }) {
       const inUrl = (): object | undefined => {
         const rounded = roundedNumber(url.searchParams.get('variables') ?? '');
         if (rounded !== null) throw badRequest(`variables: ${rounded}`);
@@ -62,7 +63,9 @@ function useInputLimits(engine: OperationEngine): YogaPlugin {
         }
       };
       setRequestParser(async () => {
-        const sent = await orRefusal(engine, () => (body === null ? inUrl() : operationInBody(exchange.request, body)));
+        const sent = await orRefusal(engine, client, () =>
+          body === null ? inUrl() : operationInBody(exchange.request, body),
+        );
         return { documentId: url.searchParams.get('documentId') || null, ...sent } as GraphQLParams;
       });
     },
@@ -84,7 +87,7 @@ function useEngine(engine: OperationEngine): YogaPlugin {
     };
   return {
     async onParams({ params, setParams, context }) {
-      const prepared = await orRefusal(engine, () => context.prepare(params));
+      const prepared = await orRefusal(engine, context.client, () => context.prepare(params));
       if ('errors' in prepared) throw new AggregateError(prepared.errors);
       context.prepared = prepared;
       const { document, definition } = prepared.operation;
@@ -110,9 +113,9 @@ function withText(result: ExecutionResult): ExecutionResult & { readonly stringi
 }
 
 /** Runs a step in a time slice. If it throws, Yoga answers with the error in the form that clients see. */
-async function orRefusal<Value>(engine: OperationEngine, step: () => Value): Promise<Value> {
+async function orRefusal<Value>(engine: OperationEngine, client: string, step: () => Value): Promise<Value> {
   try {
-    return await inSlice(step);
+    return await inSlice(client, step);
   } catch (error) {
     throw new AggregateError(engine.refused(error).errors, 'refused', { cause: error });
   }

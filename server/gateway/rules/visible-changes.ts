@@ -27,8 +27,10 @@ export class VisibleChanges {
   readonly #service: Service;
   readonly #declarations: Declarations;
   readonly #actor: Actor;
+  readonly #client: string | undefined;
 
-  constructor(service: Service, declarations: Declarations, actor: Actor) {
+  constructor(service: Service, declarations: Declarations, actor: Actor, client?: string) {
+    this.#client = client;
     this.#service = service;
     this.#declarations = declarations;
     this.#actor = actor;
@@ -40,14 +42,20 @@ export class VisibleChanges {
    */
   async isVisible(change: ChangeToCheck, commit: LogIndex): Promise<boolean> {
     if (this.#isOpen(change)) return true;
-    const session = await this.#service.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex });
+    const session = await this.#service.openRead({
+      consistency: 'LOCAL',
+      atLeast: 0 as LogIndex,
+      client: this.#client,
+    });
     try {
       await session.advance(commit);
     } catch (error) {
       session.close();
       throw error;
     }
-    return readAtOneIndex(session, (reader) => inSlice(() => this.#isVisibleIn(reader, session, change, commit)));
+    return readAtOneIndex(session, (reader) =>
+      inSlice(session.client, () => this.#isVisibleIn(reader, session, change, commit)),
+    );
   }
 
   /** Whether everybody may read it, so that nothing needs to be looked up. */

@@ -1,3 +1,4 @@
+import { noClient } from '#consensus/collections/fair-queue.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
@@ -42,6 +43,7 @@ export function isTouchedIn(
 
 /** A read session over the graph in memory. It only knows values that were filled, and counts the cost of its reads. */
 export class MemoryReadSession implements ReadSession {
+  readonly client = noClient;
   readonly #state: MemoryState;
   readonly #results = new Map<string, StoreResult>();
   #hits = 0;
