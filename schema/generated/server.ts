@@ -2019,6 +2019,8 @@ export type Query = {
    * visit more than 20,000 users, or if it meets users with more than 5,000 friends from both ends.
    */
   readonly friendPath: Maybe<ReadonlyArray<User>>;
+  /** For `import` and `seed`: for each entity, the mark of the row from which it was made, if it has one. Clients that rules bind are refused. */
+  readonly importMarks: Maybe<ReadonlyArray<Maybe<Scalars['String']['output']>>>;
   /** The users with the most friends. Read from the database. */
   readonly mostConnected: ReadonlyArray<Maybe<User>>;
   /** The outcome of the mutation that was sent with this idempotency key. */
@@ -2056,6 +2058,8 @@ export type Query = {
   readonly statuses: Maybe<FeedConnection>;
   /** Numbers about the entities of the type Status. They are exact. Read from the database. */
   readonly statusesAggregate: Maybe<StatusAggregate>;
+  /** For `import` and `seed`: for each unique value of a row, what a trigger has made of it, if anything. Clients that rules bind are refused. */
+  readonly tidiedKeys: Maybe<ReadonlyArray<Maybe<Scalars['String']['output']>>>;
   /** Stored data whose types this node's schema does not declare. */
   readonly undeclared: Undeclared;
   /** For operators, through the command `undelete`: the associations that must be back before an entity, as that command reads them. */
@@ -2113,6 +2117,12 @@ export type QueryFriendPathArgs = {
   from: Scalars['ID']['input'];
   maxLength?: InputMaybe<Scalars['Int']['input']>;
   to: Scalars['ID']['input'];
+};
+
+
+/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+export type QueryImportMarksArgs = {
+  ids: ReadonlyArray<Scalars['ID']['input']>;
 };
 
 
@@ -2206,6 +2216,14 @@ export type QueryStatusesArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QueryStatusesAggregateArgs = {
   where?: InputMaybe<StatusFilter>;
+};
+
+
+/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+export type QueryTidiedKeysArgs = {
+  property: Scalars['String']['input'];
+  type: Scalars['String']['input'];
+  values: ReadonlyArray<Scalars['String']['input']>;
 };
 
 

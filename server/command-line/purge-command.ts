@@ -1,3 +1,4 @@
+import { CommitSize, isTooHeavy } from '#schema/commit-size.ts';
 import { connect, GraphError, type Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
@@ -23,18 +24,19 @@ export async function purgeCommand(
   const [type = '', property] = name.split(/\.(.*)/s);
   const nextPage = property === undefined ? pagesOfType(client, type) : pagesOfProperty(client, { type, property });
   let deleted = 0;
-  let first = pageLengthMax;
-  for (;;) {
+  for (const size = new CommitSize(); ;) {
+    const first = Math.min(size.length, pageLengthMax);
     try {
       const { count, isLast } = await nextPage(first);
       deleted += count;
       if (isLast)
         return json ? JSON.stringify({ type, property, deleted }) : `${name}: ${deleted} deleted, none is left`;
-      first = Math.min(2 * first, pageLengthMax);
+      size.onCommitted();
     } catch (error) {
-      // Large entities may not fit into one commit together.
-      if (!(error instanceof GraphError) || error.code !== 'TOO_LARGE' || first === 1) throw error;
-      first = Math.ceil(first / 4);
+      if (!(error instanceof GraphError) || first === 1) throw error;
+      // The node chooses the operations, so none of them is to blame.
+      if (!isTooHeavy({ code: error.code, reason: error.reason })) throw error;
+      size.onTooHeavy(first);
     }
   }
 }

@@ -86,7 +86,7 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   const state = { error: null as JobError | null, isLoaded: false, isRunning: true, hasEnded: false };
   let result: JobEnd['result'];
   const fail = (error: unknown, isThrown = false): boolean => {
-    if (!state.hasEnded) state.error ??= described(error, isThrown && caller !== undefined);
+    if (!state.hasEnded) state.error ??= described(error, isThrown);
     failed.resolve();
     return !state.hasEnded;
   };

@@ -15,7 +15,7 @@ import type { JobCall, LeaderCalls } from './job-process.ts';
 import { receiptsIn, receiptsMax, type Receipts } from './job-receipts.ts';
 import { JobRunner, type JobOutcome } from './job-runner.ts';
 import { hasCode, JobStore } from './job-store.ts';
-import { callForPage, migrationPrefix, Migrations, pageOf } from './migrations.ts';
+import { callForPage, migrationPrefix, Migrations, pageOf, withShorterPages } from './migrations.ts';
 import { nextTime } from './open-functions.ts';
 import type { ExecuteOperation } from './function-operations.ts';
 
@@ -241,6 +241,10 @@ export class Jobs {
       receipts,
     }: { readonly times: string | null; readonly error: JobError; readonly receipts: RunReceipts },
   ): Promise<void> {
+    // Shorter pages get new keys, so none of this page's mutations may have taken effect.
+    const page = receipts.areAll && Object.keys(receipts.answers).length === 0 ? pageOf(job) : null;
+    const shorter = page && withShorterPages(page, error);
+    if (shorter !== null) return this.#write('update', { id: job.id, ...shorter });
     const next = afterFailure(job, times, Date.now());
     const { id, function: name } = job;
     this.#options.log.warn({ job: id, function: name, failures: next.failures, err: error }, 'a job has failed');

@@ -3,10 +3,12 @@
  * So it is retried, and goes on at the next leader, like every job. After the last page it stays without a time, as the record that it is complete.
  */
 import * as is from '#consensus/collections/checks.ts';
+import { isTooHeavy, smallerLength } from '#schema/commit-size.ts';
 import type { AsyncFunctions, MigrationStart } from '#server/gateway/context/async-functions.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
 import type { Job } from './job-attempts.ts';
+import type { JobError } from './job-client.ts';
 import type { JobCall } from './job-process.ts';
 import { hasCode, type JobStore } from './job-store.ts';
 
@@ -52,6 +54,13 @@ export function pageOf({ input, schedule }: Pick<Job, 'input' | 'schedule'>): Pa
 export function callForPage({ name, ids, cutAt, key, done }: Page): JobCall {
   const cut = cutAt === undefined ? '' : `-${cutAt}`;
   return { function: name, input: { ids: ids.slice(0, cutAt) }, key: `${key}-${done}${cut}` };
+}
+
+/** The change of the job if a mutation of this page was too heavy for a commit. Null: shorter pages would not help. */
+export function withShorterPages(page: Page, { code, details }: JobError): object | null {
+  const length = page.cutAt ?? page.ids.length;
+  if (length === 1 || !isTooHeavy({ code, reason: details?.reason })) return null;
+  return jobWith(withLength(page, smallerLength(length)));
 }
 
 export class Migrations {

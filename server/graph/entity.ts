@@ -38,3 +38,5 @@ export type ListPosition = {
  * from clients, also on a node without accounts, and it does not count towards the limits of properties.
  */
 export const credentialsProperty = '__account';
+/** Tells from which row of a file an entity was made (`server/modules/import-marks`). Queries do not show it. */
+export const importMarkProperty = '__imported as';

@@ -1,6 +1,7 @@
 import type { ModuleSwitches } from '#server/config/module-settings.ts';
 import { accounts, storedAccounts } from './accounts/module.ts';
 import { bot } from './bot/module.ts';
+import { importMarks } from './import-marks/module.ts';
 import { inspection } from './inspection/module.ts';
 import type { Module } from './module.ts';
 import { myData } from './my-data/module.ts';
@@ -19,5 +20,6 @@ export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Modu
     undelete,
     inspection,
     myData,
+    importMarks,
   ];
 }

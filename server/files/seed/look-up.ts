@@ -1,4 +1,5 @@
 import { GraphError, type Client } from '#server/client/client.ts';
+import type { RowMarks } from './row-marks.ts';
 
 /** The value of a key or another unique property. */
 export interface UniqueValue<Value = string> {
@@ -33,6 +34,26 @@ export async function lookUp(
     found.push(...some.map((_, nth) => answers[`h${nth}`] ?? null));
   }
   return found;
+}
+
+/** Like `lookUp`, for values that no entity has: it finds the entities whose triggers have changed these values. */
+export async function lookUpTidied(
+  client: Client,
+  values: readonly (UniqueValue<unknown> & { readonly type: string })[],
+  marks: RowMarks,
+): Promise<readonly (Found | null)[]> {
+  const tidied = new Map<UniqueValue<unknown>, UniqueValue>();
+  for (const some of Map.groupBy(values, ({ type, property }) => `${type} ${property}`).values()) {
+    const { type = '', property = '' } = some[0] ?? {};
+    const keys = await marks.tidied(
+      { type, property },
+      some.map(({ value }) => String(value)),
+    );
+    for (const [nth, each] of some.entries()) if (keys[nth]) tidied.set(each, { ...each, value: keys[nth] });
+  }
+  const wanted = values.flatMap((each) => tidied.get(each) ?? []);
+  const found = (await lookUp(client, wanted, { isLatest: true, perRequest: listsPerRequest })).values();
+  return values.map((each) => (tidied.has(each) ? (found.next().value ?? null) : null));
 }
 
 interface List {

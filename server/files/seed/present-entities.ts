@@ -1,10 +1,12 @@
 /** Finds the entities of a seed that the graph has already, so that a seed that runs twice writes nothing twice. */
 import type { Client } from '#server/client/client.ts';
+import { stringOrJson } from '#server/files/formats/json-values.ts';
 import { matchEqual, type Neighbours } from './equal-entities.ts';
 import { SeedError } from './seed-forms.ts';
 import type { SeedEntity, SeedLink } from './seed-entities.ts';
 import type { SeedType } from './seed-types.ts';
-import { chunks, lookUp, readLists, type UniqueValue } from './look-up.ts';
+import { chunks, lookUp, lookUpTidied, readLists } from './look-up.ts';
+import { endsOfRow, markOfValues, type RowMarks } from './row-marks.ts';
 import {
   endsOf,
   identitiesOf,
@@ -19,6 +21,8 @@ import {
 export interface PresentEntity extends Pick<StoredEntity, 'id' | 'ends'> {
   /** It was found by a unique value or combination, so its other values may differ from those of the file. */
   readonly isIdentified?: true;
+  /** A trigger has changed that unique value, and it stays so. */
+  readonly isTidied?: true;
 }
 
 const lookUpsPerRequest = 200;
@@ -32,23 +36,26 @@ const replacedMax = 200;
 /**
  * An entity with a unique value or combination is found by it. Any other one is there if an entity has the same values
  * and single associations, no further ones, and the `createdAt` that the file may state.
- * `entities`: each after those to which its single associations lead.
+ * `entities`: each after those to which its single associations lead. `markOf` gives the properties that mark a new one.
  */
-export async function findPresent(
-  client: Client,
-  entities: readonly SeedEntity[],
-): Promise<ReadonlyMap<SeedEntity, PresentEntity>> {
+export async function findPresent(client: Client, entities: readonly SeedEntity[], marks: RowMarks | undefined) {
   const present = new Map<SeedEntity, PresentEntity>();
   for (const entity of entities) if (entity.existing) present.set(entity, { id: entity.existing.id, ends: new Map() });
   const keyed = entities.filter((entity) => uniqueOf(entity) !== null);
   const found = await lookUp(client, keyed.map(uniqueValueOf), { perRequest: lookUpsPerRequest });
   for (const [nth, entity] of keyed.entries())
     if (found[nth]) present.set(entity, { ...presentOf(found[nth], entity.type), isIdentified: true });
+  const lacking = keyed.filter((entity) => !present.has(entity));
+  const tidied = marks ? await lookUpTidied(client, lacking.map(uniqueValueOf), marks) : [];
+  for (const [nth, entity] of lacking.entries())
+    if (tidied[nth])
+      present.set(entity, { ...presentOf(tidied[nth], entity.type), isIdentified: true, isTidied: true });
   const others = entities.filter((entity) => uniqueOf(entity) === null && !entity.existing);
-  const finder = new KeylessFinder(client, entities, present);
+  const finder = new KeylessFinder(client, entities, present, marks);
   await finder.readCandidates(others);
   for (const level of levelsOf(others)) await finder.find(level);
-  return present;
+  const markOf = (entity: SeedEntity): object => (marks ? { [marks.property]: finder.markOf(entity, marks) } : {});
+  return { present, markOf };
 }
 
 /** For each single association that gets another end, the ids to which it must no longer lead. There may be several if it was a list before. */
@@ -95,10 +102,16 @@ export function uniqueOf({ type, properties }: SeedEntity): string | null {
   return type.unique.find((name) => (properties.get(name) ?? null) !== null) ?? null;
 }
 
-function uniqueValueOf(entity: SeedEntity): UniqueValue<unknown> {
+function uniqueValueOf(entity: SeedEntity) {
   const property = uniqueOf(entity) ?? '';
   const fields = endsOf(entity.links.flatMap(({ association }) => (association.isList ? [] : association.field)));
-  return { singular: entity.type.singular, property, value: entity.properties.get(property), fields };
+  return {
+    type: entity.type.type,
+    singular: entity.type.singular,
+    property,
+    value: entity.properties.get(property),
+    fields,
+  };
 }
 
 /** Each entity is in a later level than those to which its single associations lead, unless they lead in a circle. */
@@ -126,8 +139,19 @@ class KeylessFinder {
   readonly #looksById = new Map<string, string>();
   /** Entities of the file that have been looked for. */
   readonly #settled: Set<SeedEntity>;
+  readonly #marks: RowMarks | undefined;
+  /** The values of the file's entities, by their types and marks. */
+  readonly #looksByMark = new Map<string, string>();
+  /** The ids of the entities that were found by a combination. */
+  readonly #combined = new Set<string>();
 
-  constructor(client: Client, entities: readonly SeedEntity[], present: Map<SeedEntity, PresentEntity>) {
+  constructor(
+    client: Client,
+    entities: readonly SeedEntity[],
+    present: Map<SeedEntity, PresentEntity>,
+    marks: RowMarks | undefined,
+  ) {
+    this.#marks = marks;
     this.#client = client;
     this.#present = present;
     this.#settled = new Set(entities.filter((entity) => uniqueOf(entity) !== null || entity.existing));
@@ -145,20 +169,37 @@ class KeylessFinder {
     this.#ends.set(from, ends.set(type, known));
   }
 
+  markOf(entity: SeedEntity, marks: RowMarks): string {
+    const unique = uniqueOf(entity);
+    if (unique !== null) return marks.ofKey(stringOrJson(entity.properties.get(unique)));
+    const singles = singlesOf(entity.type).filter(({ type }) => this.#ends.get(entity)?.has(type));
+    return markOfValues(
+      marks,
+      [...entity.properties, ...entity.further],
+      singles.map(({ field }) => field),
+    );
+  }
+
   /** Reads all entities of their types, and keeps those that have the values of one of them. */
   async readCandidates(entities: readonly SeedEntity[]): Promise<void> {
-    for (const entity of entities) this.#candidates.set(looksOf(entity), []);
+    for (const entity of entities) {
+      this.#candidates.set(looksOf(entity), []);
+      if (this.#marks)
+        this.#looksByMark.set(`${entity.type.type} ${this.markOf(entity, this.#marks)}`, looksOf(entity));
+    }
     for (const type of new Set(entities.map((entity) => entity.type)))
-      for await (const page of storedEntities(this.#client, type))
+      for await (const page of storedEntities(this.#client, type, this.#marks))
         for (const stored of page) this.#addCandidate(stored, type);
     for (const candidates of this.#candidates.values()) candidates.reverse();
   }
 
   #addCandidate({ properties, ...candidate }: StoredEntity, type: SeedType): void {
-    const values = looks(type, [...properties]);
+    const { ends, mark } = candidate;
+    const ofRow = this.#looksByMark.get(`${type.type} ${mark}`);
+    const values = ofRow ?? looks(type, [...properties]);
     const candidates = this.#candidates.get(values);
     if (candidates === undefined) return;
-    candidates.push(candidate);
+    candidates.push(mark === null || ofRow === undefined ? candidate : { ...candidate, ends: endsOfRow(mark, ends) });
     this.#looksById.set(candidate.id, values);
     if (this.#looksById.size > candidatesMax)
       throw new SeedError(
@@ -170,7 +211,8 @@ class KeylessFinder {
     const combined = new Set(level.filter((entity) => this.#identitiesOf(entity).length > 0));
     for (const [type, some] of Map.groupBy(combined, (entity) => entity.type))
       await this.#findByCombination(type, some);
-    await this.#findByValues(level.filter((entity) => !combined.has(entity)));
+    // A trigger may have changed a value of a combination.
+    await this.#findByValues(level.filter((entity) => !this.#present.has(entity)));
     for (const entity of level) this.#settled.add(entity);
   }
 
@@ -190,7 +232,9 @@ class KeylessFinder {
     for await (const page of storedEntities(this.#client, type))
       for (const stored of page) {
         const [entity] = identitiesOf(type, stored).flatMap((each) => wanted.get(each) ?? []);
-        if (entity !== undefined) this.#present.set(entity, { id: stored.id, ends: stored.ends, isIdentified: true });
+        if (entity === undefined) continue;
+        this.#present.set(entity, { id: stored.id, ends: stored.ends, isIdentified: true });
+        this.#combined.add(stored.id);
       }
   }
 
@@ -204,7 +248,7 @@ class KeylessFinder {
     const lists = await this.#readLists(open);
     const taken = new Set<PresentEntity>();
     for (const { entities, candidates } of groups) {
-      const free = candidates.filter((candidate) => !taken.has(candidate));
+      const free = candidates.filter((candidate) => !taken.has(candidate) && !this.#combined.has(candidate.id));
       const ofFile = entities.map((entity) => this.#neighboursOf(entity));
       for (const [nth, index] of matchEqual(
         ofFile,

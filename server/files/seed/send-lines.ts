@@ -1,4 +1,5 @@
 /** Sends operations for the lines of a file, and names the line that the cluster refuses. */
+import { CommitSize, isTooHeavy } from '#schema/commit-size.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
 
 /** The functions of an app have 100 ms for all entities of a commit, so they get smaller batches. */
@@ -64,6 +65,11 @@ export interface LineOperation {
 export interface Sending<Target extends BatchTarget = BatchTarget> {
   readonly file: string;
   readonly target: Target;
+  /**
+   * What the batches have learnt of the size of commits. An export has none, and is never split for slow functions: only
+   * its idempotency keys keep it from being imported twice, so each run must split it in the same way.
+   */
+  readonly size?: CommitSize | undefined;
   /** The title of the column with this property, if the file calls it differently. */
   readonly columnTitle?: ((property: string) => string | undefined) | undefined;
   /** Called for each line that the cluster refuses, and the others are sent without it. Null: the refusal is thrown. */
@@ -76,10 +82,12 @@ export interface LineBatch {
   readonly keyOf: (lines: readonly LineOperation[]) => string;
   /** Whether a taken key is thrown, and not a refusal of its line, because the caller uses the entity that has it. */
   readonly throwsConflicts?: boolean;
-  /** Whether each new entity comes with the associations that its type requires. Otherwise later batches add them. */
+  /** Whether each new entity comes with the associations that its type requires. Such a batch is not split. */
   readonly isComplete?: boolean;
   /** Whether the lines take effect all or none. Instead of leaving one out, `sendLines` then throws BatchRefused. */
   readonly isAtomic?: boolean;
+  /** Called for each part that has taken effect, also if a later one fails. */
+  readonly onCommitted?: (lines: readonly LineOperation[], ids: BatchAnswer['ids']) => void;
   /** What the user can do after a refusal. */
   readonly advice?: string;
   /** The same if a key is taken already. */
@@ -96,18 +104,45 @@ export class BatchRefused extends GraphError {
   }
 }
 
+/** A batch that must stay whole was too heavy for a commit, and has had no effect. Its sender may make smaller ones. */
+export class BatchTooHeavy extends BatchRefused {}
+
 /** Error codes that concern a single line. After other errors, such as FORBIDDEN, the next line would fail too. */
 const refusalsOfLines: ReadonlySet<string> = new Set(['BAD_INPUT', 'CONFLICT', 'NOT_FOUND', 'TOO_LARGE']);
 
-/** Sends a batch, and names the line that the cluster refuses. The answer has an id for each line, also for those left out. */
+/**
+ * Sends a batch, in several commits if need be, and names the line that the cluster refuses. The answer has an id for
+ * each line, also for those left out.
+ */
 export async function sendLines(client: Client, batch: LineBatch, sending: Sending): Promise<BatchAnswer> {
+  if (batch.isAtomic === true || batch.isComplete === true) return sendPart(client, batch, sending);
+  const answers: BatchAnswer[] = [];
+  await (sending.size ?? new CommitSize()).inParts(batch.lines, (lines) =>
+    fits(lines, async () => void answers.push(await sendPart(client, { ...batch, lines }, sending))),
+  );
+  return joined(answers);
+}
+
+/** Sends some items. Resolves to false if they are several, and too heavy for one commit. */
+export async function fits(items: readonly unknown[], send: () => Promise<void>): Promise<boolean> {
+  try {
+    await send();
+    return true;
+  } catch (error) {
+    if (error instanceof BatchTooHeavy && items.length > 1) return false;
+    throw error;
+  }
+}
+
+async function sendPart(client: Client, batch: LineBatch, sending: Sending): Promise<BatchAnswer> {
   const { lines, keyOf } = batch;
   const { file, target, onRefused } = sending;
-  if (lines.length === 0) return { ids: [], index: 0, isOld: true, refused: 0 };
   try {
     const operations = lines.map(({ operation }) => operation);
     const allowIncomplete = batch.isComplete !== true;
-    return await sendBatch(client, { operations, idempotencyKey: keyOf(lines), allowIncomplete }, target);
+    const answer = await sendBatch(client, { operations, idempotencyKey: keyOf(lines), allowIncomplete }, target);
+    batch.onCommitted?.(lines, answer.ids);
+    return answer;
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     if (error.code === 'CONFLICT' && batch.throwsConflicts === true) throw error;
@@ -115,28 +150,30 @@ export async function sendLines(client: Client, batch: LineBatch, sending: Sendi
     const column = error.field === undefined ? undefined : sending.columnTitle?.(error.field);
     const cause = column === undefined ? problem : `${problem} (column ${JSON.stringify(column)})`;
     const refused = lines[lines.length === 1 ? 0 : (operation ?? -1)];
-    // A single association rewrites its entity, whose size the sender does not know. Halves of the batch may fit.
-    const mayFitInHalves = error.code === 'TOO_LARGE' && refused === undefined && batch.isComplete !== true;
-    if ((onRefused === null && !mayFitInHalves) || !refusalsOfLines.has(error.code))
-      throw new GraphError([
-        {
-          message: `${file}, ${locationOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`,
-          extensions: { code: error.code },
-        },
-      ]);
+    const message = `${file}, ${locationOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`;
+    const isHeavy = isTooHeavy(error) && (error.code !== 'FUNCTION_FAILED' || target.functions !== 'skipped');
+    if (isHeavy && lines.length > 1)
+      throw new BatchTooHeavy(error, batch.isAtomic === true ? cause : message, undefined);
+    if (onRefused === null || !(isHeavy || refusalsOfLines.has(error.code)))
+      throw new GraphError([{ message, extensions: { code: error.code } }]);
     if (batch.isAtomic === true) throw new BatchRefused(error, cause, refused);
-    if (refused !== undefined) onRefused?.(refused, cause);
+    if (refused !== undefined) onRefused(refused, cause);
     const middle = refused === undefined ? lines.length >> 1 : lines.indexOf(refused);
-    const rest = lines.slice(refused === undefined ? middle : middle + 1);
-    const before = await sendLines(client, { ...batch, lines: lines.slice(0, middle) }, sending);
-    const after = await sendLines(client, { ...batch, lines: rest }, sending);
-    return {
-      ids: [...before.ids, ...(refused === undefined ? [] : [null]), ...after.ids],
-      index: Math.max(before.index, after.index),
-      isOld: before.isOld && after.isOld,
-      refused: before.refused + after.refused + (refused === undefined ? 0 : 1),
-    };
+    return joined([
+      await sendLines(client, { ...batch, lines: lines.slice(0, middle) }, sending),
+      ...(refused === undefined ? [] : [{ ids: [null], index: 0, isOld: true, refused: 1 }]),
+      await sendLines(client, { ...batch, lines: lines.slice(refused === undefined ? middle : middle + 1) }, sending),
+    ]);
   }
+}
+
+function joined(answers: readonly BatchAnswer[]): BatchAnswer {
+  return {
+    ids: answers.flatMap(({ ids }) => ids),
+    index: Math.max(0, ...answers.map(({ index }) => index)),
+    isOld: answers.every(({ isOld }) => isOld),
+    refused: answers.reduce((sum, { refused }) => sum + refused, 0),
+  };
 }
 
 function adviceOn(
@@ -158,5 +195,6 @@ function refusedOperation({ errors, message, operation }: GraphError): {
 
 function locationOf(lines: readonly LineOperation[], refused: LineOperation | undefined): string {
   if (refused !== undefined) return `line ${refused.line}`;
+  if (lines[0]?.line === lines.at(-1)?.line) return `line ${lines[0]?.line}`;
   return `lines ${lines[0]?.line} to ${lines.at(-1)?.line}`;
 }

@@ -2,6 +2,7 @@
 import { GraphError, type Client } from '#server/client/client.ts';
 import { isObject } from '#server/files/formats/json-values.ts';
 import { fittingPage, readLists, type Found } from './look-up.ts';
+import type { RowMarks } from './row-marks.ts';
 import type { SeedProperty, SeedType } from './seed-types.ts';
 
 export interface EntityValues {
@@ -13,6 +14,8 @@ export interface EntityValues {
 export interface StoredEntity extends EntityValues {
   readonly id: string;
   readonly createdAtMs: number;
+  /** The mark of the row from which it was made. Null if it has none, or none was asked for. */
+  readonly mark: string | null;
 }
 
 interface Page {
@@ -24,16 +27,21 @@ interface Page {
 const entitiesPerPage = 100;
 
 /** Yields pages, the newest entities first. Those that lack a required association are among them. */
-export async function* storedEntities(client: Client, type: SeedType): AsyncGenerator<readonly StoredEntity[]> {
+export async function* storedEntities(
+  client: Client,
+  type: SeedType,
+  marks?: RowMarks,
+): AsyncGenerator<readonly StoredEntity[]> {
   for (let after: string | null = null, isLast = false; !isLast;) {
     const page: Page = await pageWithEnds(client, type, after);
-    yield page.nodes
-      .filter((node) => node !== null)
-      .map((node) => ({
-        ...presentOf(node, type),
-        createdAtMs: Date.parse(String(node['createdAt'])),
-        properties: new Map(Object.entries(isObject(node['properties']) ? node['properties'] : {})),
-      }));
+    const nodes = page.nodes.filter((node) => node !== null);
+    const marked = await marks?.read(nodes.map(({ id }) => id));
+    yield nodes.map((node, nth) => ({
+      mark: marked?.[nth] ?? null,
+      ...presentOf(node, type),
+      createdAtMs: Date.parse(String(node['createdAt'])),
+      properties: new Map(Object.entries(isObject(node['properties']) ? node['properties'] : {})),
+    }));
     after = page.pageInfo.endCursor;
     isLast = !page.pageInfo.hasNextPage;
   }

@@ -1,13 +1,15 @@
+import { CommitSize } from '#schema/commit-size.ts';
 import type { Client } from '#server/client/client.ts';
 import { maySetCreatedAt } from './declared-entities.ts';
 import type { LocatedJson } from './located-json.ts';
 import { findPresent, findReplaced, uniqueOf, withoutGone, type PresentEntity } from './present-entities.ts';
+import type { RowMarks } from './row-marks.ts';
 import { SeedReader, type SeedEntity, type SeedLink } from './seed-entities.ts';
 import { stringOrJson } from '#server/files/formats/json-values.ts';
 import { SeedError } from './seed-forms.ts';
 import { sendSeedFiles } from './seed-files.ts';
 import { askForSeedTypes } from './seed-types.ts';
-import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
+import { askForBatchOptions, bytesPerBatch, fits, operationsPerBatch } from './send-lines.ts';
 import type { BatchAnswer, LineBatch, LineOperation } from './send-lines.ts';
 
 /** Sends the operations of a batch, which gets a new idempotency key. */
@@ -20,6 +22,8 @@ export interface Seed extends LocatedJson {
   readonly type?: string | undefined;
   readonly client: Client;
   readonly send: SendSeed;
+  /** Without them, an entity that a trigger has changed is not found. */
+  readonly marks?: RowMarks | undefined;
 }
 
 export interface SeedSummary {
@@ -34,14 +38,14 @@ export interface SeedSummary {
 }
 
 /** Writes the entities of a file that the graph lacks, and gives the others the values of the file. Throws SeedError, with the line. */
-export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSummary> {
+export async function writeSeed({ client, marks, send, ...file }: Seed): Promise<SeedSummary> {
   const { entities, leftOut, doubts } = new SeedReader({
     ...file,
     types: await askForSeedTypes(client),
     maySetCreatedAt: await maySetCreatedAt(client),
   });
   const inOrder = othersFirst(oldestFirst(await withoutGone(client, entities)));
-  const present = await findPresent(client, inOrder);
+  const { present, markOf } = await findPresent(client, inOrder, marks);
   const missing = inOrder.find((entity) => entity.isMentioned && !present.has(entity));
   if (missing !== undefined) {
     const name = missing.properties.get(uniqueOf(missing) ?? '');
@@ -51,7 +55,12 @@ export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSu
   }
   await sendSeedFiles(client, file);
   const replaced = await findReplaced(client, present);
-  const writer = new SeedWriter(send, present, replaced, operationsPerBatch(await askForBatchOptions(client)));
+  const writer = new SeedWriter(
+    send,
+    { present, markOf },
+    replaced,
+    operationsPerBatch(await askForBatchOptions(client)),
+  );
   await writer.write(inOrder);
   const { created, commitIndex } = writer;
   const count = inOrder.filter((entity) => !entity.isMentioned).length;
@@ -79,9 +88,31 @@ function othersFirst(entities: readonly SeedEntity[]): readonly SeedEntity[] {
   return [...ordered];
 }
 
+/** What one commit must hold together. */
+interface Step {
+  readonly entity: SeedEntity;
+  readonly writesEntity: boolean;
+  readonly links: readonly SeedLink[];
+}
+
+/** Each entity comes with its single associations to those before it. All other associations come last. */
+function stepsOf(entities: readonly SeedEntity[], present: Iterable<SeedEntity>): readonly Step[] {
+  const written = new Set(present);
+  const [first, later]: [Step[], Step[]] = [[], []];
+  for (const entity of entities) {
+    const links = entity.links.filter(({ association, to }) => !association.isList && written.has(to));
+    first.push({ entity, writesEntity: true, links });
+    written.add(entity);
+    for (const link of entity.links)
+      if (!links.includes(link)) later.push({ entity, writesEntity: false, links: [link] });
+  }
+  return [...first, ...later];
+}
+
 /** Sends as much as possible in one commit. An entity and its single associations are never in different ones. */
 class SeedWriter {
   readonly #send: SendSeed;
+  readonly #markOf: (entity: SeedEntity) => object;
   readonly #operationsMax: number;
   readonly #present: ReadonlyMap<SeedEntity, PresentEntity>;
   readonly #replaced: ReadonlyMap<SeedLink, readonly string[]>;
@@ -94,42 +125,58 @@ class SeedWriter {
 
   constructor(
     send: SendSeed,
-    present: ReadonlyMap<SeedEntity, PresentEntity>,
+    { present, markOf }: Awaited<ReturnType<typeof findPresent>>,
     replaced: ReadonlyMap<SeedLink, readonly string[]>,
     operationsMax: number,
   ) {
     this.#operationsMax = operationsMax;
     this.#send = send;
+    this.#markOf = markOf;
     this.#present = present;
     this.#replaced = replaced;
     this.#ids = new Map([...present].map(([entity, { id }]) => [entity, id]));
   }
 
   async write(entities: readonly SeedEntity[]): Promise<void> {
-    const later: (readonly [SeedEntity, SeedLink])[] = [];
-    for (const entity of entities) {
-      const own = entity.links.filter(({ association, to }) => !association.isList && this.#ids.has(to));
-      await this.#makeSpace(1 + this.#operationsFor(own));
-      this.#writeEntity(entity);
-      for (const link of own) this.#writeLink(entity, link);
-      for (const link of entity.links) if (!own.includes(link)) later.push([entity, link]);
+    const steps = stepsOf(entities, this.#present.keys());
+    const size = new CommitSize();
+    for (let done = 0; done < steps.length;) {
+      const part = this.#fill(steps.slice(done, done + size.length));
+      if (await fits(part, () => this.#flush(part))) {
+        done += part.length;
+        size.onCommitted();
+      } else {
+        for (const { entity } of part) if (this.#ids.get(entity)?.startsWith('#')) this.#ids.delete(entity);
+        size.onTooHeavy(part.length);
+      }
     }
-    for (const [entity, link] of later) {
-      await this.#makeSpace(this.#operationsFor([link]));
-      this.#writeLink(entity, link);
+  }
+
+  /** Makes a new batch of the first steps, and returns these. */
+  #fill(steps: readonly Step[]): readonly Step[] {
+    this.#lines = [];
+    this.#bytes = 0;
+    for (const [nth, { entity, links, writesEntity }] of steps.entries()) {
+      const operations = this.#lines.length + Number(writesEntity) + this.#operationsFor(links);
+      if (nth > 0 && (operations > this.#operationsMax || this.#bytes > bytesPerBatch)) return steps.slice(0, nth);
+      if (writesEntity) this.#writeEntity(entity);
+      for (const link of links) this.#writeLink(entity, link);
     }
-    await this.#flush();
+    return steps;
   }
 
   #writeEntity(entity: SeedEntity): void {
     const { type, isMentioned, createdAt } = entity;
-    const properties = [...entity.properties, ...entity.further];
+    const tidied = this.#present.get(entity)?.isTidied && uniqueOf(entity);
+    const properties = [...entity.properties, ...entity.further].filter(([name]) => name !== tidied);
     const id = this.#ids.get(entity);
     if (id === undefined) {
-      const given = properties.filter(([, value]) => value !== null);
+      const given = {
+        ...Object.fromEntries(properties.filter(([, value]) => value !== null)),
+        ...this.#markOf(entity),
+      };
       this.#ids.set(entity, `#${this.#lines.length}`);
-      this.#add(entity, { createEntity: { type: type.type, properties: Object.fromEntries(given), createdAt } });
-      this.created += 1;
+      this.#add(entity, { createEntity: { type: type.type, properties: given, createdAt } });
     } else if (!isMentioned && this.#present.get(entity)?.isIdentified)
       // Any other one was found by having these properties.
       this.#add(entity, { updateEntity: { id, properties: Object.fromEntries(properties), createdAt } });
@@ -167,21 +214,18 @@ class SeedWriter {
     this.#bytes += JSON.stringify(operation).length * 3;
   }
 
-  async #makeSpace(operations: number): Promise<void> {
-    if (this.#lines.length + operations > this.#operationsMax || this.#bytes > bytesPerBatch) await this.#flush();
-  }
-
-  async #flush(): Promise<void> {
+  async #flush(steps: readonly Step[]): Promise<void> {
     const lines = this.#lines;
     if (lines.length === 0) return;
     const advice = this.commitIndex === 0 ? 'nothing was written' : 'correct it, and start again';
     const { ids, index } = await this.#send({ lines, advice, isComplete: true });
-    for (const [entity, id] of this.#ids) {
-      const made = id.startsWith('#') ? ids[Number(id.slice(1))] : null;
-      if (made) this.#ids.set(entity, made);
+    for (const { entity } of steps) {
+      const id = this.#ids.get(entity);
+      const made = id?.startsWith('#') ? ids[Number(id.slice(1))] : null;
+      if (!made) continue;
+      this.#ids.set(entity, made);
+      this.created += 1;
     }
     this.commitIndex = index;
-    this.#lines = [];
-    this.#bytes = 0;
   }
 }

@@ -1,5 +1,7 @@
 import type { Client } from '#server/client/client.ts';
-import { lookUp } from '#server/files/seed/look-up.ts';
+import { lookUp, lookUpTidied } from '#server/files/seed/look-up.ts';
+import { markOfValues, type RowMarks } from '#server/files/seed/row-marks.ts';
+import type { EntityRecord } from './import-records.ts';
 import type { NamedKind } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
 
@@ -12,6 +14,11 @@ export interface Name {
 /** Finds entities by their names in a file. The cluster knows keys. For types without one, the names are noted on disk. */
 export class EntityNames {
   readonly #keyless = new DiskMap('');
+  readonly marks: RowMarks | undefined;
+
+  constructor(marks: RowMarks | undefined) {
+    this.marks = marks;
+  }
 
   /** For each name, the id of its entity, or null. */
   async lookUp(
@@ -20,8 +27,27 @@ export class EntityNames {
     options = { isLatest: false },
   ): Promise<readonly (string | null)[]> {
     const keyed = names.filter(({ kind }) => !kind.isKeyless);
-    const found = (await lookUpKeys(client, keyed, options)).values();
+    const byKey = await lookUpKeys(client, keyed, options);
+    const lacking = keyed.filter((_, nth) => byKey[nth] === null).map((each) => uniqueValueOf(each, newKeyOf(each)));
+    const tidied = (this.marks ? await lookUpTidied(client, lacking, this.marks) : []).values();
+    const found = byKey.map((entity) => entity ?? tidied.next().value).values();
     return names.map((each) => (each.kind.isKeyless ? this.noted(each) : (found.next().value?.id ?? null)));
+  }
+
+  /** The mark of the entity that a row creates. Null if this import uses no marks. */
+  markOf(row: Name & Pick<EntityRecord, 'properties' | 'endNames'>): string | null {
+    if (this.marks === undefined) return null;
+    if (!row.kind.isKeyless) return this.marks.ofKey(newKeyOf(row));
+    return markOfValues(this.marks, Object.entries(row.properties ?? {}), Object.keys(row.endNames ?? {}));
+  }
+
+  /** Whether its entity was made from the same row. Writing that again would undo what a trigger has made of it. */
+  isUnchanged({ kind, name }: Name): boolean {
+    return kind.isKeyless === true && this.#keyless.get(` unchanged ${name}`) !== null;
+  }
+
+  noteUnchanged(name: string): void {
+    this.#keyless.set(` unchanged ${name}`, '');
   }
 
   noted({ kind, name }: Name): string | null {
@@ -52,10 +78,14 @@ export function newKeyOf({ kind, name }: Name): string {
 /** Finds the entities with these names. Earlier releases imported every key with dots in place of its spaces, so that form is tried too. */
 async function lookUpKeys(client: Client, names: readonly Name[], options: { readonly isLatest: boolean }) {
   const by = (key: (each: Name) => string) => {
-    const values = names.map((each) => ({ singular: each.kind.singular, property: each.kind.key, value: key(each) }));
+    const values = names.map((each) => uniqueValueOf(each, key(each)));
     return lookUp(client, values, options);
   };
   const found = await by(newKeyOf);
   if (names.every((each, nth) => found[nth] !== null || newKeyOf(each) === keyWithoutSpaces(each.name))) return found;
   return (await by(({ name }) => keyWithoutSpaces(name))).map((dotted, nth) => found[nth] ?? dotted);
+}
+
+function uniqueValueOf({ kind: { type, singular, key: property } }: Name, value: string) {
+  return { type, singular, property, value };
 }

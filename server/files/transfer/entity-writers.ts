@@ -21,7 +21,7 @@ import type { RescuedFiles } from '#server/modules/pictures/rescued-files.ts';
 import { sendPictures } from './send-pictures.ts';
 
 /** An entity that a file names, with its properties there. */
-interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' | 'createdAt'> {
+interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' | 'createdAt' | 'endNames'> {
   readonly kind: NamedKind;
   readonly name: string;
   /** Unlike the name, it is unique among the entities of both types. */
@@ -92,8 +92,8 @@ export class NamedEntities extends EntityWriter {
 
   operationOf(record: EntityRecord, id: string | undefined): object | null {
     const entity = { ...record, kind: this.#kinds.from };
-    if (id === undefined) return creationOf(entity);
-    return hasValues(entity) ? updateOf(entity, id) : null;
+    if (id === undefined) return creationOf(entity, this.#names);
+    return hasValues(entity) && !this.#names.isUnchanged(entity) ? updateOf(entity, id) : null;
   }
 
   async commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer> {
@@ -139,7 +139,8 @@ export class NamedEntities extends EntityWriter {
       const { line, text } = record;
       const mustExist = record.kind === 'edge' && (record.foreignKey !== undefined || kind.isKeyless === true);
       const createdAt = (record.kind === 'node' ? record.createdAt : undefined) ?? known?.createdAt;
-      wanted.set(key, { line, text, kind, name, key, properties, createdAt, mustExist });
+      const endNames = record.kind === 'node' ? record.endNames : undefined;
+      wanted.set(key, { endNames, line, text, kind, name, key, properties, createdAt, mustExist });
     };
     for (const record of records) {
       if (record.kind === 'node') add(record, from, record.name);
@@ -173,7 +174,7 @@ export class NamedEntities extends EntityWriter {
   /** Returns those that another client created since they were looked up. */
   async #create(entities: readonly NamedEntity[], ids: Map<string, string>): Promise<readonly NamedEntity[]> {
     const byOthers: NamedEntity[] = [];
-    const all = entities.map((entity) => ({ ...entity, entity, operation: creationOf(entity) }));
+    const all = entities.map((entity) => ({ ...entity, entity, operation: creationOf(entity, this.#names) }));
     await eachInFlight(this.#sending.target.clients, batchesOf(all, this.#sending.target), async (batch, client) => {
       let lines = batch;
       for (let attempt = 1; lines.length > 0; attempt += 1) {
@@ -182,6 +183,8 @@ export class NamedEntities extends EntityWriter {
           return;
         } catch (error) {
           if (!(error instanceof GraphError) || error.code !== 'CONFLICT' || attempt === creationAttempts) throw error;
+          // Earlier parts of the batch may have taken effect.
+          lines = lines.filter(({ key }) => !ids.has(key));
           await this.#lookUp(lines, ids, client);
           byOthers.push(...lines.filter(({ key }) => ids.has(key)).map(({ entity }) => entity));
           lines = lines.filter(({ key }) => !ids.has(key));
@@ -196,23 +199,25 @@ export class NamedEntities extends EntityWriter {
     lines: readonly (LineOperation & NamedEntity)[],
     { ids, throwsConflicts }: { readonly ids: Map<string, string>; readonly throwsConflicts: boolean },
   ): Promise<void> {
-    // An import that runs at the same time may send the same lines. It gets a conflict, and does not count them as created by itself.
-    const made = await this.#send(client, lines, { throwsConflicts, again: `:${this.#run}` });
-    for (const [nth, { key, kind, name }] of lines.entries()) {
-      const id = made.ids[nth];
-      if (!id) {
-        this.refused += 1;
-        continue;
+    const entities = new Map<LineOperation, NamedEntity>(lines.map((line) => [line, line]));
+    const onCommitted: LineBatch['onCommitted'] = (sent, made) => {
+      for (const [nth, line] of sent.entries()) {
+        const [entity, id] = [entities.get(line), made[nth]];
+        if (entity === undefined || !id) continue;
+        ids.set(entity.key, id);
+        this.#names.note(entity, id);
+        this.created += 1;
       }
-      ids.set(key, id);
-      this.#names.note({ kind, name }, id);
-      this.created += 1;
-    }
+    };
+    // An import that runs at the same time may send the same lines. It gets a conflict, and does not count them as created by itself.
+    const { refused } = await this.#send(client, lines, { throwsConflicts, onCommitted, again: `:${this.#run}` });
+    this.refused += refused;
   }
 
   async #change(entities: readonly NamedEntity[], ids: ReadonlyMap<string, string>): Promise<void> {
     const { clients, startIndex } = this.#sending.target;
-    const changes = entities.filter(hasValues).map((entity) => ({
+    const changed = entities.filter((entity) => hasValues(entity) && !this.#names.isUnchanged(entity));
+    const changes = changed.map((entity) => ({
       ...entity,
       operation: updateOf(entity, ids.get(entity.key)),
     }));
@@ -226,7 +231,7 @@ export class NamedEntities extends EntityWriter {
   async #send(
     client: Client,
     lines: readonly LineOperation[],
-    { again, ...options }: { readonly again: string } & Pick<LineBatch, 'throwsConflicts' | 'isAtomic'>,
+    { again, ...options }: { readonly again: string } & Pick<LineBatch, 'throwsConflicts' | 'isAtomic' | 'onCommitted'>,
   ): Promise<BatchAnswer> {
     // Without a key, equal rows are different entities.
     const keyOfLines = (sent: readonly LineOperation[]): string =>
@@ -241,13 +246,16 @@ function hasValues({ properties, createdAt }: Pick<EntityRecord, 'properties' | 
   return createdAt !== undefined || Object.keys(properties ?? {}).length > 0;
 }
 
-type Row = Name & Pick<NamedEntity, 'line' | 'properties' | 'createdAt'>;
+type Row = Name & Pick<NamedEntity, 'line' | 'properties' | 'createdAt' | 'endNames'>;
 
-function creationOf(row: Row): object {
+function creationOf(row: Row, names: EntityNames): object {
   const { kind, name, properties, createdAt } = row;
   // A user needs a name to be shown.
   const shown = kind.type === 'User' && !kind.isKeyless ? { name: /^\d+$/.test(name) ? `Person ${name}` : name } : {};
-  return { createEntity: { type: kind.type, properties: { ...shown, ...properties, ...storedName(row) }, createdAt } };
+  const mark = names.marks && { [names.marks.property]: names.markOf(row) };
+  return {
+    createEntity: { type: kind.type, properties: { ...shown, ...properties, ...storedName(row), ...mark }, createdAt },
+  };
 }
 
 /** An entity that was found by its combination gets the name of its row, by which later files refer to it. */

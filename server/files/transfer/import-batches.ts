@@ -5,6 +5,7 @@ import { retryingClient } from './wait-for-cluster.ts';
 import { askForDeclaredTypes, maySetCreatedAt } from '#server/files/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/files/seed/send-lines.ts';
 import type { BatchAnswer, BatchTarget, LineOperation } from '#server/files/seed/send-lines.ts';
+import { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
 import { anyRead, type ImportKinds } from './declared-types.ts';
 import type { DiskMap } from './disk-map.ts';
 import type { EdgeImportOptions, ImportSource } from './import-source.ts';
@@ -46,11 +47,14 @@ export async function openTarget(urls: readonly string[]) {
     client.connection.see(first.connection.seen);
     return client;
   };
+  const options = await askForBatchOptions(first);
   return {
     cluster: cluster.id,
     /** Everything that was acknowledged before the import began is in a commit up to this one. */
     startIndex: first.connection.seen,
-    ...(await askForBatchOptions(first)),
+    ...options,
+    /** Only the triggers of an app make them necessary. */
+    marks: options.functions && (await askForMarks(first)),
     maySetCreatedAt: await maySetCreatedAt(first),
     clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, nth) => clientOf(nth + 1))] as const,
   };

@@ -60,7 +60,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
   const { source, options, target, kinds } = of;
   const graph = await check(source, options, kinds);
   const [client] = target.clients;
-  const known = new EntityNames();
+  const known = new EntityNames(target.marks);
   try {
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);

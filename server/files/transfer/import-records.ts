@@ -12,7 +12,7 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   /** ISO 8601. */
   readonly createdAt?: string | undefined;
   /** For a type without a key: the names that its foreign keys hold, by field. They help to recognise it. */
-  readonly endNames?: Readonly<Record<string, string>>;
+  readonly endNames?: Readonly<Record<string, string>> | undefined;
   /** Files that the cluster must have before the entity (`EntityLine`). */
   readonly pictures?: Readonly<Record<string, string>>;
 }

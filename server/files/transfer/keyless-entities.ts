@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
 import { nameOfLine } from '#server/files/formats/graph-record.ts';
 import { chunks, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
+import { endsOfRow } from '#server/files/seed/row-marks.ts';
 import { askForSeedTypes, type SeedType } from '#server/files/seed/seed-types.ts';
 import { identitiesOf, looks, singlesOf, storedEntities } from '#server/files/seed/stored-entities.ts';
 import type { EntityValues, StoredEntity } from '#server/files/seed/stored-entities.ts';
@@ -31,7 +32,7 @@ export async function findKeyless(graph: CheckedGraph, finding: Finding): Promis
     for (const type of (await askForSeedTypes(client)).values()) {
       const kind = keyless.get(type.type);
       if (kind === undefined) continue;
-      for await (const page of storedEntities(client, type))
+      for await (const page of storedEntities(client, type, known.marks))
         for (const stored of page) {
           noteNames(known, kind, stored);
           if (type.type === kinds.from.type) (candidates ??= new Candidates(type)).add(stored);
@@ -73,7 +74,10 @@ async function matchRows(
     for (const row of rows) {
       const ends = new Map(found.get(row)?.map(([nth, { field }]) => [field, ids[nth] ?? null]));
       const properties = new Map(Object.entries(row.properties ?? {}));
-      known.note({ kind: kinds.from, name: row.name }, candidates.match(row, { properties, ends }));
+      const named = { ...row, kind: kinds.from };
+      const { id, isByMark } = candidates.match(row, { properties, ends }, known.markOf(named));
+      known.note(named, id);
+      if (isByMark) known.noteUnchanged(row.name);
     }
   }
 }
@@ -106,21 +110,28 @@ class Candidates {
     this.#ids.set(`name ${createdAtMs} ${id}`, id);
     for (const time of [createdAtMs, null]) {
       for (const name of importedName(stored)) this.#ids.set(`name ${time} ${keyWithoutSpaces(name)}`, id);
-      // Equal entities form a linked list, which begins with the oldest.
-      const list = this.#listOf(stored, time);
-      const next = this.#ids.get(list);
-      if (next !== null) this.#ids.set(`${list} ${id}`, next);
-      this.#ids.set(list, id);
+      this.#link(this.#listOf(stored, time), id);
+      if (stored.mark !== null) this.#link(listOfMark(stored.mark, stored, time), id);
     }
   }
 
-  /** The id of the entity that a row stands for. Null: it is new. */
-  match({ name, line, createdAt }: EntityRecord, values: EntityValues): string | null {
+  /** Equal entities form a linked list, which begins with the oldest. */
+  #link(list: string, id: string): void {
+    const next = this.#ids.get(list);
+    if (next !== null) this.#ids.set(`${list} ${id}`, next);
+    this.#ids.set(list, id);
+  }
+
+  /** The entity that a row stands for. `id` null: it is new. */
+  match({ name, line, createdAt }: EntityRecord, values: EntityValues, mark: string | null) {
     const time = createdAt === undefined ? null : Date.parse(createdAt);
     const named = name === nameOfLine(line) ? [] : [`name ${time} ${keyWithoutSpaces(name)}`];
     const identities = [...identitiesOf(this.#type, values), ...named];
-    if (identities.length === 0) return this.#take(this.#listOf(values, time));
-    return identities.map((each) => this.#ids.get(each)).find((id) => id !== null) ?? null;
+    const identified = identities.map((each) => this.#ids.get(each)).find((id) => id !== null) ?? null;
+    if (identified !== null || named.length > 0) return { id: identified, isByMark: false };
+    const marked = mark === null ? null : this.#take(listOfMark(mark, values, time));
+    if (marked !== null) return { id: marked, isByMark: true };
+    return { id: identities.length === 0 ? this.#take(this.#listOf(values, time)) : null, isByMark: false };
   }
 
   close(): void {
@@ -142,4 +153,8 @@ class Candidates {
     }
     return null;
   }
+}
+
+function listOfMark(mark: string, { ends }: EntityValues, time: number | null): string {
+  return JSON.stringify([mark, [...endsOfRow(mark, ends).values()], time]);
 }

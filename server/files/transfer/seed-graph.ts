@@ -21,13 +21,16 @@ export async function seedGraph({ file, urls, type }: SeedOptions): Promise<Seed
     const target = await openTarget(urls);
     const [client] = target.clients;
     // The entities may have been deleted since an earlier run, so the key is new for each run.
-    const keyOf = (sent: readonly LineOperation[]): string => `${keyOfContent(sent)}:${target.startIndex}`;
+    // Equal entities may fill several batches, so these are numbered.
+    let count = 0;
+    const keyOf = (sent: readonly LineOperation[]): string => `${keyOfContent(sent)}:${target.startIndex}:${count++}`;
     const sending = { file, target, onRefused: null };
     return await writeSeed({
       ...json,
       file,
       type,
       client,
+      marks: target.marks,
       send: (batch) => sendLines(client, { ...batch, keyOf }, sending),
     });
   } catch (error) {

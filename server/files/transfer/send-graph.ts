@@ -1,3 +1,4 @@
+import { CommitSize } from '#schema/commit-size.ts';
 import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { AssociationRecord, CheckedGraph, SentRecord } from './import-records.ts';
@@ -68,6 +69,7 @@ export class GraphSender {
     // Triggers would see half of a graph, such as a review whose loan comes later in the file.
     const isSkipping = kinds === null && target.functions !== undefined;
     this.#sending = {
+      size: kinds === null ? undefined : new CommitSize(),
       columnTitle: graph.columnTitle,
       file: options.file,
       target: isSkipping ? { ...target, functions: 'skipped' } : target,
@@ -123,6 +125,7 @@ export class GraphSender {
     const { target } = this.#sending;
     const sender = new GroupSender({
       writer: this.entities,
+      size: this.#sending.size,
       hiding,
       notes: this.#of.notes,
       onLeftOut: (record, cause) => this.#leaveOut(record, cause),

@@ -5,6 +5,7 @@ import { keptAddressesMax, takenDown } from './stored-pictures.ts';
 const refusals: ReadonlySet<string> = new Set([
   'BAD_INPUT',
   'TOO_LARGE',
+  'LIMIT_EXCEEDED',
   'FORBIDDEN',
   'NOT_FOUND',
   'PICTURES_UNAVAILABLE',

@@ -1,5 +1,6 @@
+import { CommitSize } from '#schema/commit-size.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
-import { BatchRefused, type BatchAnswer } from '#server/files/seed/send-lines.ts';
+import { BatchRefused, BatchTooHeavy, type BatchAnswer } from '#server/files/seed/send-lines.ts';
 import type { DiskMap } from '../disk-map.ts';
 import { associationOperation, missingEnd } from '../foreign-keys.ts';
 import { operationsIn, type EntityWriter, type RecordOperation } from '../import-batches.ts';
@@ -9,6 +10,8 @@ import type { Group } from './staged-graph.ts';
 
 interface GroupSending {
   readonly writer: EntityWriter;
+  /** See `Sending`. */
+  readonly size: CommitSize | undefined;
   readonly hiding: HidingPaths;
   /** They remember the entities that were left out. */
   readonly notes: DiskMap;
@@ -35,20 +38,27 @@ export class GroupSender {
     this.#of = of;
   }
 
-  async send(groups: readonly Group[], client: Client): Promise<void> {
+  send(groups: readonly Group[], client: Client): Promise<void> {
+    return (this.#of.size ?? new CommitSize()).inParts(groups, (part) => this.#sendPart(part, client));
+  }
+
+  /** Resolves to false if the groups are too heavy for one commit. */
+  async #sendPart(groups: readonly Group[], client: Client): Promise<boolean> {
     const { writer } = this.#of;
     const open = groups.filter(({ entities }) => !entities.some((entity) => writer.isWritten(entity)));
     const records = open.flatMap(recordsOf);
     let ids = await writer.find(records, client, { isLatest: false });
     for (;;) {
       try {
-        return await this.#commit(open, new Map(ids), client);
+        await this.#commit(open, new Map(ids), client);
+        return true;
       } catch (error) {
         if (!(error instanceof GraphError)) throw error;
+        if (error instanceof BatchTooHeavy && open.length > 1) return false;
         // Another import may have created some of the entities.
         const latest = error.code === 'CONFLICT' ? await writer.find(records, client, { isLatest: true }) : ids;
         if (latest.size > ids.size) ids = latest;
-        else if (error instanceof BatchRefused) return this.#sendWithout(error, open, client);
+        else if (error instanceof BatchRefused) return this.#sendWithout(error, open, client).then(() => true);
         else throw error;
       }
     }

@@ -1,0 +1,32 @@
+/** Recognises entities that a trigger has changed, by a mark of their row. See `server/modules/import-marks`. */
+
+export interface RowMarks {
+  /** The hidden property that takes the mark of a new entity. */
+  readonly property: string;
+  hash(text: string): string;
+  /** The mark of a row with this unique value. */
+  ofKey(value: string): string;
+  /** The marks of a page of entities. Null if the node does not tell. */
+  read(ids: readonly string[]): Promise<readonly (string | null)[] | null>;
+  /** For each unique value of a row, what a trigger has made of it. Null if none has changed it. */
+  tidied(
+    of: Readonly<Record<'type' | 'property', string>>,
+    values: readonly string[],
+  ): Promise<readonly (string | null)[]>;
+}
+
+/** The mark of a row without a key. `fields`: its single associations, whose ends may have no ids yet. */
+export function markOfValues(
+  marks: RowMarks,
+  values: Iterable<readonly [string, unknown]>,
+  fields: Iterable<string>,
+): string {
+  const given = [...values].filter(([, value]) => value !== null).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  return [marks.hash(JSON.stringify(given)), ...[...fields].toSorted()].join(' ');
+}
+
+/** The ends of the single associations that the row with this mark had. A trigger may have set others. */
+export function endsOfRow(mark: string, ends: ReadonlyMap<string, string | null>): ReadonlyMap<string, string | null> {
+  const [, ...fields] = mark.split(' ');
+  return new Map(fields.map((field) => [field, ends.get(field) ?? null]));
+}

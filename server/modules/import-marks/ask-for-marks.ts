@@ -1,0 +1,29 @@
+import { GraphError, type Client } from '#server/client/client.ts';
+import { importMarkProperty } from '#server/graph/entity.ts';
+import { markOfKey, marksMax, shortHash } from './tidied-keys.ts';
+
+/** Makes and reads marks for `import` and `seed`. Undefined if this client cannot use any. */
+export async function askForMarks(client: Client) {
+  const ask = async (document: string, variables: Readonly<Record<string, unknown>>) => {
+    try {
+      return (await client.query<{ found: (string | null)[] }>(document, variables)).found;
+    } catch (error) {
+      // For mixed nodes of 0.6.0: they lack the fields.
+      if (error instanceof GraphError && ['FORBIDDEN', 'BAD_INPUT'].includes(error.code)) return null;
+      throw error;
+    }
+  };
+  const read = (ids: readonly string[]) => ask('query ($ids: [ID!]!) { found: importMarks(ids: $ids) }', { ids });
+  const tidied = async (of: Readonly<Record<'type' | 'property', string>>, all: readonly string[]) => {
+    const document = `query ($type: String!, $property: String!, $values: [String!]!) @read(consistency: LINEARIZABLE) {
+      found: tidiedKeys(type: $type, property: $property, values: $values) }`;
+    const found: (string | null)[] = [];
+    while (found.length < all.length) {
+      const values = all.slice(found.length, found.length + marksMax);
+      found.push(...((await ask(document, { ...of, values })) ?? values.map(() => null)));
+    }
+    return found;
+  };
+  if ((await read([])) === null) return undefined;
+  return { property: importMarkProperty, hash: shortHash, ofKey: markOfKey, read, tidied };
+}
