@@ -104,7 +104,8 @@ export class MailedLinks {
     if (!limits.takeRecipient({ address: caller.address, email: link.email })) return;
     const code = codeOf(person.id, secret);
     // For mixed nodes of 0.6.0: they know a code only by the hash of all of it. The others take it even if this fails.
-    if (service.clusterState().members.some(({ report }) => report.version.startsWith('0.6.')))
+    // A member that has not reported yet has no version.
+    if (service.clusterState().members.some(({ report: { version } }) => version === '' || version.startsWith('0.6.')))
       await this.#store({ ...caller, session: null, idempotency: undefined }, person, link, code).catch(() => null);
     this.#deliver(caller, person, link, code);
   }

@@ -1,0 +1,62 @@
+// Goal: where names are email addresses, the accounts of the former release are safe and can be used during an upgrade.
+// Method: the original program stores them, and its nodes are then replaced one by one.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { ownProgram } from '#server/config/program-folder.ts';
+import { operatorToken } from '#server/modules/accounts/accounts.ts';
+import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
+import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { bearing } from '#tests/support/stored-data/fixture-app.ts';
+import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
+import { waitFor } from '#tests/support/wait.ts';
+
+const password = 'password: "seven herons at dusk"';
+const signIn = (name: string) => `signIn(name: "${name}", ${password}) { name }`;
+
+test('a former mailbox stays closed, and first links work at both releases', { timeout: 480_000 }, async () => {
+  const schema = join(testFolder(), 'instaface.graphql');
+  writeFileSync(schema, 'type Person @entity @access(read: ["self"]) { email: String! @unique @subject }');
+  const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_SOCIAL: '0', INSTAFACE_SCHEMA: schema };
+  const { program } = unpackProgram(readFixture(formerRelease).program);
+  const links: string[] = [];
+  const say = (line: string): void => void (line.startsWith('Link for') && links.push(line));
+  const cluster = new RollingCluster(await startSteadyCluster({ program, env, overrides: () => ({ say }) }));
+  onTestFinished(() => cluster.stop());
+  const [first = '', , last = ''] = cluster.urls;
+  const operator = bearing(await operatorToken(cluster.node('n1').options.secret));
+  const outcome = async (url: string, field: string, headers = {}) =>
+    (await ask(url, `mutation { ${field} }`, {}, headers)).errors?.[0]?.extensions?.['code'] ?? 'done';
+  const mailedCode = async (): Promise<string> => {
+    await waitFor('the link', () => links.length > 0, 60_000);
+    return `code: "${links.pop()?.split('=').at(-1)}"`;
+  };
+  const signUp = async (email: string, at: string, confirmedAt: string): Promise<void> => {
+    expect(await outcome(at, `signUp(input: { email: "${email}" }, ${password}) { name }`)).toBe('done');
+    expect(await outcome(confirmedAt, `confirmEmail(${await mailedCode()}, ${password})`)).toBe('done');
+  };
+
+  for (const email of ['desk@firm.example', 'jo@bücher.example', 'al@xn--bcher-kva.example', 'bo@a..example'])
+    await signUp(email, last, last);
+  await outcome(last, 'requestPasswordReset(name: "desk@firm.example")');
+  const reset = `resetPassword(${await mailedCode()}, ${password}) { name }`;
+  const query = '{ person(email: "desk@firm.example") { id } }';
+  const { person } = await askForData<{ person: { id: string } }>(last, query, {}, operator);
+  const move = `updatePerson(input: { id: "${person.id}", email: "ada@home.example" }) { __typename }`;
+  expect(await outcome(last, move, operator)).toBe('done');
+
+  await cluster.replaceEach(
+    (options) => ({ ...options, program: ownProgram }),
+    async ({ options: { id } }) => {
+      expect(await outcome(first, reset)).toBe('BAD_INPUT');
+      expect(await outcome(first, signIn('desk@firm.example'))).toBe('UNAUTHENTICATED');
+      for (const name of ['ada@home.example', 'jo@xn--bcher-kva.example ', 'AL@bücher.example', 'bo@a..example'])
+        expect(await outcome(first, signIn(name)), name).toBe('done');
+      await signUp(`${id}@first.example`, first, last);
+      await signUp(`${id}@last.example`, last, first);
+    },
+  );
+  await signUp('desk@firm.example', first, last);
+});
