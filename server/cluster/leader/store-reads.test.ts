@@ -276,7 +276,7 @@ test('the query of a client is read before most of those that another has sent e
   const bench = new Bench({
     read: async ({ queries }) => {
       read.push(...queries);
-      const results = queries.map(() => ({ kind: 'count', count: 0 }) as const);
+      const results = queries.map(() => ({ kind: 'number', value: 0 }) as const);
       return { asOfIndex: 1 as LogIndex, values: [], results, mutations: [] };
     },
     materialized: () => 1 as LogIndex,
