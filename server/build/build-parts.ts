@@ -108,6 +108,7 @@ const publicFiles = [
     'live-pages',
     'mirrored-store',
     'operations',
+    'post-file',
     'react',
     'session',
     'uploads',

@@ -18,15 +18,25 @@ import {
   type TypedDocument,
   type VariablesAnd,
 } from './operations.ts';
+import { postFile, type HttpAnswer } from './post-file.ts';
 import { SessionKeeper, type Session } from './session.ts';
 import { TokenRefusals } from './token-refusals.ts';
-import { blobOf, filePath, UploadQueue, watchUpload, type FileOptions } from './uploads.ts';
+import {
+  checkPath,
+  filePath,
+  uploadOf,
+  UploadQueue,
+  watchTransfer,
+  type FileOptions,
+  type FileUpload,
+} from './uploads.ts';
 
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
 export { downloadMyData } from './download.ts';
 export { urqlTransport, type UrqlTransport } from './urql-transport.ts';
 export type { SessionStore } from './mirrored-store.ts';
+export type { UploadProgress } from './post-file.ts';
 export type { Session } from './session.ts';
 export type { FileOptions } from './uploads.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
@@ -88,6 +98,10 @@ const pauseMs = { min: 20, max: 1_000 } as const;
 const askAgainMs = 10_000;
 /** So many attempts to send a picture do not count for `patienceMs`, since each may take minutes. */
 const untimedUploads = 2;
+/** Before a larger upload, the node is asked whether it would take it. */
+const uncheckedBytesMax = 1_000_000;
+/** A download whose progress cannot be seen gets as much time as an upload of this size. */
+const unseenDownloadBytes = 100_000_000;
 /** Events that `live` keeps for a program that is slower than they come. */
 const waitingMax = 10_000;
 const tooSlow = 'the program takes events more slowly than they come';
@@ -210,23 +224,30 @@ export class Client implements Operations {
   /** Sends a picture of at most 25 MiB. Resolves to the address by which entities refer to it. `private`: it is for a `PrivatePicture`. */
   async sendPicture(
     file: Blob | ArrayBuffer | ArrayBufferView,
-    options: AbortSignal | Pick<FileOptions, 'private' | 'signal'> = {},
+    options: AbortSignal | Pick<FileOptions, 'private' | 'signal' | 'onProgress'> = {},
   ): Promise<string> {
-    const { signal, private: isPrivate } = 'aborted' in options ? { signal: options } : options;
-    return (await this.#upload<'picture'>(blobOf(file), isPrivate ? 'pictures?private' : 'pictures', signal)).picture;
+    const given: FileOptions = 'aborted' in options ? { signal: options } : options;
+    const path = given.private ? 'pictures?private' : 'pictures';
+    return (await this.#upload<'picture'>(uploadOf(file), path, given)).picture;
   }
 
   /** Sends any file that the schema allows. Resolves to the address by which entities refer to it. */
   async sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options: FileOptions = {}): Promise<string> {
-    const blob = blobOf(file);
-    return (await this.#upload<'file'>(blob, filePath(blob, options), options.signal)).file;
+    const upload = uploadOf(file);
+    return (await this.#upload<'file'>(upload, filePath(upload, options), options)).file;
   }
 
-  async #upload<Name extends string>(blob: Blob, path: string, signal?: AbortSignal): Promise<Record<Name, string>> {
+  async #upload<Name extends string>(
+    upload: FileUpload,
+    path: string,
+    { onProgress, signal }: FileOptions,
+  ): Promise<Record<Name, string>> {
     throwIfAborted(signal);
     if (this.#learnsAddresses) void this.#askNodes();
     const { changes } = this.#sessions;
-    const sending = this.#uploads.run(() => this.#ask(blob, { isAnyState: true, signal, path, changes }));
+    const sending = this.#uploads.run(() =>
+      this.#ask({ ...upload, onProgress }, { isAnyState: true, signal, path, changes }),
+    );
     return dataOf(await unlessAborted(sending, signal));
   }
 
@@ -328,7 +349,7 @@ export class Client implements Operations {
     this.connection.close();
   }
 
-  async #ask(body: string | Blob, options: RequestOptions): Promise<GraphResult> {
+  async #ask(body: string | FileUpload, options: RequestOptions): Promise<GraphResult> {
     const unanswered: Unanswered = {};
     const result = await this.#retry(body, options, unanswered);
     const [error] = result.errors ?? [];
@@ -346,7 +367,7 @@ export class Client implements Operations {
     return token === undefined && this.#sessions.hasHadSession && this.session === null;
   }
 
-  async #retry(body: string | Blob, options: RequestOptions, unanswered: Unanswered): Promise<GraphResult> {
+  async #retry(body: string | FileUpload, options: RequestOptions, unanswered: Unanswered): Promise<GraphResult> {
     const { hasKey = false, hasOwnKeys = false, signal } = options;
     const { patienceMs = 30_000, takesPartial = false, onRetry } = this.#options;
     const { unansweredMs = patienceMs } = options;
@@ -375,7 +396,7 @@ export class Client implements Operations {
       if (!hasFailed && options.token === undefined) connection.onToken(token);
       const result = (last = hasFailed
         ? { errors: [token] }
-        : await this.#post(origin, body, { ...options, key, token }));
+        : await this.#attempt(origin, body, { ...options, key, token }));
       throwIfAborted(signal);
       const [error] = result.errors ?? [];
       const { kind } = connection.state;
@@ -432,9 +453,19 @@ export class Client implements Operations {
     };
   }
 
+  /** Sends a request to one node. A large file is sent only if the node would take it. */
+  async #attempt(origin: string, body: string | FileUpload, options: AttemptOptions): Promise<GraphResult> {
+    if (typeof body !== 'string' && body.size > uncheckedBytesMax) {
+      const path = checkPath(options.path ?? '', body.size);
+      const checked = await this.#post(origin, uploadOf(new Uint8Array()), { ...options, path, isOptional: true });
+      if (checked.errors) return checked;
+    }
+    return this.#post(origin, body, options);
+  }
+
   async #post(
     origin: string,
-    body: string | Blob,
+    body: string | FileUpload,
     {
       key,
       token = null,
@@ -443,9 +474,10 @@ export class Client implements Operations {
       keepalive = false,
       isAnyState = false,
       isMutation = false,
+      isOptional = false,
       receive,
       timeoutMs = this.#options.timeoutMs ?? 10_000,
-    }: RequestOptions & { readonly key: string | null },
+    }: AttemptOptions,
   ): Promise<GraphResult> {
     const { atLeast = () => String(this.connection.seen) } = this.#options;
     const state = isAnyState ? null : atLeast();
@@ -459,34 +491,34 @@ export class Client implements Operations {
     };
     const stopped = new AbortController();
     const stop = (): void => stopped.abort();
-    let timer = isPicture ? undefined : setTimeout(stop, timeoutMs);
+    // A file may take any time while its node answers. The `fetch` of React Native resolves only when it has all of it.
+    const isLong = isPicture || (receive !== undefined && !('body' in Response.prototype));
+    let timer = isLong ? undefined : setTimeout(stop, timeoutMs);
     const waitOn = (): void => {
       clearTimeout(timer);
       timer = setTimeout(stop, timeoutMs);
     };
-    const unwatch = isPicture ? watchUpload(stopped, { bytes: body.size, origin, timeoutMs }) : null;
-    // An upload that fills the line may itself be why the client leaves the node.
-    const reasons = isPicture ? [signal] : [this.connection.left, signal];
+    const bytes = isPicture ? body.size : unseenDownloadBytes;
+    const unwatch = isLong ? watchTransfer(stopped, { bytes, origin, timeoutMs }) : null;
+    // A file that fills the line may itself be why the client leaves the node.
+    const reasons = isPicture || receive ? [signal] : [this.connection.left, signal];
     for (const reason of reasons) reason?.addEventListener('abort', stop);
     let onAnswered = (): void => {};
     const answered = new Promise<void>((resolve) => (onAnswered = resolve));
     if (isMutation) this.#mutations.add(answered);
     try {
       throwIfAborted(signal);
-      const response = await fetch(`${origin}/${path}`, {
+      const [url, sending] = [`${origin}/${path}`, { headers, signal: stopped.signal }];
+      if (isPicture) {
+        const answer = await postFile(url, body, sending);
+        return isOptional && [404, 405].includes(answer.status) ? {} : await this.#resultOf(answer);
+      }
+      const response = await fetch(url, {
         ...(receive ? { method: 'GET' } : { method: 'POST', body }),
-        headers,
+        ...sending,
         keepalive,
-        // To follow a redirect, Node would keep a copy of the whole file in memory.
-        ...(path.startsWith('files') && { redirect: 'error', window: null }),
-        signal: stopped.signal,
       });
-      if (receive && response.ok) return await receive(response, waitOn);
-      const result = resultIn(await response.text());
-      if (!result?.data && !result?.errors?.[0]) return { errors: [proxyError(response.status)] };
-      if (result.errors) return { ...result, errors: result.errors.map(coded) };
-      this.connection.see(reportOf(result).index);
-      return result;
+      return await (receive && response.ok ? receive(response, waitOn) : this.#resultOf(response));
     } catch (error) {
       if (!signal?.aborted) this.connection.leave(origin);
       const { cause = error } = error as Error;
@@ -498,6 +530,14 @@ export class Client implements Operations {
       unwatch?.();
       for (const reason of reasons) reason?.removeEventListener('abort', stop);
     }
+  }
+
+  async #resultOf(response: HttpAnswer): Promise<GraphResult> {
+    const result = resultIn(await response.text());
+    if (!result?.data && !result?.errors?.[0]) return { errors: [proxyError(response.status)] };
+    if (result.errors) return { ...result, errors: result.errors.map(coded) };
+    this.connection.see(reportOf(result).index);
+    return result;
   }
 
   #newKey(): string {
@@ -574,6 +614,12 @@ interface RequestOptions {
   readonly isAnyState?: boolean;
 }
 
+interface AttemptOptions extends RequestOptions {
+  readonly key: string | null;
+  /** It is no error if the node or a proxy lacks the route, as nodes before 0.7.0 lack the check of an upload. */
+  readonly isOptional?: boolean;
+}
+
 /** An attempt that may have taken effect. */
 interface Unanswered {
   /** Its idempotency key; null: the client has added none. Absent: there was no such attempt. */
@@ -615,8 +661,8 @@ function hasFields({ data }: GraphResult): boolean {
 }
 
 /** The type of a Blob is often empty or a guess. The node recognises a picture by its bytes. */
-function typeOfPicture({ type }: Blob): string {
-  return type.startsWith('image/') ? type : 'application/octet-stream';
+function typeOfPicture({ type }: FileUpload): string {
+  return type?.startsWith('image/') ? type : 'application/octet-stream';
 }
 
 async function tokenOf(ask: () => Token | Promise<Token>): Promise<string | null> {

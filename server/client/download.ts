@@ -44,9 +44,10 @@ async function blobOf(response: Response, onProgress: () => void): Promise<Blob>
   const reader = response.body?.getReader();
   if (reader === undefined) return response.blob();
   const parts: Blob[] = [];
+  const decoder = new TextDecoder();
   for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    // A browser can move a Blob to its disk.
-    parts.push(new Blob([part.value]));
+    // A browser can move a Blob to its disk. React Native makes one of strings, but not of bytes.
+    parts.push(new Blob([decoder.decode(part.value, { stream: true })]));
     onProgress();
   }
   return new Blob(parts, { type: response.headers.get('content-type') ?? '' });

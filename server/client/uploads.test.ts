@@ -61,6 +61,6 @@ test('another node gets a picture that one cannot store, but it is sent only a f
   const code = 'PICTURES_UNAVAILABLE';
   const one = network((url) => ({ afterMs: 0, ...(url.startsWith(first) && { code }) }));
   expect(await outcomeAfter(1_000, one.client.sendPicture(photo))).toBe(`${second}/pictures`);
-  const all = network(() => ({ afterMs: 0, code }));
+  const all = network((url) => ({ afterMs: 0, ...(url.endsWith('pictures') && { code }) }));
   expect([await outcomeAfter(1_000, all.client.sendPicture(photo)), all.uploads.length]).toEqual([code, 4]);
 });

@@ -29,6 +29,12 @@ export const moduleLimits = {
     max: 1_000_000,
     about: 'pictures from one person with an account; beyond it RATE_LIMITED; 0: no limit',
   },
+  unusedUploadBytesMax: {
+    fallback: 512 * 2 ** 20,
+    min: 0,
+    max: 2 ** 40,
+    about: 'files that one client has sent and not used; beyond it LIMIT_EXCEEDED; 0: no limit',
+  },
 } as const;
 
 export function readSwitches(source: {

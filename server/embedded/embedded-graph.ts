@@ -3,7 +3,7 @@ import { GraphQLError, Kind, OperationTypeNode, print, type DocumentNode, type E
 import { type StartedNode } from '#server/node/start-node.ts';
 import { type Log } from '#server/observability/logger.ts';
 import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
-import { blobOf, labelOfBlob } from '#server/client/uploads.ts';
+import { labelOfUpload, uploadOf, type FileUpload } from '#server/client/uploads.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
@@ -104,8 +104,8 @@ export class EmbeddedGraph implements Graph {
   }
 
   sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options: FileOptions = {}): Promise<string> {
-    return this.#upload(file, options, (blob) => {
-      const { name, type } = labelOfBlob(blob, options);
+    return this.#upload(file, options, (upload) => {
+      const { name, type } = labelOfUpload(upload, options);
       return labelOf(name, type);
     });
   }
@@ -113,14 +113,20 @@ export class EmbeddedGraph implements Graph {
   #upload(
     content: Blob | ArrayBuffer | ArrayBufferView,
     { private: isPrivate = false, subject }: PictureOptions,
-    label: (blob: Blob) => FileLabel | null,
+    label: (upload: FileUpload) => FileLabel | null,
   ): Promise<string> {
     return this.#run(async () => {
-      const { client, actor } = this.#clientOf(subject);
-      const upload = { isPrivate, client, actor, requestId: this.#requestIds.next(), traceparent: null };
-      const blob = blobOf(content);
+      const { client, owner, actor } = this.#clientOf(subject);
+      const sender = { client: owner ?? client, payer: actor ? (owner ?? client) : null, actor };
+      const upload = { ...sender, isPrivate, requestId: this.#requestIds.next(), traceparent: null };
+      const sent = uploadOf(content);
+      const blob = 'size' in sent.content ? sent.content : new Blob([sent.content]);
       try {
-        return await this.#options.uploads.add(blob.stream().values(), { ...upload, file: label(blob) });
+        return await this.#options.uploads.add(blob.stream().values(), {
+          ...upload,
+          bytes: sent.size,
+          file: label(sent),
+        });
       } catch (error) {
         if (!(error instanceof GraphError)) throw error;
         const { code, details, message } = error;

@@ -61,6 +61,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
   const uploads = new PictureUploads({
     service: node.service,
     declarations: schema.declarations,
+    unusedBytesMax: config.limits.unusedUploadBytesMax,
     ...storageOf(config, log),
   });
   const onStopped = (): void => {

@@ -17,7 +17,7 @@ import { RateLimit } from './http/rate-limit.ts';
 import { ReadyPort } from './http/ready-port.ts';
 import { newClientCounts } from './http/client-counts.ts';
 import { ClientAddresses, clientAt } from './http/client-addresses.ts';
-import { SlowConsumers, takenBytes } from './http/slow-consumers.ts';
+import { downloadBehindMsMax, SlowConsumers, takenBytes } from './http/slow-consumers.ts';
 import { endSocket, PublicPort, replyJson, waitingHandlers, type NotReady } from './http/public-port.ts';
 import {
   refuse,
@@ -210,6 +210,7 @@ class Gateway {
           'prefix' in each ? path.startsWith(each.prefix) : path === each.path,
         );
         if (route && 'path' in route) return this.#onModuleRoute(exchange, route);
+        if (route?.isForAllPages && answerForAllPages(exchange)) return null;
         if (route && route.method === request.method) return this.#onOpenRoute(exchange, route, path);
         return this.#onRead(exchange, () =>
           route?.method === 'GET' ? this.#onOpenRoute(exchange, route, path) : this.#onFile(exchange, path),
@@ -291,8 +292,8 @@ class Gateway {
     if (client.role === null) return refuseStranger(exchange, client.problem);
     if (message !== null) return refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
     const requestId = this.#requestIds.of(request);
+    this.#watchPace(exchange.response, downloadBehindMsMax);
     if (route.method === 'POST') return route.serve(exchange, client, requestId);
-    this.#watchPace(exchange.response);
     const caller = { ...client, session: client.session, sent: { token: bearerToken(request) } };
     await route.serve(exchange, { client, requestId, refusal: () => this.access.refusalOf(caller) });
   }
@@ -300,15 +301,17 @@ class Gateway {
   async #onFunctionRoute(exchange: Exchange, routes: readonly FunctionRoute[]): Promise<void> {
     const { request, response } = exchange;
     if (this.#isOfPage(exchange, methodsOf(routes))) return;
-    this.#watchPace(response);
+    this.#watchPace(response, downloadBehindMsMax);
     const asked = { routes, address: this.#addresses.of(request), requestId: this.#requestIds.of(request) };
     await this.#functionRoutes?.serve(exchange, asked);
   }
 
   async #onOpenRoute(exchange: Exchange, route: Extract<Route, { prefix: string }>, path: string): Promise<void> {
-    const retryAfterSeconds = this.#rate.take(clientAt(this.#addresses.of(exchange.request)));
+    const client = clientAt(this.#addresses.of(exchange.request));
+    const retryAfterSeconds = this.#rate.take(client);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    return route.serve(exchange, path);
+    this.#watchPace(exchange.response, downloadBehindMsMax);
+    return route.serve(exchange, path, client);
   }
 
   async #onRead(exchange: Exchange, answer: () => void | Promise<void>): Promise<void> {
@@ -362,11 +365,13 @@ class Gateway {
   }
 
   /** Disconnects a client that has stopped reading its answer. */
-  #watchPace(response: ServerResponse): void {
-    const { socket } = response;
+  #watchPace(response: ServerResponse, patienceMs?: number): void {
+    if (response.destroyed) return;
+    const { socket } = response.req;
     const consumer = {
-      isBehind: () => response.writableLength > 0,
-      taken: () => (socket === null ? 0 : takenBytes(socket)),
+      patienceMs,
+      isBehind: () => response.writableLength > 0 || socket.destroyed,
+      taken: () => takenBytes(socket),
       cutOff: () => {
         this.#options.log.warn({}, 'a client that did not read its answer was disconnected');
         endSlow(response);
@@ -375,6 +380,15 @@ class Gateway {
     this.#slowConsumers.watch(consumer);
     response.once('close', () => this.#slowConsumers.forget(consumer));
   }
+}
+
+/** Lets any page read the answer, so caches need not tell origins apart. Returns true if it has answered a preflight request. */
+function answerForAllPages(exchange: Exchange): boolean {
+  const { request, response } = exchange;
+  response.setHeader('access-control-allow-origin', '*');
+  response.setHeader('access-control-expose-headers', '*');
+  if (request.method === 'OPTIONS') replyPreflight(exchange, 'GET, HEAD');
+  return request.method === 'OPTIONS';
 }
 
 /**

@@ -12,8 +12,14 @@ metadata:
     nginx.org/proxy-send-timeout: 1h
     # Pass on the results of subscriptions at once.
     nginx.org/proxy-buffering: 'False'
-    # Enough for pictures, and for files of the default size. Raise it to the largest `maxBytes` of your schema.
-    nginx.org/client-max-body-size: 26m
+    # The schema limits the size of a file, to 1 GiB at most.
+    nginx.org/client-max-body-size: 1025m
+    # Pass an upload on at once, since its token may expire before its end, and wait for slow downloads. The controller
+    # refuses this Ingress unless it runs with -enable-snippets. Without that flag, move the two lines to the key
+    # `location-snippets` of its ConfigMap.
+    nginx.org/location-snippets: |
+      proxy_request_buffering off;
+      send_timeout 30m;
 spec:
   ingressClassName: nginx
   tls:

@@ -309,6 +309,7 @@ const ofBackup = {
 } as const satisfies MetricTable;
 
 const ofPictures = {
+  disk: ['instaface_upload_space_available', '1 while the disks have space for uploads; absent if the app has none'],
   decoder: ['instaface_picture_decoder_available', '1 while this node can decode pictures; absent if the app has none'],
   store: [
     'instaface_picture_store_writable',

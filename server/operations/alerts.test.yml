@@ -203,6 +203,16 @@ tests:
         eval_time: 14m
         exp_samples: [{ value: 1, labels: '{alertname="InstafacePictureStoreFails"}' }]
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [] }
+  - name: a lack of space for uploads is reported if it lasts
+    interval: 1m
+    input_series:
+      - { series: 'instaface_upload_space_available{cluster="c", node="n1"}', values: '1 0 1 0x5 1x5' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 1m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 7m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceUploadsLackSpace"}' }]
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [] }
   - name: a growing graph is reported before and after it outgrows the cache
     interval: 1m
     input_series:

@@ -107,6 +107,13 @@ groups:
         annotations:
           summary: '{{ $labels.node }} cannot decode pictures.'
           action: Install the optional package sharp for its platform.
+      - alert: InstafaceUploadsLackSpace
+        expr: instaface_upload_space_available == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.node }} refuses uploads, or soon will, to keep space for its log.'
+          action: Free some space, enlarge the disk, or move INSTAFACE_PICTURE_STORE. `instaface doctor` names the folder.
       - alert: InstafacePictureStoreFails
         expr: instaface_picture_store_writable == 0
         for: 2m

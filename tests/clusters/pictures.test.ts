@@ -35,8 +35,22 @@ vi.mock('#server/modules/pictures/picture-expiry.ts', async (importOriginal) => 
 });
 
 const boundMs = 120_000;
-const upload = { file: null, isPrivate: false, client: 'test', actor: undefined, requestId: 'test', traceparent: null };
-const storage = (service: InstafaceNode) => ({ service, declarations, ...storageOf({}, { warn: () => undefined }) });
+const upload = {
+  file: null,
+  isPrivate: false,
+  bytes: 0,
+  payer: 'test',
+  client: 'test',
+  actor: undefined,
+  requestId: 'test',
+  traceparent: null,
+};
+const storage = (service: InstafaceNode) => ({
+  service,
+  declarations,
+  unusedBytesMax: 2 ** 30,
+  ...storageOf({}, { warn: () => undefined }),
+});
 const addPicture = (node: InstafaceNode, file: Buffer): Promise<string> =>
   new PictureUploads(storage(node)).add(ReadableStream.from([file]).values(), upload);
 const picture = (name: string): Buffer => Buffer.concat([Buffer.from(`GIF89a${name}`), Buffer.alloc(200_000, name)]);

@@ -1,10 +1,13 @@
 // Goal: behind the proxy of `init`, a video plays and seeks, no file runs as a page, and operators send files under Data. Method: Chromium records the video.
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, type Client } from '#server/client/client.ts';
+import { labelIn } from '#server/client/file-label.ts';
 import { findNginx, startProxy, type Proxy } from '../support/services/nginx.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { axeViolations, chooseFile, findChromium, openPage, type ChromiumService } from './chromium.ts';
@@ -118,6 +121,57 @@ describeWithService('files', findChromium(), (chromium: ChromiumService) => {
       expect([headers.get('content-encoding'), headers.get('accept-ranges')]).toEqual([null, 'bytes']);
       const part = await fetch(url, { headers: { range: 'bytes=-2000', 'if-range': headers.get('etag') ?? '' } });
       expect([part.status, await part.text()]).toEqual([206, file.subarray(-2_000).toString()]);
+    });
+
+    it.each([
+      ['ก', 200],
+      ['😀', 255],
+    ])('the proxy passes a name of %s, %i times', async (letter, length) => {
+      const label = { name: letter.repeat(length), type: 'video/quicktime' };
+      const address = await client.sendFile(sound, label);
+      const part = await fetch(`${proxy.url}/${address}?download`, { headers: { range: 'bytes=-100' } });
+      const exported = await fetch(`${proxy.url}/pictures/export?address=${address}`, { method: 'POST' });
+      expect([part, exported].map(({ headers }) => labelIn(headers))).toEqual([label, label]);
+    });
+
+    it('a page of another origin reads a range and its headers', async () => {
+      const page = await newPage();
+      await page.goto(`${served.cluster.urls[0]}/health/live`);
+      const seen =
+        await page.evaluate(`fetch('${proxy.url}/${await client.sendFile(sound)}', { headers: { range: 'bytes=-44' } })
+        .then(({ headers }) => [headers.get('accept-ranges'), headers.get('content-range')])`);
+      expect(seen).toEqual(['bytes', 'bytes 8000-8043/8044']);
+    });
+
+    it.each(['files', 'pictures'])('the node sees an upload to /%s, and so its token, before its end', async (path) => {
+      const headers = { origin: 'https://other.example', 'content-length': 1_000_000 };
+      const sent = request(`${proxy.url}/${path}`, { method: 'POST', headers }).on('error', () => undefined);
+      onTestFinished(() => void sent.destroy());
+      sent.flushHeaders();
+      expect(await once(sent, 'response')).toMatchObject([{ statusCode: 403 }]);
+    });
+
+    it('a form shows the progress of a file on a slow line, and refuses one that is too large at once', async () => {
+      const page = await newPage();
+      await page.goto(`${proxy.url}/data/Lesson`);
+      await page.getByRole('button', { name: 'New Lesson' }).click();
+      const line = await page.context().newCDPSession(page);
+      const slow = { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: 50_000 };
+      await line.send('Network.enable');
+      await line.send('Network.emulateNetworkConditions', slow);
+      const choose = (bytes: number) => {
+        writeFileSync(join(folder, 'clip.mp4'), Buffer.alloc(bytes));
+        return chooseFile(page, 'Choose a file', join(folder, 'clip.mp4'));
+      };
+      await choose(30_000_000);
+      await page.getByText('Not sent: such a file may have at most').waitFor();
+      await choose(10_000_000);
+      await expect
+        .poll(async () => Number(await page.getByRole('progressbar', { name: 'Sent' }).getAttribute('value')), {
+          timeout: 30_000,
+        })
+        .toBeGreaterThan(0);
+      expect(await axeViolations(page)).toEqual([]);
     });
 
     it('an operator sends a private file in a form, and its page links to it', async () => {

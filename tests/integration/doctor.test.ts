@@ -55,7 +55,7 @@ async function pictureLevels(property: string, env: Readonly<Record<string, stri
 test('a store that cannot be written is a problem only for an app with pictures', async () => {
   const env = { INSTAFACE_PICTURE_STORE: join(testFolder(), 'file') };
   writeFileSync(env.INSTAFACE_PICTURE_STORE, '');
-  expect(await pictureLevels('photo: Picture', env)).toEqual(['decoder ok', 'store problem']);
+  expect(await pictureLevels('photo: Picture', env)).toEqual(['decoder ok', 'store problem', 'disk ok']);
   expect(await pictureLevels('text: String', env)).toEqual([]);
   expect(await pictureLevels('text: Unknown', env)).toEqual(['schema problem']);
 });

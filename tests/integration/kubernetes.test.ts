@@ -90,6 +90,14 @@ describe('the manifests for Kubernetes', () => {
     validate(kind, value);
   });
 
+  test('pass the largest file on while it arrives', () => {
+    const annotations = {
+      'nginx.org/client-max-body-size': '1025m',
+      'nginx.org/location-snippets': expect.stringContaining('proxy_request_buffering off;'),
+    };
+    expect(manifests.find(({ kind }) => kind === 'Ingress')?.value).toMatchObject({ metadata: { annotations } });
+  });
+
   test('connect the Ingress to a Service, and the Service and Prometheus to a port of the pods', () => {
     const find = <Kind>(kind: string): Kind[] =>
       manifests.filter((manifest) => manifest.kind === kind).map(({ value }) => value as Kind);

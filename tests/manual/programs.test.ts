@@ -79,9 +79,10 @@ describePage('docs/pictures.md', (page) => {
       `const graph = (await import('instaface/client')).connect('http://127.0.0.1:4000');
       const [id, photo] = ['${id}', await (await import('node:fs')).openAsBlob('face.jpg')];
       const file = new File(['%PDF-1.7'], 'guide.pdf', { type: 'application/pdf' });
-      ${page.take('sendPicture')}`,
+      ${page.take('sendPicture')}
+      ${page.take('loaded, total')}`,
     );
-    await machine.run('node send.js');
+    expect(await machine.run('node send.js')).toContain('8 of 8 bytes');
     expect(await machine.data(page.take('coverDetails'))).toMatchObject({
       place: { coverDetails: { url: `${picture}?size=small` } },
     });

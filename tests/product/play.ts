@@ -27,6 +27,7 @@ import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { pictureSteps } from './steps/private-pictures.ts';
 import { takeDownSteps } from './steps/taken-down-files.ts';
+import { unusedUploadSteps } from './steps/unused-uploads.ts';
 import { roleSteps } from './steps/roles.ts';
 import { routeSteps } from './steps/routes.ts';
 import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
@@ -63,6 +64,7 @@ const closingSteps = {
   ...myDataSteps,
   ...takeDownSteps,
   ...secondProviderSteps,
+  ...unusedUploadSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -187,6 +189,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...triggerSteps,
     ...myDataSteps,
     ...takeDownSteps,
+    ...unusedUploadSteps,
     ...secondProviderSteps,
     ...(!draws.hasRoles && roleSteps),
     ...(!draws.hasQuestions && questionSteps),

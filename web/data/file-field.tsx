@@ -1,6 +1,8 @@
 import { useEffect, useRef, useState, type ReactNode } from 'react';
-import { GraphError } from '#server/client/client.ts';
+import { GraphError, type UploadProgress } from '#server/client/client.ts';
+import { labelIn } from '#server/client/file-label.ts';
 import { graph, pageRoot } from '../connection/page-client.ts';
+import { SentShare } from '../parts/sent-share.tsx';
 import { Problem } from '../parts/states.tsx';
 
 export function isFileType(type: string): boolean {
@@ -33,8 +35,8 @@ function FileLink({ address }: { readonly address: string }): ReactNode {
   useEffect(() => {
     const left = new AbortController();
     const show = ({ headers, status }: Response): void => {
-      const name = new URLSearchParams(headers.get('instaface-file') ?? '').get('name');
-      if (name !== null) setFound({ label: labelOf(name, Number(headers.get('content-length'))) });
+      const name = labelIn(headers)?.name;
+      if (name !== undefined) setFound({ label: labelOf(name, Number(headers.get('content-length'))) });
       else if (status === 404) setFound('missing');
     };
     fetch(url, { method: 'HEAD', cache: 'no-store', signal: left.signal }).then(show, () => undefined);
@@ -61,12 +63,14 @@ interface FileInputProps {
 export function FileInput({ addresses, describedBy, id, isList, isPrivate, onChange }: FileInputProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const [isSending, setIsSending] = useState(false);
+  const [progress, setProgress] = useState<UploadProgress | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
   const send = async (file: File): Promise<void> => {
     setIsSending(true);
+    setProgress(null);
     setProblem(null);
     try {
-      const address = await graph.sendFile(file, { private: isPrivate });
+      const address = await graph.sendFile(file, { private: isPrivate, onProgress: setProgress });
       sentLabels.set(address, labelOf(file.name, file.size));
       onChange(isList ? [...addresses, address] : [address]);
     } catch (error) {
@@ -91,6 +95,7 @@ export function FileInput({ addresses, describedBy, id, isList, isPrivate, onCha
       >
         {isSending ? 'Sending' : isList ? 'Add a file' : 'Choose a file'}
       </button>
+      {isSending ? <SentShare progress={progress} /> : null}
       {addresses.length === 0 ? null : (
         <button type="button" className="act" onClick={() => onChange(addresses.slice(0, -1))}>
           {addresses.length === 1 ? 'Remove' : 'Remove the last'}

@@ -43,7 +43,14 @@ export type ModuleService = object & { readonly routes?: readonly Route[]; reado
 /** An address beside `/graphql`. The gateway checks the host and the client's rate first. */
 export type Route =
   /** For everybody, without a token and from any origin. So it must change nothing. */
-  | { readonly method: 'GET' | 'POST'; readonly prefix: string; serve(exchange: Exchange, path: string): Promise<void> }
+  | {
+      readonly method: 'GET' | 'POST';
+      readonly prefix: string;
+      /** Pages of any origin may read its answers and their headers. */
+      readonly isForAllPages?: true;
+      /** `client`: the name under which requests from this IP address are counted. */
+      serve(exchange: Exchange, path: string, client: string): Promise<void>;
+    }
   /** For clients with the role `write`, from an allowed origin. `operations`: how many it counts for in their rate. */
   | {
       readonly method: 'POST';

@@ -18,7 +18,9 @@ export function reply(
   const hasBody = answer.status !== 204 && answer.status !== 304;
   const length = hasBody ? { 'content-length': String(Buffer.byteLength(body)) } : {};
   response.writeHead(answer.status, { ...commonHeaders, ...length, ...answer.headers });
-  response.end(request.method === 'HEAD' ? undefined : body);
+  if (exchange.dropping === undefined) return void response.end(request.method === 'HEAD' ? undefined : body);
+  response.write(body);
+  void exchange.dropping.then(() => response.end());
 }
 
 /** Rejects a request, in the form of a GraphQL answer. It does not wait for the rest of the request. */
@@ -80,6 +82,8 @@ export interface Exchange {
   readonly response: ServerResponse;
   /** The whole body was read, although Node.js may not have marked the request as complete yet. */
   isRead?: boolean;
+  /** Resolves when the rest of a refused body has been dropped. The connection stays open until then. */
+  dropping?: Promise<void>;
   /** Called with the error code when the request is rejected, to count it. */
   readonly onRefused?: (code: string) => void;
 }

@@ -7,10 +7,17 @@ export interface Consumer {
   /** How many bytes the client has taken so far. */
   taken(): number;
   cutOff(): void;
+  /** How long it may take nothing. Default: `behindMsMax`. */
+  readonly patienceMs?: number | undefined;
 }
 
 /** How long a consumer that is behind may take nothing before it is disconnected. */
 export const behindMsMax = 15_000;
+/**
+ * The same for a download. The system buffers up to 4 MB of a socket, and takes more only when a third of that is free.
+ * So a client that reads 1 kB/s behind a proxy seems to take nothing for 23 minutes.
+ */
+export const downloadBehindMsMax = 30 * 60_000;
 const sweepMs = 1_000;
 
 /** When a consumer that is behind last took something, and how much it had taken by then. */
@@ -56,7 +63,7 @@ export class SlowConsumers {
       const taken = consumer.taken();
       if (halt === null || taken !== halt.taken) {
         this.#halts.set(consumer, { sinceMs: now, taken });
-      } else if (now - halt.sinceMs >= behindMsMax) {
+      } else if (now - halt.sinceMs >= (consumer.patienceMs ?? behindMsMax)) {
         this.forget(consumer);
         consumer.cutOff();
       }

@@ -32,6 +32,7 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
     operationsPerSecondMax: 0,
     signUpsPerHourMax: 0,
     picturesPerHourMax: 0,
+    unusedUploadBytesMax: 0,
   };
   const config = {
     listen: { host: '127.0.0.1', port: 0 },

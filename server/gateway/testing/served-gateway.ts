@@ -39,6 +39,7 @@ export const gatewayConfig: GatewayConfig = {
     operationsPerSecondMax: 0,
     signUpsPerHourMax: 0,
     picturesPerHourMax: 0,
+    unusedUploadBytesMax: 0,
   },
 };
 

@@ -22,9 +22,9 @@ class Decoder {
   #timer: NodeJS.Timeout | undefined;
   #onAnswer: ((answer: DecoderAnswer) => void) | null = null;
 
-  /** Rejects with GraphError. */
-  decode(task: DecoderTask): Promise<Decoded> {
-    return this.#queue.run(async () => {
+  /** Clients take turns. Rejects with GraphError. */
+  decode(client: string, task: DecoderTask): Promise<Decoded> {
+    return this.#queue.run(client, async () => {
       const child = (this.#child ??= this.#start());
       this.#endAfter(child, taskMsMax);
       const answer = await new Promise<DecoderAnswer>((resolve) => {
@@ -81,5 +81,5 @@ export const decoder = new Decoder();
 /** Decodes a picture in a new process, so that waiting uploads do not count as a failure. Rejects with GraphError. */
 export async function tryDecoder(): Promise<void> {
   const fresh = new Decoder();
-  await fresh.decode({ input: Buffer.from(onePixelGif, 'base64'), size: 'tiny' }).finally(() => fresh.stop());
+  await fresh.decode('check', { input: Buffer.from(onePixelGif, 'base64'), size: 'tiny' }).finally(() => fresh.stop());
 }

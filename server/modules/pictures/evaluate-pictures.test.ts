@@ -2,7 +2,14 @@ import { expect, test } from 'vitest';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { pictures as pictureModule } from './module.ts';
-import { keyOfPicture, pictureAddress, pictureBytesMax, pictureMediaType, pictureType } from './stored-pictures.ts';
+import {
+  keyOfPicture,
+  payerType,
+  pictureAddress,
+  pictureBytesMax,
+  pictureMediaType,
+  pictureType,
+} from './stored-pictures.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { change, join, remove, SocialGraph } from '#server/graph/testing/social-graph.ts';
 
@@ -218,4 +225,29 @@ test('a large picture is of use only once its bytes are durable, and gets anothe
   graph.expire({ key });
   graph.run({ kind: 'module', name: 'forget-pictures', input: { ids: [first, second, second] } });
   graph.expectNone();
+});
+
+test('a picture counts for its latest sender while nothing uses it, and leaves no total behind', () => {
+  const graph = new Pictures();
+  const [face, other] = [picture('face'), picture('other')];
+  const send = ({ sent }: typeof face, payer: string) =>
+    graph.run({ ...sent, input: { ...sent.input, charge: { payer, bytes: 10 } } });
+  const totals = () =>
+    ['ada', 'bob'].map((payer) => {
+      const id = graph.replayed.unique(payerType, payer);
+      return id === null ? null : graph.replayed.entity(id)?.properties['bytes'];
+    });
+  for (const each of [face, face, other]) send(each, 'ada');
+  expect(totals()).toEqual([20, null]);
+  const ann = graph.user('ann');
+  graph.run(change(ann, { face: face.address }));
+  expect(totals()).toEqual([10, null]);
+  graph.run(remove(ann));
+  send(other, 'bob');
+  expect(totals()).toEqual([10, 10]);
+  graph.run({ kind: 'module', name: 'take-down-file', input: { address: face.address } });
+  graph.run({ kind: 'module', name: 'discard-file', input: { address: other.address } });
+  expect(totals()).toEqual([0, null]);
+  graph.expire(face);
+  expect(totals()).toEqual([null, null]);
 });

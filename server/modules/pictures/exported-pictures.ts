@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '#server/client/client.ts';
-import { labelHeader } from './file-headers.ts';
+import { labelIn } from '#server/client/file-label.ts';
 import { fileMissing, isPrivateKey, pictureKey, takenDown, type FileLabel } from './stored-pictures.ts';
 
 /** A download ends if nothing arrives for this long. That leaves the node time to ask a silent store again. */
@@ -46,12 +46,6 @@ export async function fetchPicture(
   } finally {
     clearTimeout(timer);
   }
-}
-
-function labelIn(headers: Headers): FileLabel | null {
-  const label = new URLSearchParams(headers.get(labelHeader) ?? '');
-  const [name, type] = [label.get('name'), label.get('type')];
-  return name === null || type === null ? null : { name, type };
 }
 
 async function requestPicture(

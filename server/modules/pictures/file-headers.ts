@@ -1,4 +1,6 @@
 /** The headers that let a browser show a file, and keep it from running one. A sender may claim any type, so only listed ones are passed on. */
+import { labelHeader } from '#server/client/file-label.ts';
+import { usualType } from './media-types.ts';
 import type { FileLabel } from './stored-pictures.ts';
 
 type Headers = Readonly<Record<string, string>>;
@@ -13,16 +15,31 @@ const pdfPolicy = "default-src 'none'; object-src 'self'; style-src 'unsafe-inli
 const image = /^image\/(jpeg|png|gif|webp|avif)$/;
 const media = /^(video\/(mp4|webm|ogg|quicktime)|audio\/(mpeg|mp4|x-m4a|aac|ogg|webm|flac|wav|x-wav))$/;
 
-/** The name and the type as they are stored, in the form of a query. An export needs them to send the file again. */
-export const labelHeader = 'instaface-file';
+/**
+ * A longer name is sent only once. By default nginx answers 502 to more than 4 KiB of headers, and each character of a
+ * name may take 12 bytes there.
+ */
+const repeatedNameBytesMax = 1_000;
+const plainNameLengthMax = 80;
 
-/** `isDownload`: the address asks that the file be saved. */
-export function fileHeaders({ name, type }: FileLabel, isDownload: boolean): Headers {
+/** The headers for an export, which needs the name and the type to send the file again. */
+export function exportHeaders({ name, type }: FileLabel): Headers {
+  return {
+    'content-type': 'application/octet-stream',
+    'content-disposition': 'attachment',
+    [labelHeader]: new URLSearchParams({ name, type }).toString(),
+  };
+}
+
+/** The headers for a browser. `isDownload`: the address asks that the file be saved. */
+export function fileHeaders({ name, type: sentType }: FileLabel, isDownload: boolean): Headers {
+  const type = media.test(sentType) ? sentType : usualType(sentType);
+  const isShort = encodeURIComponent(name).length <= repeatedNameBytesMax;
   const served = (disposition: string, contentType: string, policy = sandbox): Headers => ({
     'content-type': contentType,
     'content-disposition': `${isDownload ? 'attachment' : disposition}; ${nameParameters(name)}`,
     'content-security-policy': policy,
-    [labelHeader]: new URLSearchParams({ name, type }).toString(),
+    [labelHeader]: new URLSearchParams({ ...(isShort && { name }), type: sentType }).toString(),
   });
   if (image.test(type)) return served('inline', type);
   if (media.test(type)) return served('inline', type, mediaPolicy);
@@ -35,5 +52,5 @@ export function fileHeaders({ name, type }: FileLabel, isDownload: boolean): Hea
 /** A plain name for old programs, and the whole one in UTF-8 (RFC 6266, 4.3, and RFC 8187). */
 function nameParameters(name: string): string {
   const encoded = encodeURIComponent(name).replace(/['()*]/g, (each) => `%${each.charCodeAt(0).toString(16)}`);
-  return `filename="${name.replace(/[^\w .()-]/gu, '_')}"; filename*=UTF-8''${encoded}`;
+  return `filename="${name.replace(/[^\w .()-]/gu, '_').slice(-plainNameLengthMax)}"; filename*=UTF-8''${encoded}`;
 }

@@ -1,18 +1,18 @@
 /** Which files an app takes. A node checks an upload against all properties, and the leader checks each new reference against its own. */
 import type { Declarations, PropertyConstraint } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { typeOfFormat, unknownType, usualType } from './media-types.ts';
 import type { FileFacts, FileLabel } from './stored-pictures.ts';
 
 /** For a property without `maxBytes`. */
 export const defaultFileBytesMax = 25 * 2 ** 20;
 const nameCharactersMax = 255;
-const unknownType = 'application/octet-stream';
 /** RFC 6838, 4.2. */
 const typeForm = /^[a-z\d][\w!#$&^.+-]{0,126}\/[a-z\d][\w!#$&^.+-]{0,126}$/;
 /** They could make a name a path, break a header, or let `exe.pdf` read backwards. */
 const unsafeCharacters = /[/\\\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 
-/** The form in which a name and a type are stored. Throws BAD_INPUT. */
+/** The form in which a name and a type are stored. It must not change, since an import must get the same address again. Throws BAD_INPUT. */
 export function labelOf(givenName: string | null | undefined, givenType: string | null | undefined): FileLabel {
   const name = (givenName ?? '').toWellFormed().replace(unsafeCharacters, '_').trim() || 'file';
   const type = givenType?.split(';')[0]?.trim().toLowerCase() || unknownType;
@@ -49,9 +49,11 @@ export function checkFile(file: FileFacts, field: string, constraint: PropertyCo
 }
 
 function takesType({ types }: PropertyConstraint, { name, type }: FileLabel): boolean {
+  const own = [type, typeOfFormat({ name, type })];
   const fits = (wanted: string): boolean => {
     if (wanted.startsWith('.')) return name.toLowerCase().endsWith(wanted);
-    return wanted.endsWith('/*') ? type.startsWith(wanted.slice(0, -1)) : type === wanted;
+    if (wanted.endsWith('/*')) return own.some((each) => each.startsWith(wanted.slice(0, -1)));
+    return own.includes(usualType(wanted));
   };
   return types?.some(fits) ?? true;
 }

@@ -9,6 +9,7 @@ import { pictureOperations } from './picture-operations.ts';
 import { PictureRoutes } from './picture-route.ts';
 import { storageOf } from './picture-storage.ts';
 import { isFileKey, isPrivateKey, pictureKey } from './stored-pictures.ts';
+import { followCharges } from './unused-bytes.ts';
 
 export const pictures: Module = {
   laterFiles: ['picture', 'file', 'take-down', 'discard', 'status-pictures', 'user-picture', 'keep-addresses'].map(
@@ -27,7 +28,10 @@ export const pictures: Module = {
   },
   derivedResolvers: pictureResolvers,
   operations: pictureOperations,
-  afterCommand: followPictures,
+  afterCommand: (draft, before, command) => {
+    followPictures(draft, before, command);
+    followCharges(draft);
+  },
   functionCalls: {
     takeDownFile: {
       operation: 'take-down-file',

@@ -5,12 +5,13 @@ import type { Config, PictureStoreAddress } from '#server/config/config.ts';
 import { describePictureStore } from '#server/config/picture-settings.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { tryDecoder } from './decoder.ts';
+import { DiskSpace } from './store/disk-space.ts';
 import { tryFolder } from './store/folder-store.ts';
 import { openObjectStore } from './store/open-object-store.ts';
 import { fileKinds, storedKinds } from './stored-pictures.ts';
 
 export interface PictureCheck {
-  readonly part: 'decoder' | 'store';
+  readonly part: 'decoder' | 'store' | 'disk';
   /** What a failure means. Everybody may read it, so it names no path or host. */
   readonly message: string;
   readonly advice: string;
@@ -23,9 +24,10 @@ const builtInProperties: ReadonlySet<string> = new Set(['User.picture', 'Status.
 
 /** The checks that an app needs: none if it has no pictures. */
 export function pictureChecks(
-  { pictures, schema }: Pick<Config, 'pictures' | 'schema'>,
+  config: Pick<Config, 'pictures' | 'schema'> & Partial<Pick<Config, 'dataFolder'>>,
   { entities }: Declarations,
 ): readonly PictureCheck[] {
+  const { dataFolder, pictures, schema } = config;
   const stored = [...entities].flatMap(([type, { properties }]) =>
     [...properties.values()].flatMap(({ kind, name }) =>
       storedKinds.has(kind) ? { kind, name: `${type}.${name}` } : [],
@@ -33,9 +35,10 @@ export function pictureChecks(
   );
   if (stored.length === 0) return [];
   const ofDecoder = stored.every(({ kind }) => fileKinds.has(kind)) ? [] : [decoderCheck];
-  if (pictures !== undefined) return [...ofDecoder, storeCheck(pictures.store)];
+  const ofDisk = dataFolder === undefined ? [] : [diskCheck(new DiskSpace(config))];
+  if (pictures !== undefined) return [...ofDecoder, storeCheck(pictures.store), ...ofDisk];
   const own = stored.map(({ name }) => name).filter((name) => !(schema.social && builtInProperties.has(name)));
-  return own.length === 0 ? ofDecoder : [...ofDecoder, missingStore(own)];
+  return [...ofDecoder, ...(own.length === 0 ? [] : [missingStore(own)]), ...ofDisk];
 }
 
 const decoderCheck: PictureCheck = {
@@ -44,6 +47,15 @@ const decoderCheck: PictureCheck = {
   advice: 'install the optional package sharp for this platform',
   run: () => tryDecoder().then(() => null, messageOf),
 };
+
+function diskCheck(space: DiskSpace): PictureCheck {
+  return {
+    part: 'disk',
+    message: 'the disk has little space left, so uploads may be refused',
+    advice: 'free some space, or enlarge the disk',
+    run: () => space.shortage(),
+  };
+}
 
 function missingStore(properties: readonly string[]): PictureCheck {
   return {

@@ -11,6 +11,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import { decoder } from './decoder.ts';
 import type { CopySize } from './picture-sizes.ts';
 import { isGranted, type SignedGrant } from './private-pictures.ts';
+import type { DiskSpace } from './store/disk-space.ts';
 import type { ByteRange, ObjectStore, StoredObject } from './store/object-store.ts';
 import type { ScratchFolder } from './store/scratch-folder.ts';
 import { WorkQueue } from './store/work-queue.ts';
@@ -31,6 +32,7 @@ export interface PictureStorage {
   readonly store: ObjectStore;
   /** The folder for files on their way to or from the store. Null: this node has no store. */
   readonly scratch: ScratchFolder | null;
+  readonly space: DiskSpace;
 }
 
 export function readPicture(reader: Reader, key: string): MaybePromise<Entity | null> {
@@ -87,21 +89,21 @@ export class PictureFiles {
     return isTakenDown(await readAs(this.#storage.service, 'SESSION', (reader) => readPicture(reader, key)));
   }
 
-  /** `size` null: the original, with its metadata. */
-  async open(picture: PictureContent, size: CopySize | null): Promise<PictureFile> {
+  /** Opens a copy, or with `size` null the original with its metadata. A missing copy is made in the client's turn. */
+  async open(picture: PictureContent, size: CopySize | null, client: string): Promise<PictureFile> {
     const type = mediaTypeOf(picture, size);
-    if (size !== null) return { type, ...(await this.#copy(picture, size)) };
+    if (size !== null) return { type, ...(await this.#copy(picture, size, client)) };
     if (picture.kind === 'small') return { type, ...inMemory(Buffer.from(picture.data, 'base64')) };
     // The graph has the size of a file, so a range takes only one request to the store.
     const whole = picture.file ? { bytes: picture.file.size } : await this.#original(picture.name);
     return { type, ...this.#inStore(picture.name, whole) };
   }
 
-  async #copy(picture: PictureContent, size: CopySize): Promise<Omit<PictureFile, 'type'>> {
+  async #copy(picture: PictureContent, size: CopySize, client: string): Promise<Omit<PictureFile, 'type'>> {
     const name = sizedName(picture.name, size);
     const stored = picture.kind === 'large' ? await this.#storage.store.get(name) : null;
     if (stored !== null) return this.#inStore(name, stored);
-    return inMemory(await this.#resized.forceFetch(name, { context: () => this.#resize(picture, size) }));
+    return inMemory(await this.#resized.forceFetch(name, { context: () => this.#resize(picture, size, client) }));
   }
 
   /** `body`: that of the whole object, if it is open already. */
@@ -117,20 +119,21 @@ export class PictureFiles {
     return { bytes, read, close: () => void body?.destroy() };
   }
 
-  async #resize(picture: PictureContent, size: CopySize): Promise<Buffer> {
+  async #resize(picture: PictureContent, size: CopySize, client: string): Promise<Buffer> {
     if (picture.kind === 'small')
-      return (await decoder.decode({ input: Buffer.from(picture.data, 'base64'), size })).copy;
-    const { scratch, store } = this.#storage;
+      return (await decoder.decode(client, { input: Buffer.from(picture.data, 'base64'), size })).copy;
+    const { scratch, space, store } = this.#storage;
     if (scratch === null) throw missingFile();
-    const { copy } = await this.#downloads.run(() =>
+    const { copy } = await this.#downloads.run(client, () =>
       scratch.withFile(async (input) => {
         const { body } = await this.#original(picture.name);
         await pipeline(body, createWriteStream(input));
-        return decoder.decode({ input, size });
+        return decoder.decode(client, { input, size });
       }),
     );
     // A store that is full can still be read. The failure is logged.
-    await store.put(sizedName(picture.name, size), copy).catch(() => undefined);
+    const room = await space.roomAfter({ local: 0, store: copy.length });
+    if (room.store >= 0) await store.put(sizedName(picture.name, size), copy).catch(() => undefined);
     return copy;
   }
 

@@ -16,6 +16,7 @@ import {
   keptAddressesMax,
   keyOfPicture,
   leasesId,
+  payerType,
   pictureAddress,
   pictureBytesMax,
   pictureKey,
@@ -29,6 +30,7 @@ import {
   urgentTombstone,
   type FileFacts,
 } from './stored-pictures.ts';
+import { putCharge } from './unused-bytes.ts';
 
 export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
   'add-picture': { check: checkSmall, evaluate: addSmall((hash) => hash) },
@@ -45,8 +47,12 @@ export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
   'forget-urgent-pictures': { check: checkIds, evaluate: removeTombstones(urgentTombstone) },
 };
 
-/** Given for a private picture. */
-type Privacy = { readonly secret?: string; readonly sender?: string };
+/** `secret` and `sender` are given for a private picture, and `charge` unless an operator sends it. */
+type Sending = {
+  readonly secret?: string;
+  readonly sender?: string;
+  readonly charge?: { readonly payer: string; readonly bytes: number };
+};
 
 /** `data`: the bytes in base64. */
 function checkSmall({ data }: PropertyChanges): void {
@@ -104,7 +110,7 @@ function checkIds({ ids }: PropertyChanges): void {
 }
 
 function addSmall(keyOf: (hash: string) => string) {
-  return (input: { readonly data: string } & Partial<Dimensions> & Privacy, context: EvaluationContext): void => {
+  return (input: { readonly data: string } & Partial<Dimensions> & Sending, context: EvaluationContext): void => {
     const { data, width, height } = input;
     const properties = width === undefined || height === undefined ? { data } : { data, width, height };
     add({ ...input, key: keyOf(keyOfPicture(Buffer.from(data, 'base64'))) }, properties, context);
@@ -112,7 +118,7 @@ function addSmall(keyOf: (hash: string) => string) {
 }
 
 /** The lease keeps the picture, and so the name of its object, while the bytes are written. */
-function beginLarge(input: { readonly key: string } & Privacy, context: EvaluationContext): void {
+function beginLarge(input: { readonly key: string } & Sending, context: EvaluationContext): void {
   add(input, {}, context);
 }
 
@@ -133,7 +139,7 @@ function finishLarge(
 
 /** A picture that is there already only gets a new lease. */
 function add(
-  { key, secret, sender }: { readonly key: string } & Privacy,
+  { key, secret, sender, charge }: { readonly key: string } & Sending,
   properties: Properties,
   context: EvaluationContext,
 ): void {
@@ -147,6 +153,9 @@ function add(
   if (picture !== null && 'data' in properties && !('data' in picture.properties))
     draft.putEntity({ ...picture, properties, updatedAt: draft.now, version: draft.index }, { created: false });
   putLease(context.draft, { id, key }, { sender });
+  if (charge === undefined) return;
+  createIfMissing({ type: payerType, key: charge.payer }, {}, context);
+  putCharge(context.draft, id, charge);
 }
 
 function refusedAgain(): Refusal {

@@ -3,20 +3,20 @@ import { pipeline } from 'node:stream/promises';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
 import { hasEntityTag } from '#server/gateway/http/entity-tags.ts';
-import { allowSlowBody } from '#server/gateway/http/public-port.ts';
-import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
-import { commonHeaders, refuse, refuseHaste, reply, type Exchange } from '#server/gateway/http/reply.ts';
+import { allowSlowBody, replyJson } from '#server/gateway/http/public-port.ts';
+import { rateLimitedMessage, type RateLimit } from '#server/gateway/http/rate-limit.ts';
+import { commonHeaders, refuse, reply, type Exchange } from '#server/gateway/http/reply.ts';
 import { dropBody } from '#server/gateway/http/request-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import { askedRange } from './byte-range.ts';
-import { fileHeaders, sandbox } from './file-headers.ts';
+import { exportHeaders, fileHeaders, sandbox } from './file-headers.ts';
 import { labelOf } from './file-limits.ts';
 import { PictureFiles, type PictureFile } from './picture-files.ts';
 import { isPictureSize, pictureSizes } from './picture-sizes.ts';
 import { storageOf } from './picture-storage.ts';
-import { PictureUploads } from './picture-uploads.ts';
+import { PictureUploads, type Upload } from './picture-uploads.ts';
 import { grantIn } from './private-pictures.ts';
 import {
   isFileKey,
@@ -26,9 +26,10 @@ import {
   type FileLabel,
   type PictureContent,
 } from './stored-pictures.ts';
+import { TransferSlots } from './transfer-slots.ts';
 
-/** A client that reads nothing for so long is disconnected. */
-const stalledMsMax = 30_000;
+/** A download from the store holds a file or a socket while its client reads. */
+const downloadsMax = { all: 2_048, ofClient: 256 };
 /** A picture costs its client as much of its rate as this many operations, each of which may write an entity of 16 KiB. */
 const operationsPerPicture = 20;
 
@@ -52,20 +53,28 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
   NOT_FOUND: 404,
   TOO_LARGE: 413,
   BAD_INPUT: 415,
+  LIMIT_EXCEEDED: 429,
+  RATE_LIMITED: 429,
 };
+
+type Kind = 'picture' | 'file';
+type Asked = { readonly kind: Kind; readonly requestId: string };
 
 /** Takes and serves the bytes of pictures and files. Everything else about them is in the graph. */
 export class PictureRoutes implements ModuleService {
   readonly routes: readonly Route[] = [
     { method: 'POST', path: '/pictures', operations: operationsPerPicture, serve: this.#adding('picture') },
     { method: 'POST', path: '/files', operations: operationsPerPicture, serve: this.#adding('file') },
+    { method: 'POST', path: '/pictures/check', operations: 1, serve: this.#checking('picture') },
+    { method: 'POST', path: '/files/check', operations: 1, serve: this.#checking('file') },
     { method: 'POST', path: '/pictures/export', operations: 1, serve: refusing(this.#export.bind(this)) },
     // No token is needed, since a page cannot send one for an image: nobody can guess the address.
-    { method: 'GET', prefix: '/pictures/', serve: refusing(this.#serve.bind(this)) },
-    { method: 'GET', prefix: '/files/', serve: refusing(this.#serve.bind(this)) },
+    { method: 'GET', prefix: '/pictures/', isForAllPages: true, serve: refusing(this.#serve.bind(this)) },
+    { method: 'GET', prefix: '/files/', isForAllPages: true, serve: refusing(this.#serve.bind(this)) },
   ];
   readonly #files: PictureFiles;
   readonly #uploads: PictureUploads;
+  readonly #downloads = new TransferSlots(downloadsMax);
   readonly #actors: Actors;
   readonly #ofPerson: RateLimit;
   /** What an address without a size gives. Null: the original, which may have the camera's location. */
@@ -74,15 +83,13 @@ export class PictureRoutes implements ModuleService {
   constructor({ config, declarations, log, rateLimit, service }: ModuleHost) {
     const storage = { service, declarations, ...storageOf(config, log) };
     this.#files = new PictureFiles(storage);
-    this.#uploads = new PictureUploads(storage);
+    this.#uploads = new PictureUploads({ ...storage, unusedBytesMax: config.limits.unusedUploadBytesMax });
     this.#actors = new Actors(declarations);
     this.#ofPerson = rateLimit(config.limits.picturesPerHourMax, 3_600);
     this.#defaultSize = declarations.rules?.isStrict === true ? 'full' : null;
   }
 
-  async #serve(exchange: Exchange, path: string): Promise<void> {
-    // Any page may read the picture or the error, so caches need not tell origins apart.
-    exchange.response.setHeader('access-control-allow-origin', '*');
+  async #serve(exchange: Exchange, path: string, client: string): Promise<void> {
     const key = pictureKey(path.slice(1)) ?? missing();
     const query = queryOf(exchange);
     const asked = query.get('size');
@@ -103,14 +110,15 @@ export class PictureRoutes implements ModuleService {
       'cache-control': isFileKey(key) ? `${caching}, no-transform` : caching,
     };
     if (hasEntityTag(exchange.request, headers.etag)) return reply(exchange, { status: 304, headers });
-    return replyFile(exchange, await this.#files.open(picture, size), {
-      ...headers,
-      ...headersOf(picture, query.has('download')),
-    });
+    const label = storedLabel(picture);
+    const ofFile = label && fileHeaders(label, query.has('download'));
+    return this.#downloads.hold(client, async () =>
+      replyFile(exchange, await this.#files.open(picture, size, client), { ...headers, ...ofFile }),
+    );
   }
 
   /** Gives an operator the original of any picture or file by what entities store of it. */
-  async #export(exchange: Exchange, { role }: KnownClient): Promise<void> {
+  async #export(exchange: Exchange, { name, role }: KnownClient): Promise<void> {
     if (role !== 'operate')
       throw new GraphError('FORBIDDEN', 'only operators may export private pictures and originals');
     const key = pictureKey(queryOf(exchange).get('address')) ?? missing();
@@ -119,39 +127,63 @@ export class PictureRoutes implements ModuleService {
       if (!(await this.#files.isTakenDown(key))) missing();
       throw new GraphError('NOT_FOUND', 'the file was taken down', { reason: takenDown });
     }
-    const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...headersOf(picture) };
-    return replyFile(exchange, await this.#files.open(picture, null), headers);
+    const label = storedLabel(picture);
+    const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...(label && exportHeaders(label)) };
+    return replyFile(exchange, await this.#files.open(picture, null, name), headers);
   }
 
-  #adding(kind: 'picture' | 'file') {
+  /** Says whether an upload of `bytes` would be taken. A browser shows a page no answer before it has sent the whole body. */
+  #checking(kind: Kind) {
+    return refusing(async (exchange, client: KnownClient, requestId: string) => {
+      await dropBody(exchange);
+      const bytes = queryOf(exchange).get('bytes') ?? '';
+      if (!/^\d{1,15}$/.test(bytes))
+        return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'bytes must be the size of the file' });
+      // Only the upload itself counts.
+      this.#count(client, 1);
+      this.#count(client, -1);
+      await this.#uploads.check({ ...this.#uploadOf(exchange, client, { kind, requestId }), bytes: Number(bytes) });
+      replyJson(exchange, 200, { data: { accepted: true } });
+    });
+  }
+
+  #adding(kind: Kind) {
     return refusing((exchange, client: KnownClient, requestId: string) =>
       this.#add(exchange, client, { kind, requestId }),
     );
   }
 
-  /** The client may write, and has not sent too much. */
-  async #add(
-    exchange: Exchange,
-    client: KnownClient,
-    { kind, requestId }: { readonly kind: 'picture' | 'file'; readonly requestId: string },
-  ): Promise<void> {
-    const { request } = exchange;
-    const { role, session } = client;
-    const retryAfterSeconds =
-      session === undefined || role === 'operate' ? 0 : this.#ofPerson.take(String(session.person));
-    if (retryAfterSeconds > 0) return dropBody(exchange).then(() => refuseHaste(exchange, retryAfterSeconds));
+  /** Counts uploads for a person's limit per hour. Throws RATE_LIMITED. */
+  #count({ role, session }: KnownClient, uploads: 1 | -1): void {
+    if (session === undefined || role === 'operate') return;
+    const retryAfterSeconds = this.#ofPerson.take(String(session.person), uploads);
+    if (retryAfterSeconds > 0)
+      throw new GraphError('RATE_LIMITED', rateLimitedMessage(retryAfterSeconds), { retryAfterSeconds });
+  }
+
+  #uploadOf(exchange: Exchange, client: KnownClient, { kind, requestId }: Asked): Upload {
+    const { headers } = exchange.request;
+    return {
+      file: labelIn(exchange, kind),
+      isPrivate: queryOf(exchange).has('private'),
+      bytes: Number(headers['content-length'] ?? 0),
+      client: client.name,
+      payer: client.role === 'operate' ? null : (client.owner ?? client.name),
+      actor: this.#actors.of(client),
+      session: client.session,
+      requestId,
+      traceparent: traceparentOf(headers),
+    };
+  }
+
+  /** Takes an upload. The gateway has checked that the client may write. */
+  async #add(exchange: Exchange, client: KnownClient, { kind, requestId }: Asked): Promise<void> {
     allowSlowBody(exchange);
-    const chunks = request.iterator({ destroyOnReturn: false });
-    const add = async () =>
-      this.#uploads.add(chunks, {
-        file: labelIn(exchange, kind),
-        isPrivate: queryOf(exchange).has('private'),
-        client: client.name,
-        actor: this.#actors.of(client),
-        session,
-        requestId,
-        traceparent: traceparentOf(request.headers),
-      });
+    const chunks = exchange.request.iterator({ destroyOnReturn: false });
+    const add = async (): Promise<string> => {
+      this.#count(client, 1);
+      return this.#uploads.add(chunks, this.#uploadOf(exchange, client, { kind, requestId }));
+    };
     const address = await add().catch(async (error: unknown) => {
       await chunks.return?.();
       await dropBody(exchange);
@@ -166,7 +198,7 @@ export class PictureRoutes implements ModuleService {
 }
 
 /** The name and the type of an uploaded file. Null if it is a picture, whose bytes tell its type. */
-function labelIn(exchange: Exchange, kind: 'picture' | 'file'): FileLabel | null {
+function labelIn(exchange: Exchange, kind: Kind): FileLabel | null {
   const sentType = exchange.request.headers['content-type'] ?? '';
   if (!(kind === 'file' ? fileTypes : pictureTypes).test(sentType)) {
     const example =
@@ -190,8 +222,8 @@ function missing(): never {
   throw new GraphError('NOT_FOUND', 'there is no such picture or file, or its address has expired');
 }
 
-function headersOf(picture: PictureContent, isDownload = false): Headers {
-  return picture.kind === 'large' && picture.file ? fileHeaders(picture.file, isDownload) : {};
+function storedLabel(picture: PictureContent): FileLabel | null {
+  return picture.kind === 'large' ? picture.file : null;
 }
 
 type Headers = Readonly<Record<string, string>>;
@@ -225,14 +257,18 @@ async function replyFile(
 }
 
 async function sendBody({ request, response }: Exchange, body: Readable): Promise<void> {
-  response.setTimeout(stalledMsMax);
+  // A response that waits behind another on its connection is not told when that closes.
+  const { socket } = request;
+  const closed = Promise.withResolvers<unknown>();
+  socket.setMaxListeners(0).once('close', closed.resolve);
   try {
-    if (request.method === 'HEAD') response.end();
-    else await pipeline(body, response);
+    if (request.method === 'HEAD' || socket.destroyed) response.end();
+    else await Promise.race([pipeline(body, response), closed.promise]);
   } catch {
     // The client has left, or sees by the length that the file is incomplete.
     response.destroy();
   } finally {
+    socket.off('close', closed.resolve);
     body.destroy();
   }
 }
@@ -243,7 +279,11 @@ function refusing<Rest extends unknown[]>(serve: (exchange: Exchange, ...rest: R
     serve(exchange, ...rest).catch((error: unknown) => {
       if (!(error instanceof GraphError)) throw error;
       const { code, details, message } = error;
-      const headers = { 'cache-control': 'no-store' };
+      const seconds = details['retryAfterSeconds'];
+      const headers = {
+        'cache-control': 'no-store',
+        ...(typeof seconds === 'number' && { 'retry-after': String(seconds) }),
+      };
       refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers });
     });
 }

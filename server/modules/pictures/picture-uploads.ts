@@ -1,4 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import type { Actor } from '#server/gateway/rules/actors.ts';
 import { authorizeAction } from '#server/gateway/rules/authorize-action.ts';
@@ -21,13 +22,18 @@ import {
   sizedName,
   type FileLabel,
 } from './stored-pictures.ts';
+import { TransferSlots } from './transfer-slots.ts';
+import { payerKey } from './unused-bytes.ts';
+import { UploadRoom, type CheckRoom, type RoomHost } from './upload-room.ts';
 
 /** How many small pictures a gateway sends to the leader at once. Each takes its size several times until it is in the log. */
-const smallUploadsMax = 16;
+const smallUploadsMax = { all: 32, ofClient: 16 };
 /** Uploads may arrive slowly, and each holds up to the size of a small picture in memory. */
 const uploadsMax = { all: 512, ofClient: 128 };
 /** Large ones also take space in the scratch folder. */
 const largeUploadsMax = { all: 64, ofClient: 16 };
+/** An upload checks the free space again after so many bytes. */
+const uncheckedBytesMax = 256 * 1_024;
 
 export interface Upload {
   /** The name and the type of a file. Null if it is a picture. */
@@ -35,6 +41,10 @@ export interface Upload {
   readonly isPrivate: boolean;
   /** The name under which the uploads of a client are counted. */
   readonly client: string;
+  /** The size that the sender has announced, or 0. */
+  readonly bytes: number;
+  /** Who is charged until the file is used. It stays when a token is renewed. Null for operators. */
+  readonly payer: string | null;
   /** The sender, as rules see them. Undefined if no rules bind the client. */
   readonly actor: Actor | undefined;
   readonly session?: Session | undefined;
@@ -42,95 +52,120 @@ export interface Upload {
   readonly traceparent: string | null;
 }
 
+/** An upload that has begun. */
+interface Admitted extends Upload {
+  readonly checkRoom: CheckRoom;
+  readonly checkSize: (bytes: number) => void;
+}
+
 /** `input`: the path of the scratch file. `facts`: the properties of its entity. */
 interface Received {
   readonly key: string;
   readonly input: string;
+  readonly size: number;
   readonly tiny?: Uint8Array;
   readonly facts: PropertyChanges;
 }
 
-type UploadHost = PictureStorage & Parameters<typeof authorizeAction>[0];
+type UploadHost = PictureStorage & RoomHost & Parameters<typeof authorizeAction>[0];
 type Chunks = AsyncIterator<Uint8Array>;
 
 /** Adds small pictures to the log, and large pictures and all other files to the store. */
 export class PictureUploads {
   readonly #storage: UploadHost;
-  readonly #all = new Set<Upload>();
-  readonly #small = new Set<Upload>();
-  readonly #large = new Set<Upload>();
+  readonly #room: UploadRoom;
+  readonly #all = new TransferSlots(uploadsMax);
+  readonly #small = new TransferSlots(smallUploadsMax);
+  readonly #large = new TransferSlots(largeUploadsMax);
 
   constructor(storage: UploadHost) {
     this.#storage = storage;
+    this.#room = new UploadRoom(storage);
+  }
+
+  /** Rejects as `add` would, as far as that is known without the bytes. */
+  async check(upload: Upload): Promise<void> {
+    await this.#admit(upload, async () => null);
   }
 
   /** Resolves to the address of the picture, once it is committed. Rejects with GraphError, and may then leave chunks unread. */
-  async add(chunks: Chunks, upload: Upload): Promise<string> {
-    await authorizeAction(this.#storage, upload.actor, sendingPictures);
-    admit(upload, this.#all, uploadsMax);
-    try {
-      if (upload.file !== null) return pictureAddress(await this.#addFile(upload.file, chunks, upload));
+  add(chunks: Chunks, announced: Upload): Promise<string> {
+    return this.#admit(announced, async (upload) => {
+      if (upload.file !== null) return this.#addFile(upload.file, chunks, upload);
       const head = await readHead(chunks);
       checkedMediaType(head);
-      const isSmall = head.length <= pictureBytesMax;
-      return pictureAddress(await (isSmall ? this.#addSmall(head, upload) : this.#addLarge(head, chunks, upload)));
-    } finally {
-      for (const running of [this.#all, this.#small, this.#large]) running.delete(upload);
-    }
+      if (head.length > pictureBytesMax) return this.#addLarge(head, chunks, upload);
+      return this.#small.hold(upload.client, () => this.#addSmall(head, upload));
+    }).then(pictureAddress);
+  }
+
+  async #admit<Result>(upload: Upload, add: (upload: Admitted) => Promise<Result>): Promise<Result> {
+    const { actor, bytes, client, file, isPrivate } = upload;
+    await authorizeAction(this.#storage, actor, sendingPictures);
+    const bytesMax = file ? uploadBytesMax(this.#storage.declarations, file, isPrivate) : largePictureBytesMax;
+    const checkSize = (size: number): void => {
+      if (size > bytesMax)
+        throw new GraphError('TOO_LARGE', `${file ? 'such a file' : 'a picture'} may have at most ${bytesMax} bytes`);
+    };
+    checkSize(bytes);
+    const isForStore = file !== null || bytes > pictureBytesMax;
+    if (isForStore && this.#storage.scratch === null) throw missingStore(upload);
+    return this.#all.hold(client, () =>
+      this.#room.during(payerOf(upload), async (checkRoom) => {
+        await checkRoom({ local: bytes, store: isForStore ? bytes : 0 });
+        return add({ ...upload, checkRoom, checkSize });
+      }),
+    );
   }
 
   async #addSmall(input: Buffer, upload: Upload): Promise<string> {
-    if (this.#small.size >= smallUploadsMax)
-      throw new GraphError('OVERLOADED', `${smallUploadsMax} pictures wait for the leader already`);
-    this.#small.add(upload);
     const [data, key] = [input.toString('base64'), keyOfPicture(input)];
+    const sent = { data, ...senderInput(upload, input.length) };
     if (upload.isPrivate) {
-      const { original } = await decoder.decode({ input, size: 'tiny' });
-      await this.#commit('add-private-picture', { data, ...original, ...privateInput(upload) }, upload);
+      const { original } = await decoder.decode(upload.client, { input, size: 'tiny' });
+      await this.#commit('add-private-picture', { ...sent, ...original }, upload);
       return privateKeyOf(key);
     }
     // For clients of 0.3.0: it has checked only the first bytes of such a file, and has not needed sharp.
-    const decoded = await decoder.decode({ input, size: null }).catch(() => null);
-    await this.#commit('add-picture', { data, ...decoded?.original }, upload);
+    const decoded = await decoder.decode(upload.client, { input, size: null }).catch(() => null);
+    await this.#commit('add-picture', { ...sent, ...decoded?.original }, upload);
     return key;
   }
 
-  #addLarge(head: Buffer, rest: Chunks, upload: Upload): Promise<string> {
-    const what = `pictures of more than ${pictureBytesMax} bytes`;
-    return this.#withScratchFile(upload, what, async (input) => {
-      const { hash } = await receive(head, rest, { path: input, what: 'a picture', bytesMax: largePictureBytesMax });
+  #addLarge(head: Buffer, rest: Chunks, upload: Admitted): Promise<string> {
+    return this.#withScratchFile(upload, async (input) => {
+      const { hash, size } = await receive({ head, rest }, input, upload);
       const key = upload.isPrivate ? privateKeyOf(hash) : hash;
       // Only decoding all of it shows whether a file is damaged.
-      const { original, copy } = await decoder.decode({ input, size: 'tiny' });
-      return this.#store({ key, input, tiny: copy, facts: { type: checkedMediaType(head), ...original } }, upload);
+      const { original, copy } = await decoder.decode(upload.client, { input, size: 'tiny' });
+      const facts = { type: checkedMediaType(head), ...original };
+      return this.#store({ key, input, size, tiny: copy, facts }, upload);
     });
   }
 
-  #addFile(label: FileLabel, chunks: Chunks, upload: Upload): Promise<string> {
-    const bytesMax = uploadBytesMax(this.#storage.declarations, label, upload.isPrivate);
-    return this.#withScratchFile(upload, 'files', async (input) => {
-      const { hash, size } = await receive(Buffer.alloc(0), chunks, { path: input, what: 'such a file', bytesMax });
-      return this.#store({ key: keyOfFile(hash, label, upload.isPrivate), input, facts: { ...label, size } }, upload);
+  #addFile(label: FileLabel, rest: Chunks, upload: Admitted): Promise<string> {
+    return this.#withScratchFile(upload, async (input) => {
+      const { hash, size } = await receive({ head: Buffer.alloc(0), rest }, input, upload);
+      const key = keyOfFile(hash, label, upload.isPrivate);
+      return this.#store({ key, input, size, facts: { ...label, size } }, upload);
     });
   }
 
-  #withScratchFile(upload: Upload, what: string, add: (path: string) => Promise<string>): Promise<string> {
+  #withScratchFile(upload: Upload, add: (path: string) => Promise<string>): Promise<string> {
     const { scratch } = this.#storage;
-    if (scratch === null)
-      throw new GraphError('TOO_LARGE', `${what} need a store that all nodes share: set INSTAFACE_PICTURE_STORE`);
-    admit(upload, this.#large, largeUploadsMax);
-    return scratch.withFile(add);
+    if (scratch === null) throw missingStore(upload);
+    return this.#large.hold(upload.client, () => scratch.withFile(add));
   }
 
   /** The graph learns of an object before it is written, so that it can remove what an interrupted upload has left. */
-  async #store({ key, input, tiny, facts }: Received, upload: Upload): Promise<string> {
-    const { service, store } = this.#storage;
+  async #store({ key, input, size, tiny, facts }: Received, upload: Admitted): Promise<string> {
+    const { service, space, store } = this.#storage;
     const kind = upload.file === null ? 'picture' : 'file';
-    await this.#commit(`begin-${kind}`, { key, ...(upload.isPrivate && privateInput(upload)) }, upload);
+    await this.#commit(`begin-${kind}`, { key, ...senderInput(upload, size) }, upload);
     const begun = await readAs(service, 'LINEARIZABLE', (reader) => readPicture(reader, key));
     if (begun === null) throw new GraphError('BUSY', `the ${kind} was removed during its upload: send it again`);
     const name = objectName(key, begun.id);
-    await store.put(name, input);
+    await store.put(name, space.hasStore ? () => whileRoomLasts(input, size, upload) : input);
     if (tiny) await store.put(sizedName(name, 'tiny'), tiny);
     await this.#commit(`finish-${kind}`, { key, id: begun.id, ...facts }, upload);
     return key;
@@ -142,16 +177,36 @@ export class PictureUploads {
   }
 }
 
-function admit(upload: Upload, running: Set<Upload>, max: typeof uploadsMax): void {
-  const ofClient = [...running].filter(({ client }) => client === upload.client);
-  if (running.size >= max.all || ofClient.length >= max.ofClient)
-    throw new GraphError('OVERLOADED', 'too many files are being sent at once');
-  running.add(upload);
+function missingStore({ file }: Upload): GraphError {
+  const what = file ? 'files' : `pictures of more than ${pictureBytesMax} bytes`;
+  return new GraphError('TOO_LARGE', `${what} need a store that all nodes share: set INSTAFACE_PICTURE_STORE`);
 }
 
-/** The leader evaluates without random numbers. So each upload offers a secret, and the first one is kept. */
-function privateInput({ actor }: Upload): PropertyChanges {
-  return { secret: randomBytes(32).toString('base64url'), ...(actor && { sender: senderName(actor) }) };
+/** The key of the total that an upload counts for. A person whom rules know has one total, whatever their token. */
+function payerOf({ actor, payer }: Upload): string | null {
+  return actor?.subject ? senderName(actor) : payer && payerKey(payer);
+}
+
+/** What the leader records about the sender of so many bytes. */
+function senderInput(upload: Upload, bytes: number): PropertyChanges {
+  const { actor, isPrivate } = upload;
+  const payer = payerOf(upload);
+  return {
+    ...(payer !== null && { charge: { payer, bytes } }),
+    // The leader evaluates without random numbers. So each upload offers a secret, and the first one is kept.
+    ...(isPrivate && { secret: randomBytes(32).toString('base64url'), ...(actor && { sender: senderName(actor) }) }),
+  };
+}
+
+/** Reads a scratch file for a store on a disk, which others may fill meanwhile. */
+async function* whileRoomLasts(path: string, size: number, { checkRoom }: Admitted): AsyncGenerator<Uint8Array> {
+  const parts: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: uncheckedBytesMax });
+  let left = size;
+  for await (const part of parts) {
+    await checkRoom({ local: 0, store: left });
+    left -= part.length;
+    yield part;
+  }
 }
 
 /** All of a small picture, or enough to know that it is a large one. */
@@ -168,16 +223,21 @@ async function readHead(chunks: Chunks): Promise<Buffer> {
 
 /** Writes the upload into a file. */
 async function receive(
-  head: Uint8Array,
-  rest: Chunks,
-  { path, what, bytesMax }: { readonly path: string; readonly what: string; readonly bytesMax: number },
+  { head, rest }: { readonly head: Uint8Array; readonly rest: Chunks },
+  path: string,
+  { bytes, checkRoom, checkSize }: Admitted,
 ): Promise<{ readonly hash: string; readonly size: number }> {
   const hash = createHash('sha256');
-  let size = 0;
+  let [size, checked] = [0, 0];
   async function* counted(): AsyncGenerator<Uint8Array> {
     for (let next: IteratorResult<Uint8Array> = { value: head }; next.done !== true; next = await rest.next()) {
       size += next.value.length;
-      if (size > bytesMax) throw new GraphError('TOO_LARGE', `${what} may have at most ${bytesMax} bytes`);
+      checkSize(size);
+      if (size - checked >= uncheckedBytesMax) {
+        const whole = Math.max(bytes, size);
+        await checkRoom({ local: whole - size + next.value.length, store: whole });
+        checked = size;
+      }
       hash.update(next.value);
       yield next.value;
     }

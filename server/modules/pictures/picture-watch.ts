@@ -7,6 +7,7 @@ const firstPauseMs = 5_000;
 const pausesMs = {
   decoder: { passed: 3_600_000, failed: 30_000 },
   store: { passed: 60_000, failed: 5_000 },
+  disk: { passed: 2_000, failed: 2_000 },
 };
 
 /** Repeats the checks of pictures while a node runs, so that operators learn of a failure before an upload fails. */
@@ -27,7 +28,11 @@ export class PictureWatch {
   /** Whether each part works. Null: the app does not need it, or it has not been checked yet. */
   stats(): Record<PictureCheck['part'], boolean | null> {
     const byPart = new Map([...this.#passed].map(([{ part }, passed]) => [part, passed]));
-    return { decoder: byPart.get('decoder') ?? null, store: byPart.get('store') ?? null };
+    return {
+      decoder: byPart.get('decoder') ?? null,
+      store: byPart.get('store') ?? null,
+      disk: byPart.get('disk') ?? null,
+    };
   }
 
   stop(): void {

@@ -40,6 +40,10 @@ export const pictureLease = hidden('__PictureLease');
 export const pictureTombstone = hidden('__PictureTombstone');
 /** Like a tombstone, for objects that must leave the store now. */
 export const urgentTombstone = hidden('__PictureUrgentTombstone');
+/** From `leasesId` to each leased picture that counts for its sender. See `unused-bytes.ts`. */
+export const pictureCharge = hidden('__PictureCharge');
+/** The totals of one client's charges: `bytes` that are unused, and the number of `files`. */
+export const payerType: EntityType = '__PicturePayer';
 /** The entity whose property `secret` signs the addresses of private pictures. In the graph, all nodes have it without a setting. */
 export const signingKey = { type: '__PictureSecret', key: 'addresses' } as const;
 export const fileKinds: ReadonlySet<string> = new Set(['File', 'PrivateFile']);

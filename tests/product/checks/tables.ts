@@ -56,6 +56,12 @@ function faultyRows(app: App): Record<string, string> {
       'select type, count from entity_type_count where count <> 0',
       "select type, count(*) from entity where type <> '__Schema' group by type",
     ),
+    'a wrong total of unused uploads': differences(
+      `select sum(properties ->> 'bytes') from entity where type = '__PicturePayer'`,
+      `select sum((properties ->> 'bytes') * (to_id not in (select from_id from association where type = '__PictureUse')
+          and to_id in (select id from entity where coalesce(properties ->> 'type', properties ->> 'data') is not null)))
+        from association where type = '__PictureCharge'`,
+    ),
     'a long text that is lost or left behind': differences(
       `select id from entity where type = '__Text'`,
       `select each.value ->> 'id' from entity, json_each(properties) as each

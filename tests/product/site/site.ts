@@ -51,6 +51,7 @@ export const secondProvider = 'second';
 type Provider = Awaited<ReturnType<typeof serveProvider>>;
 /** For whatever must happen. It is long, because the machine may be busy. */
 export const waitMsMax = 60_000;
+export const unusedUploadBytesMax = 4_000_000;
 
 /** On a very busy machine, any function may run out of time. Nothing is changed then. */
 function isOutOfTime(message: string): boolean {
@@ -119,6 +120,7 @@ export class Site {
       // Drawn queries nest several lists of 100, which are nearly empty.
       INSTAFACE_OPERATION_COST_MAX: '1000000000',
       INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
+      INSTAFACE_UNUSED_UPLOAD_BYTES_MAX: String(unusedUploadBytesMax),
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
       ...(this.#app.hasAccounts ? await this.#providerSettings() : {}),
       ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),

@@ -286,5 +286,6 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
     operationsPerSecondMax: 0,
     signUpsPerHourMax: 0,
     picturesPerHourMax: 0,
+    unusedUploadBytesMax: 0,
   };
 }

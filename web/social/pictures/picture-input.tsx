@@ -1,4 +1,6 @@
 import { useRef, useState, type ReactNode } from 'react';
+import type { UploadProgress } from '#server/client/client.ts';
+import { SentShare } from '../../parts/sent-share.tsx';
 import { Problem } from '../../parts/states.tsx';
 import { CropDialog } from './crop-dialog.tsx';
 import { sendPicture } from './send-picture.ts';
@@ -27,6 +29,7 @@ export function PictureInput(props: PictureInputProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const [isSending, setIsSending] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
+  const [progress, setProgress] = useState<UploadProgress | null>(null);
   const [uncropped, setUncropped] = useState<ImageBitmap | null>(null);
   const choose = (file: File | null): Promise<void> =>
     // Sending says why a file cannot be read.
@@ -35,7 +38,8 @@ export function PictureInput(props: PictureInputProps): ReactNode {
     setUncropped(null);
     if (file === null) return;
     setIsSending(true);
-    const sent = await sendPicture(file, sideMax);
+    setProgress(null);
+    const sent = await sendPicture(file, sideMax, setProgress);
     setIsSending(false);
     setProblem('problem' in sent ? sent.problem : null);
     if ('address' in sent) onChange(isList ? [...pictures, sent.address] : [sent.address]);
@@ -55,6 +59,7 @@ export function PictureInput(props: PictureInputProps): ReactNode {
       >
         {isSending ? 'Sending' : isList ? 'Add a picture' : 'Choose a picture'}
       </button>
+      {isSending ? <SentShare progress={progress} /> : null}
       {pictures.length === 0 ? null : (
         <button type="button" className="act" onClick={() => onChange(pictures.slice(0, -1))}>
           {pictures.length === 1 ? 'Remove' : 'Remove the last'}

@@ -1,5 +1,5 @@
 import { CombinedError } from 'urql';
-import { GraphError } from '#server/client/client.ts';
+import { GraphError, type FileOptions } from '#server/client/client.ts';
 import { failureOf } from '../../connection/failure.ts';
 import { graph } from '../../connection/page-client.ts';
 import { PictureProblem, smallerPicture } from './smaller-picture.ts';
@@ -8,9 +8,13 @@ import { PictureProblem, smallerPicture } from './smaller-picture.ts';
 export type SentPicture = { readonly address: string } | { readonly problem: string };
 
 /** Makes a picture small and sends it. `sideMax`: in pixels. */
-export async function sendPicture(file: Blob, sideMax: number): Promise<SentPicture> {
+export async function sendPicture(
+  file: Blob,
+  sideMax: number,
+  onProgress?: FileOptions['onProgress'],
+): Promise<SentPicture> {
   try {
-    return { address: await graph.sendPicture(await smallerPicture(file, sideMax)) };
+    return { address: await graph.sendPicture(await smallerPicture(file, sideMax), { onProgress }) };
   } catch (error) {
     if (error instanceof PictureProblem) return { problem: error.message };
     if (!(error instanceof GraphError)) throw error;

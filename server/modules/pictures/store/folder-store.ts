@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { access, constants, copyFile, open, rename, rm, writeFile } from 'node:fs/promises';
+import { access, constants, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncFolder } from '#consensus/storage/disk.ts';
 import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredObject } from './object-store.ts';
@@ -7,11 +7,13 @@ import { withScratchFile } from './scratch-folder.ts';
 import { WorkQueue } from './work-queue.ts';
 
 const unfinishedFolder = '.unfinished';
+/** A large file is synced in parts of this size, so that neither other files nor the log wait for all of it. */
+const unsyncedBytesMax = 4 * 2 ** 20;
 
 export class FolderStore implements ObjectStore {
   readonly #folder: string;
   /** Node has few threads for files, and the log needs one of them. */
-  readonly #writes = new WorkQueue();
+  readonly #syncs = new WorkQueue();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -19,21 +21,30 @@ export class FolderStore implements ObjectStore {
 
   put(name: string, content: Content): Promise<void> {
     const write = async (path: string): Promise<void> => {
-      await (typeof content === 'string'
-        ? copyFile(content, path)
-        : writeFile(path, streamOf(content), { mode: 0o600 }));
-      const file = await open(path, 'r+');
+      const file = await open(path, 'w', 0o600);
+      const sync = () => this.#syncs.run(name, () => file.sync());
       try {
-        await file.sync();
+        let unsynced = 0;
+        const parts: AsyncIterable<Uint8Array> = streamOf(content);
+        for await (const part of parts) {
+          await file.appendFile(part);
+          unsynced += part.length;
+          if (unsynced < unsyncedBytesMax) continue;
+          await sync();
+          unsynced = 0;
+        }
+        await sync();
       } finally {
         await file.close();
       }
       await rename(path, join(this.#folder, name));
-      await syncFolder(this.#folder);
-      // The folder itself may be new.
-      await syncFolder(dirname(this.#folder));
+      await this.#syncs.run(name, async () => {
+        await syncFolder(this.#folder);
+        // The folder itself may be new.
+        await syncFolder(dirname(this.#folder));
+      });
     };
-    return this.#writes.run(() => withScratchFile(join(this.#folder, unfinishedFolder), write));
+    return withScratchFile(join(this.#folder, unfinishedFolder), write);
   }
 
   async get(name: string, range?: ByteRange): Promise<StoredObject | null> {

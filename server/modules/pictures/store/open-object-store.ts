@@ -4,7 +4,7 @@ import { growingPauseMs } from '#consensus/collections/retry.ts';
 import type { PictureStoreAddress } from '#server/config/config.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { FolderStore } from './folder-store.ts';
-import type { ObjectStore, StoredObject } from './object-store.ts';
+import type { ByteRange, ObjectStore, StoredObject } from './object-store.ts';
 
 /** Buckets now and then answer 500 or 503, or close a connection, and expect the request again. */
 const attemptsMax = 3;
@@ -29,13 +29,15 @@ export function openObjectStore(
       try {
         return await act(await (opened ??= open(address)));
       } catch (cause) {
+        // The content itself has refused to go on.
+        if (cause instanceof GraphError) throw cause;
         await beforeRetry(cause, attempt);
       }
     }
   };
   return {
     put: (name, content) => use((store) => store.put(name, content)),
-    get: (name, range) => getResuming(() => use((store) => store.get(name, range)), beforeRetry),
+    get: (name, range) => getResuming((part) => use((store) => store.get(name, part)), range, beforeRetry),
     remove: (name) => use((store) => store.remove(name)),
   };
 }
@@ -43,30 +45,37 @@ export function openObjectStore(
 /** Pauses after so many failures, or rejects if they are too many. */
 type BeforeRetry = (cause: unknown, failures: number) => Promise<void>;
 
-/** Gets an object. If its body breaks off, it gets the object again, and skips the bytes that it has passed on. */
-async function getResuming(get: () => Promise<StoredObject | null>, beforeRetry: BeforeRetry) {
-  const first = await get();
+/**
+ * Gets an object, and asks for the rest if its body breaks off. A bucket ends a connection that waits for a slow reader,
+ * so only failures without progress count.
+ */
+async function getResuming(
+  get: (part?: ByteRange) => Promise<StoredObject | null>,
+  range: ByteRange | undefined,
+  beforeRetry: BeforeRetry,
+) {
+  const first = await get(range);
   if (first === null) return null;
   // An error before the first read must not be an unhandled one. That read still throws it.
   first.body.on('error', () => undefined);
   async function* parts({ body, bytes }: StoredObject): AsyncGenerator<Buffer> {
     let source: AsyncIterable<Buffer> = body;
+    const start = range?.start ?? 0;
     for (let attempt = 1, passed = 0; ; attempt++) {
       try {
-        let read = 0;
         for await (const part of source) {
-          read += part.length;
-          if (read > passed) yield part.subarray(passed - read);
-          passed = Math.max(passed, read);
+          passed += part.length;
+          attempt = 1;
+          yield part;
         }
         return;
       } catch (cause) {
-        // The reader has left.
-        if (resumed.destroyed) return;
+        // The reader has left, or has everything.
+        if (resumed.destroyed || passed === bytes) return;
         await beforeRetry(cause, attempt);
-        const again = await get();
+        const again = await get({ start: start + passed, end: start + bytes - 1 });
         // If the object is gone or has changed, the next attempt fails too.
-        if (again?.bytes !== bytes) again?.body.destroy();
+        if (again?.bytes !== bytes - passed) again?.body.destroy();
         source = again?.body ?? source;
       }
     }

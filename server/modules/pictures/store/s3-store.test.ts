@@ -12,7 +12,7 @@ import { readSettings } from '#server/config/config-source.ts';
 import { readPictureStore } from '#server/config/picture-settings.ts';
 import { openObjectStore } from './open-object-store.ts';
 
-type Failure = readonly [status: number, code: string] | 'reset' | 'half';
+type Failure = readonly [status: number, code: string] | 'reset' | 'half' | 'headers';
 const content = randomBytes(400_001);
 const md5 = (bytes: Buffer): string => hash('md5', bytes, 'base64');
 const unavailable = { code: 'PICTURES_UNAVAILABLE' };
@@ -23,11 +23,14 @@ async function bucketWith(...failures: Failure[]) {
     void buffer(request).then((body) => {
       requests.push({ headers: request.headers, md5: md5(body) });
       const failure = failures.shift();
-      if (failure === undefined) return response.end(request.method === 'GET' ? content : undefined);
+      const [start = 0, end = Infinity] = request.headers.range?.match(/\d+/g)?.map(Number) ?? [];
+      const asked = content.subarray(start, end + 1);
+      if (failure === undefined) return response.end(request.method === 'GET' ? asked : undefined);
       if (failure === 'reset') return response.destroy();
-      if (failure !== 'half') return response.writeHead(failure[0]).end(`<Error><Code>${failure[1]}</Code></Error>`);
-      response.setHeader('content-length', content.length);
-      return response.write(content.subarray(0, 200_000), () => response.destroy());
+      if (typeof failure !== 'string')
+        return response.writeHead(failure[0]).end(`<Error><Code>${failure[1]}</Code></Error>`);
+      response.setHeader('content-length', asked.length);
+      return response.write(asked.subarray(0, failure === 'half' ? asked.length / 2 : 0), () => response.destroy());
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -53,8 +56,14 @@ test('each attempt sends the whole file, its checksum and the session token', as
   expect(requests).toMatchObject([whole, whole, whole, whole]);
 });
 
-test('a download that breaks off is continued, twice at most', async () => {
-  const { onFailure, read } = await bucketWith('half', 'half', 'half', 'half');
+test('a download that breaks off is continued for as long as it makes progress, also within a range', async () => {
+  const { store } = await bucketWith('half', 'half', 'half', 'half');
+  const found = await store.get('a', { start: 7, end: 399_000 });
+  expect(found && md5(await buffer(found.body))).toBe(md5(content.subarray(7, 399_001)));
+});
+
+test('a download without progress is continued twice at most', async () => {
+  const { onFailure, read } = await bucketWith('half', 'headers', 'headers', 'half');
   await expect(read()).rejects.toMatchObject(unavailable);
   expect(await read()).toBe(md5(content));
   expect(onFailure).toHaveBeenCalledOnce();
