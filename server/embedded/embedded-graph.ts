@@ -116,8 +116,8 @@ export class EmbeddedGraph implements Graph {
     label: (upload: FileUpload) => FileLabel | null,
   ): Promise<string> {
     return this.#run(async () => {
-      const { client, owner, actor } = this.#clientOf(subject);
-      const sender = { client: owner ?? client, payer: actor ? (owner ?? client) : null, actor };
+      const { client, actor } = this.#clientOf(subject);
+      const sender = { client, payer: actor ? client : null, actor };
       const upload = { ...sender, isPrivate, requestId: this.#requestIds.next(), traceparent: null };
       const sent = uploadOf(content);
       const blob = 'size' in sent.content ? sent.content : new Blob([sent.content]);

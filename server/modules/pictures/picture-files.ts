@@ -41,11 +41,11 @@ export function readPicture(reader: Reader, key: string): MaybePromise<Entity | 
 
 export async function readAs<Value>(
   service: PictureStorage['service'],
-  consistency: ReadOptions['consistency'],
+  options: Pick<ReadOptions, 'client' | 'consistency'>,
   read: (reader: Reader) => MaybePromise<Value>,
 ): Promise<Value> {
   const atLeast = 0 as ReadOptions['atLeast'];
-  return readAtOneIndex(await service.openRead({ consistency, atLeast }), read);
+  return readAtOneIndex(await service.openRead({ ...options, atLeast }), read);
 }
 
 export interface PictureFile {
@@ -76,17 +76,22 @@ export class PictureFiles {
    * What a picture or a file holds. Null if there is no such picture, or the grant does not hold. A node that is behind may not have it yet, so it
    * asks the leader before it says so.
    */
-  async find(key: string, grant: SignedGrant | null): Promise<PictureContent | null> {
+  async find(key: string, grant: SignedGrant | null, client?: string): Promise<PictureContent | null> {
     const read = (reader: Reader): MaybePromise<PictureContent | null> =>
       andThen(grant === null || isGranted(reader, grant), (isAllowed) =>
         isAllowed ? andThen(readPicture(reader, key), (entity) => entity && contentOf(key, entity)) : null,
       );
     const { service } = this.#storage;
-    return (await readAs(service, 'SESSION', read)) ?? (await readAs(service, 'LINEARIZABLE', read));
+    return (
+      (await readAs(service, { consistency: 'SESSION', client }, read)) ??
+      (await readAs(service, { consistency: 'LINEARIZABLE', client }, read))
+    );
   }
 
   async isTakenDown(key: string): Promise<boolean> {
-    return isTakenDown(await readAs(this.#storage.service, 'SESSION', (reader) => readPicture(reader, key)));
+    return isTakenDown(
+      await readAs(this.#storage.service, { consistency: 'SESSION' }, (reader) => readPicture(reader, key)),
+    );
   }
 
   /** Opens a copy, or with `size` null the original with its metadata. A missing copy is made in the client's turn. */

@@ -101,7 +101,7 @@ export class PictureRoutes implements ModuleService {
       return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'only pictures have sizes' });
     const size = isFileKey(key) ? null : (asked ?? this.#defaultSize);
     const grant = isPrivateKey(key) ? (grantIn(key, query) ?? missing()) : null;
-    const picture = (await this.#files.find(key, grant)) ?? missing();
+    const picture = (await this.#files.find(key, grant, client)) ?? missing();
     const seconds = grant && Math.max(0, Math.floor((grant.untilMs - Date.now()) / 1_000));
     const caching = seconds === null ? publicCaching : `private, max-age=${seconds}`;
     const headers = {

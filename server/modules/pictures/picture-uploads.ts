@@ -162,7 +162,9 @@ export class PictureUploads {
     const { service, space, store } = this.#storage;
     const kind = upload.file === null ? 'picture' : 'file';
     await this.#commit(`begin-${kind}`, { key, ...senderInput(upload, size) }, upload);
-    const begun = await readAs(service, 'LINEARIZABLE', (reader) => readPicture(reader, key));
+    const begun = await readAs(service, { consistency: 'LINEARIZABLE', client: upload.client }, (reader) =>
+      readPicture(reader, key),
+    );
     if (begun === null) throw new GraphError('BUSY', `the ${kind} was removed during its upload: send it again`);
     const name = objectName(key, begun.id);
     await store.put(name, space.hasStore ? () => whileRoomLasts(input, size, upload) : input);
@@ -171,9 +173,13 @@ export class PictureUploads {
     return key;
   }
 
-  async #commit(name: string, input: PropertyChanges, { session, requestId, traceparent }: Upload): Promise<void> {
+  async #commit(
+    name: string,
+    input: PropertyChanges,
+    { client, session, requestId, traceparent }: Upload,
+  ): Promise<void> {
     const command = { operations: [{ kind: 'module', name, input }], ...(session && { session }) } as const;
-    await this.#storage.service.mutate({ command, idempotencyKey: null, requestId, traceparent });
+    await this.#storage.service.mutate({ command, idempotencyKey: null, sender: client, requestId, traceparent });
   }
 }
 

@@ -38,7 +38,11 @@ export class UploadRoom {
     const own: Running = { payer, bytes: 0 };
     this.#running.add(own);
     try {
-      const unused = isLimited ? await readAs(service, 'LINEARIZABLE', (reader) => readUnusedBytes(reader, payer)) : 0;
+      const unused = isLimited
+        ? await readAs(service, { consistency: 'LINEARIZABLE', client: payer }, (reader) =>
+            readUnusedBytes(reader, payer),
+          )
+        : 0;
       const stored = await upload(async (needed) => {
         own.bytes = Math.max(own.bytes, needed.local, needed.store);
         const room = await space.roomAfter(needed);
