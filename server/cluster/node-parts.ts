@@ -125,7 +125,8 @@ function buildWriting(
   const { fills, schema } = readView;
   const background = new BackgroundWork({ ...core, onDue: () => queue.schedule() });
   const common = { ...core, schema, keys, fills, functions, storeReads, background };
-  const deletions = new LargeDeletions(common);
+  const indexes = leaderIndexes(readView.indexes);
+  const deletions = new LargeDeletions({ ...common, indexes });
   const isDeclaredByAll = () =>
     monitor().isTrueOfOthers(({ schemaDigest }) => schemaDigest === core.declarations.digest);
   const isUpgraded = () =>
@@ -139,9 +140,9 @@ function buildWriting(
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
     deletions,
-    indexes: leaderIndexes(readView.indexes),
-    // For mixed nodes of 0.5.0.
-    hasFormerMember: () => hasOnlyLater() === false,
+    indexes,
+    // For mixed nodes of 0.6.0.
+    hasFormerMember: () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.6.')) === false,
     deduplicator,
     raft,
     retention,

@@ -233,7 +233,7 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   #late({ beganMs, name, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {
-    const run = { name, key, sender: progress.sender, isPart: false };
+    const run = { name, key, sender: progress.sender, isPart: progress.defersTriggers };
     if (this.#lateRuns.add({ ...run, wasStarved, beganMs, endMs: performance.now() }) === 'again') {
       this.#options.log.warn({ function: name }, 'a function of the app ran out of time, and is called again');
       return KeysMissing.pause();

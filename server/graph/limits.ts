@@ -33,10 +33,12 @@ export const smallDeletionEdgesMax = bound(200, { small: 3 });
 export const deletionStepEffectsMax = bound(1_000, { small: 64 });
 /** The edges that one check of such a deletion follows, in search of triggers or `RESTRICT`. Each takes memory. */
 export const checkedDeletionEdgesMax = 1_000_000;
-/** The triggers of such a deletion that change something. They all do so in its first commit, and share its time. */
-export const deletionWritersMax = 250;
-/** The compressed jobs that the first commit of such a deletion keeps for the later ones. */
-export const keptJobsBytesMax = 2 * 1024 * 1024;
+/** If more triggers of such a deletion change something, they do so in later commits, and not in its first one. */
+export const deletionWritersMax = bound(250, { small: 1 });
+/** The effects of one such deferred trigger, as JSON. */
+export const deferredTriggerBytesMax = 3 * 1024 * 1024;
+/** The compressed jobs or triggers that the first commit of such a deletion keeps for the later ones. */
+export const keptItemsBytesMax = 2 * 1024 * 1024;
 
 /** The years 1 to 9999, which every DateTime scalar and every database can write. */
 export const timeMsMin = -62_135_596_800_000;

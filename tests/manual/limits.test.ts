@@ -344,7 +344,7 @@ test.each<[string, string, number]>([
   ['limits', 'check of a large deletion | #', stored.checkedDeletionEdgesMax],
   ['limits', '`RESTRICT`; # minutes', checkMsMax / 60_000],
   ['types', 'a list with more than # entries', checkedEntriesMax],
-  ['types', 'fit into # MiB when', stored.keptJobsBytesMax / 2 ** 20],
+  ['types', 'fit into # MiB when', stored.keptItemsBytesMax / 2 ** 20],
   ['types', 'more than # associations', stored.smallDeletionEdgesMax],
   ['limits', '(pictures.md) | # MiB', largePictureBytesMax / 2 ** 20],
   ['limits', '# MiB by default; `maxBytes`', defaultFileBytesMax / 2 ** 20],

@@ -8,7 +8,7 @@ import { PayloadEncoder } from '#server/graph/payload/encode-payload.ts';
 import type { Effect, EffectHead, CommandRecord } from '#server/graph/payload/log-payload.ts';
 import { GraphOverlay } from '#server/graph/evaluation/graph-overlay.ts';
 import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
-import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
+import { FunctionTimeout, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { evaluate, type Evaluation } from '#server/graph/evaluation/evaluate.ts';
 import { idsPerEntryMax, type EntityId, type TimeMs, type LogIndex } from '#server/graph/identifiers.ts';
 import { isCreation, type Command, type CommandRequest, type Matches } from '#server/graph/evaluation/command.ts';
@@ -34,6 +34,9 @@ export interface BatchOptions extends EntryHead {
 
 /** `full`: the command belongs in the next batch. `missing`: these keys must be loaded first. */
 type Added = { readonly kind: 'added' | 'full' } | { readonly kind: 'missing'; readonly keys: readonly CacheKey[] };
+
+/** The command lacks nothing, but must be evaluated again. */
+const again: Added = { kind: 'missing', keys: [] };
 
 /** The functions of an app create more entities than fit into what is left of the entry. */
 class EntryFull extends Error {}
@@ -94,6 +97,7 @@ export class Batch {
       evaluation = ofClient(this.#evaluate(request, view, { nextId, progress }), client);
     } catch (error) {
       if (error instanceof KeysMissing) return { kind: 'missing', keys: error.keys };
+      if (error instanceof FunctionTimeout && progress?.deferTriggers()) return again;
       if (!(error instanceof EntryFull)) throw error;
       if (!isFirst) return { kind: 'full' };
       evaluation = ofClient(tooLarge(`the functions create more than ${idsPerEntryMax} entities at once`), client);
@@ -105,6 +109,8 @@ export class Batch {
       size = this.#encoder.pack({ key, hash, ...evaluation });
     } else if (!isFirst && (this.#changesAgain(evaluation.effects) || this.#encoder.bytes + size > bytesMax))
       return { kind: 'full' };
+    const { outcome } = evaluation;
+    if (outcome.kind === 'refused' && outcome.code === 'TOO_LARGE' && progress?.deferTriggers()) return again;
     this.#futureUntil = Math.max(this.#futureUntil, futureTimestamp(key, time) ?? 0);
     if (evaluation.outcome.kind !== 'refused') this.#ids = ids;
     this.#overlay.apply(evaluation.effects);

@@ -49,12 +49,12 @@ class Bench {
   mostFetching = 0;
   readonly log = createLogger({ level: 'silent', node: self, cluster: 'test' });
   readonly background: BackgroundWork = new BackgroundWork(this);
-  readonly schema = { stored: emptyStoredSchema, declarations: socialDeclarations };
+  readonly schema = { stored: emptyStoredSchema, declarations: socialDeclarations, isReadyFor: () => true };
   readonly deletions = new LargeDeletions({
     self,
     cache: this.cache,
     schema: this.schema,
-    fills: { load: (...of: Parameters<Fills['load']>) => this.#load(of[0], of[1]) },
+    fills: { load: (...of: Parameters<Fills['load']>) => this.#load(of[0], of[1]), query: () => expect.unreachable() },
     storeReads: { read: (lookups: Lookups) => this.#read(lookups) },
     keys: this.keys,
     clock: this.clock,
@@ -129,7 +129,10 @@ class Bench {
       if (key.kind === 'unique')
         pinned.pin(
           key,
-          { kind: 'unique', id: key.type === '__DeletionJobs' ? null : (Number(key.key.slice(1)) as EntityId) },
+          {
+            kind: 'unique',
+            id: /^__Deletion(Jobs|Triggers)/.test(key.type) ? null : (Number(key.key.slice(1)) as EntityId),
+          },
           asOfIndex,
         );
     }

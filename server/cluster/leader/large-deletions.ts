@@ -1,6 +1,6 @@
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
@@ -8,28 +8,23 @@ import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/iden
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
 import { entityOfKey } from '#server/graph/deletion/delete-entity.ts';
-import { deletionStep, type Descent } from '#server/graph/deletion/large-deletion.ts';
+import { deletionStep, takesFromTriggers, type Descent } from '#server/graph/deletion/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { NodeCore } from '../node-core.ts';
-import { type Fills, loadAndWait } from '../read-view/fills.ts';
+import { loadAndWait } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
-import type { SchemaWatch } from '../read-view/schema-watch.ts';
-import type { OwnEntries, BackgroundWork } from './background-work.ts';
+import type { OwnEntries } from './background-work.ts';
 import type { KeyMemory } from './key-memory.ts';
 import type { EntryHead } from './log-clock.ts';
 import type { StoreReads } from './store-reads.ts';
+import { TriggerBacklogs, type TriggerBacklogsOptions } from './trigger-backlogs.ts';
 
-interface LargeDeletionsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'log' | 'progress'> {
-  readonly schema: Pick<SchemaWatch, 'stored' | 'declarations'>;
-  readonly fills: Pick<Fills, 'load'>;
+interface LargeDeletionsOptions extends TriggerBacklogsOptions, Pick<NodeCore, 'self'> {
   readonly storeReads: Pick<StoreReads, 'read'>;
   readonly keys: KeyMemory;
-  /** The app's functions, if it has any. */
-  readonly functions?: AppFunctions | null;
-  readonly background: BackgroundWork;
 }
 
 /** What triggers need to know of the command that began a deletion. */
@@ -91,9 +86,13 @@ export class LargeDeletions implements OwnEntries {
   #announcement: Pick<Deletion, 'pinned' | 'isLoading'> | null = null;
   /** The dependents that this step marks take over its sender. */
   #lastStep: { readonly index: LogIndex; readonly sender: Sender } | null = null;
+  readonly #backlogs: TriggerBacklogs;
+  /** Deferred triggers and removals alternate. */
+  #areTriggersNext = false;
 
   constructor(options: LargeDeletionsOptions) {
     this.#options = options;
+    this.#backlogs = new TriggerBacklogs(options);
   }
 
   /** Whether the applied graph may have a marked entity. */
@@ -114,6 +113,7 @@ export class LargeDeletions implements OwnEntries {
 
   onLeadership(): void {
     this.#lastStep = null;
+    this.#backlogs.clear();
     // A leader with another schema may have taken these dependents out of the deletion.
     for (const deletion of this.#deletions.values()) deletion.descent = [];
     // If the tail reaches back to the first entry, this node has seen every mark.
@@ -137,6 +137,7 @@ export class LargeDeletions implements OwnEntries {
 
   onRestart(): void {
     this.#deletions.clear();
+    this.#backlogs.clear();
     this.#mayBeMore = true;
   }
 
@@ -145,13 +146,26 @@ export class LargeDeletions implements OwnEntries {
     if (this.#options.schema.stored === null) return null;
     if (this.#mayBeMore && !this.#asking.isLoading && this.#deletions.size < rememberedMax / 2)
       this.#options.background.load(this.#asking, this.#askForMore());
+    if (this.#deletions.size === 0) return this.#mayBeMore ? null : this.#announceEnd(entry);
+    const held = this.#backlogs.refresh(entry);
+    if (held === null) return null;
+    const triggers = () => this.#backlogs.next(entry, { ids: [...this.#deletions.keys()], mayBeMore: this.#mayBeMore });
+    const removal = () => this.#nextRemoval(entry, held);
+    this.#areTriggersNext = !this.#areTriggersNext;
+    const record = this.#areTriggersNext ? (triggers() ?? removal()) : (removal() ?? triggers());
+    if (record !== null) return this.#encode(record, entry);
+    return this.isUnderWay ? null : this.#announceEnd(entry);
+  }
+
+  /** The next step that removes rows. `held`: the marked entities whose triggers are still to run. */
+  #nextRemoval(entry: EntryHead, held: ReadonlySet<EntityId>): CommandRecord | null {
     let fetching = 0;
     for (const deletion of this.#deletions.values()) {
       if (fetching === fetchingMax) break;
       if (deletion.isLoading) fetching += 1;
-      if (deletion.isLoading) continue;
+      if (deletion.isLoading || held.has(deletion.id)) continue;
       const { edgesMax } = deletion;
-      const record = this.#step(deletion, entry);
+      const record = this.#step(deletion, entry, held);
       if (record === null) {
         // The smaller step is tried in another tick, since this one has taken long.
         if (deletion.edgesMax < edgesMax) return null;
@@ -162,9 +176,16 @@ export class LargeDeletions implements OwnEntries {
       deletion.pinned = new PinnedValues(this.#options.cache);
       this.#expectAnnouncement();
       this.#lastStep = { index: entry.index, sender: deletion.sender };
-      return this.#encode(record, entry);
+      this.#putLast(deletion);
+      return record;
     }
-    return this.#deletions.size === 0 && !this.#mayBeMore ? this.#announceEnd(entry) : null;
+    return null;
+  }
+
+  /** Deletions take turns, so that a short one does not wait for the end of a long one. */
+  #putLast(deletion: Deletion): void {
+    this.#deletions.delete(deletion.id);
+    this.#deletions.set(deletion.id, deletion);
   }
 
   #encode(record: CommandRecord, { index, time, keyTimes }: EntryHead): Uint8Array {
@@ -211,7 +232,7 @@ export class LargeDeletions implements OwnEntries {
     return true;
   }
 
-  #step(deletion: Deletion, entry: EntryHead): CommandRecord | null {
+  #step(deletion: Deletion, entry: EntryHead, held: ReadonlySet<EntityId>): CommandRecord | null {
     const { background, functions, keys, schema } = this.#options;
     const { id, pinned } = deletion;
     let key: string | null = null;
@@ -229,16 +250,18 @@ export class LargeDeletions implements OwnEntries {
       deletion.client ??= keys.recorded(key)?.outcome.client;
       const { hash, client } = deletion;
       if (hash === null) throw KeysMissing.pause();
+      const graph = { view: pinned, declarations: schema.declarations, index: entry.index, now: entry.date };
       const { descent, effects, finished } = deletionStep({
-        view: pinned,
+        ...graph,
         id,
-        declarations: schema.declarations,
-        index: entry.index,
-        now: entry.date,
         edgesMax: deletion.edgesMax,
         descent: deletion.descent,
         runTriggers: functions ? (draft) => this.#runTriggers(deletion, draft, functions) : undefined,
       });
+      if (takesFromTriggers(new GraphDraft(graph), effects, held)) {
+        background.load(deletion, background.pause());
+        return null;
+      }
       deletion.descent = descent;
       const outcome: Outcome = finished
         ? { kind: 'done', results: [{ id: null, changed: true, type: null }] }
@@ -251,8 +274,7 @@ export class LargeDeletions implements OwnEntries {
         background.schedule();
       } else {
         // A bug. The other deletions go first from now on.
-        this.#deletions.delete(id);
-        this.#deletions.set(id, deletion);
+        this.#putLast(deletion);
         throw error;
       }
       return null;
@@ -260,7 +282,7 @@ export class LargeDeletions implements OwnEntries {
   }
 
   /**
-   * Runs the triggers for a step whose jobs the first commit has not kept: they were too many, or 0.5.0 was involved.
+   * Runs the triggers for a step whose jobs the first commit has not kept: they were too many, or its leader had no functions.
    * Throws StepTooLarge, unless the step is as small as it can be.
    */
   #runTriggers(deletion: Deletion, draft: GraphDraft, functions: AppFunctions): void {
@@ -304,8 +326,10 @@ export class LargeDeletions implements OwnEntries {
 
   /** `key`: the idempotency key whose record has the hash of the command; null until the entity is known. */
   async #fetch(deletion: Deletion, key: string | null, missing: readonly CacheKey[]): Promise<void> {
-    const { functions, storeReads } = this.#options;
+    const { background, functions, storeReads } = this.#options;
     if (functions?.loading) await functions.loading;
+    // Its triggers have to rest.
+    else if (missing.length === 0 && deletion.hash !== null) await background.pause();
     await loadAndWait(this.#options, deletion.pinned, missing);
     if (deletion.hash !== null || key === null) return;
     const { mutations } = await storeReads.read({ keys: [], queries: [], mutations: [key] });

@@ -10,6 +10,7 @@ import { randomUUID } from 'node:crypto';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import type { RaftStatus } from '#consensus/core/types.ts';
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
+import { hasFairShareLeft } from '#consensus/collections/fair-queue.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { ClientTally, withServedLast } from '#consensus/collections/fair-queue.ts';
 import { senderOf, type CommandRequest } from '#server/graph/evaluation/command.ts';
@@ -325,13 +326,20 @@ export class LeaderQueue {
     });
     const added = batch.add({ ...request, idempotencyKey: key.name }, pinned, progress);
     if (added.kind === 'added') this.#outlasting.delete(pending);
-    else if (progress.done > 0 && this.#outlasting.size < outlastingMax) this.#outlasting.add(pending);
+    else if (this.#mayOutlast(pending)) this.#outlasting.add(pending);
     pending.outlastsRequests = this.#outlasting.has(pending);
     if (added.kind !== 'added') return added;
     for (const effect of batch.records.at(-1)?.effects ?? [])
       if (effect.kind === 'entity-put' && effect.entity.deletingKey !== null) pending.marked.push(effect.entity.id);
     if (pending.marked.length > 0) this.#begun = { count: this.#begun.count + 1, index: batch.index };
     return added;
+  }
+
+  /** Whether a command is the check of a large deletion, and its sender may take one more place among those that go on. */
+  #mayOutlast({ progress, sender }: PendingCommand): boolean {
+    if (progress.done === 0 && !progress.defersTriggers) return false;
+    const own = [...this.#outlasting].filter((other) => other.sender === sender).length;
+    return hasFairShareLeft({ max: outlastingMax, used: this.#outlasting.size, own });
   }
 
   /** The payload of the batch. Null if it has failed, and the commands are answered. */

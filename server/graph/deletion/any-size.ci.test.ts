@@ -14,8 +14,11 @@ import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts'
 import { PartialView } from '../testing/partial-view.ts';
 import { ReplayedGraph } from '../testing/replayed-graph.ts';
 import { change, cut, join, remove } from '../testing/social-graph.ts';
+import { backlogStep } from './backlog-step.ts';
 import { CheckProgress } from './check-progress.ts';
-import { deletionStep, type Descent } from './large-deletion.ts';
+import { backlogsOf, type Backlog } from './deferred-triggers.ts';
+import { KeptItems } from './kept-items.ts';
+import { deletionStep, takesFromTriggers, type Descent } from './large-deletion.ts';
 import { RemainingGraph } from './remaining-graph.ts';
 
 const ends = { fromType: 'Post', toType: 'Post', single: false };
@@ -69,7 +72,7 @@ const functions: AppFunctions = {
 class Run {
   readonly graph = new ReplayedGraph();
   readonly descents = new Map<EntityId, Descent>();
-  hasFormerMember = false;
+  defersTriggers = false;
   #commands = 0;
   #steps = 0;
 
@@ -92,11 +95,11 @@ class Run {
   send(operations: readonly Operation[]) {
     const index = ++this.#commands;
     const progress = new CheckProgress();
+    progress.defersTriggers = this.defersTriggers;
     progress.leader = {
       appliedIndex: 0 as LogIndex,
       isDeleting: this.marked.length > 0,
       deletionsBegun: 0,
-      hasFormerMember: () => this.hasFormerMember,
       changesAfter: () => [],
       isTimeUp: () => false,
     };
@@ -112,6 +115,10 @@ class Run {
     const id = this.marked[pick % this.marked.length];
     if (id === undefined) return;
     expect(++this.#steps).toBeLessThan(2_000);
+    const before = new GraphDraft({ ...entryAt(0), view: this.graph });
+    const backlogs = backlogsOf(before);
+    const backlog = backlogs.find(({ roots }) => roots.some((root) => root.id === id));
+    if (backlog !== undefined) return this.#runTriggers(backlog);
     const { descent, effects } = byLearning(this.graph, (view) => {
       const entry = { ...entryAt(1_000 + this.#steps), view };
       const onFailure = ({ message }: Error) => expect.fail(message);
@@ -119,7 +126,19 @@ class Run {
         triggerDeletionStep(draft, { ...entry, functions, actor: undefined, onFailure });
       return deletionStep({ ...entry, id, descent: this.descents.get(id), effectsMax: 16 + (pick % 40), runTriggers });
     });
+    if (takesFromTriggers(before, effects, new Set(backlogs.flatMap(({ roots }) => roots.map((root) => root.id)))))
+      return;
     this.descents.set(id, descent);
+    this.graph.apply(effects);
+  }
+
+  /** Each step is that of a new leader, which knows nothing but the graph. */
+  #runTriggers(backlog: Backlog): void {
+    const effects = byLearning(this.graph, (view) => {
+      const draft = new GraphDraft({ ...entryAt(1_000 + this.#steps), view, isDeleting: true });
+      expect(backlogStep({ backlog, draft, functions, others: [], progress: new CheckProgress() })).toBeNull();
+      return draft.takeEffects();
+    });
     this.graph.apply(effects);
   }
 
@@ -179,50 +198,60 @@ const sketches = (acts: readonly Act[], length: number) =>
     maxLength: length,
   });
 
-test('a history has the same outcomes, graphs and jobs whether its deletions are small or large', () => {
-  const isLarge = spyOnThreshold();
-  let overlaps = 0;
-  const property = fc.property(sketches(links, 45), sketches([...links, ...others], 25), (first, then) => {
-    const [small, large] = [new Run(), new Run()];
-    for (const run of [small, large]) run.send(Array.from({ length: 14 }, (_, name) => post(name)));
-    for (const [act, one, other, name] of [...first, ...then]) {
-      // These include the doomed posts.
-      const ids = [...large.graph.entities.values()].flatMap(({ id, type }) => (type === 'Post' ? id : []));
-      const [from, to] = [ids[one % ids.length], ids[other % ids.length]];
-      if (from === undefined || to === undefined) break;
-      isLarge.mockClear().mockReturnValue(false);
-      const expected = small.send(act(from, to, name));
-      small.finish();
-      isLarge.mockReturnValue(other % 4 > 0);
-      expect(large.send(act(from, to, name))).toEqual(expected);
-      if (large.marked.length === 0) continue;
-      if (large.marked.length > 1) overlaps += 1;
-      // A new leader does not know where the deletions were.
-      if (name === 0) large.descents.clear();
-      if (name % 3 > 0) large.step(one);
-      expect(large.posts).toEqual(small.posts);
-    }
-    large.finish();
-    expect(large.jobs).toEqual(small.jobs);
-    const [rows, expected] = [large, small].map(({ graph, posts }) => {
-      const keys = new Map(graph.keys.entries().filter(([key]) => !key.endsWith('under way')));
-      return [posts, keys, graph.entities.size, graph.associations.size];
-    });
-    expect(rows).toEqual(expected);
-  });
-  fc.assert(property, { numRuns: scaled(200), endOnFailure: true });
-  if (isFullLength) expect(overlaps).toBeGreaterThan(100);
-});
+/** A deferred trigger sees the graph of a later time. So only the deleted posts that the triggers have got must agree. */
+const deletedIn = ({ jobs }: Run) => jobs.filter((job) => job.endsWith('-> null')).map((job) => job.split(';')[0]);
 
-test('beside a member of 0.5.0, the steps show each deleted entity to its trigger once, with its parent and children', () => {
+test.each(['large', 'deferred'])(
+  'a history has the same outcomes, graphs and jobs with small and %s deletions',
+  (mode) => {
+    const isLarge = spyOnThreshold();
+    let overlaps = 0;
+    const property = fc.property(sketches(links, 45), sketches([...links, ...others], 25), (first, then) => {
+      const [small, large] = [new Run(), new Run()];
+      for (const run of [small, large]) run.send(Array.from({ length: 14 }, (_, name) => post(name)));
+      for (const [act, one, other, name] of [...first, ...then]) {
+        // These include the doomed posts.
+        const ids = [...large.graph.entities.values()].flatMap(({ id, type }) => (type === 'Post' ? id : []));
+        const [from, to] = [ids[one % ids.length], ids[other % ids.length]];
+        if (from === undefined || to === undefined) break;
+        isLarge.mockClear().mockReturnValue(false);
+        const expected = small.send(act(from, to, name));
+        small.finish();
+        isLarge.mockReturnValue(other % 4 > 0);
+        large.defersTriggers = mode === 'deferred' && other % 4 > 1;
+        expect(large.send(act(from, to, name))).toEqual(expected);
+        if (large.marked.length === 0) continue;
+        if (large.marked.length > 1) overlaps += 1;
+        // A new leader does not know where the deletions were.
+        if (name === 0) large.descents.clear();
+        if (name % 3 > 0) large.step(one);
+        expect(large.posts).toEqual(small.posts);
+      }
+      large.finish();
+      expect(deletedIn(large)).toEqual(deletedIn(small));
+      if (mode === 'large') expect(large.jobs).toEqual(small.jobs);
+      const [rows, expected] = [large, small].map(({ graph, jobs, posts }) => {
+        const keys = new Map(graph.keys.entries().filter(([key]) => !key.endsWith('under way')));
+        return [posts, keys, graph.entities.size - jobs.length, graph.associations.size];
+      });
+      expect(rows).toEqual(expected);
+    });
+    fc.assert(property, { numRuns: scaled(200), endOnFailure: true });
+    if (isFullLength) expect(overlaps).toBeGreaterThan(100);
+  },
+);
+
+test('if the jobs are too many to keep, the steps show each deleted entity to its trigger once, with its parent and children', () => {
   const isLarge = spyOnThreshold();
-  const [small, large] = [false, true].map((hasFormerMember) => {
-    const run = Object.assign(new Run(), { hasFormerMember });
+  const texts = vi.spyOn(KeptItems.prototype, 'texts').mockReturnValue(null);
+  onTestFinished(() => texts.mockRestore());
+  const [small, large] = [false, true].map((takesSteps) => {
+    const run = new Run();
     const replies = Array.from({ length: 20 }, (_, nth) =>
       join({ created: nth + 1 }, 'replyto', { created: Math.floor(nth / 4) }),
     );
     run.send([...Array.from({ length: 21 }, (_, name) => post(name)), ...replies]);
-    isLarge.mockReturnValue(hasFormerMember);
+    isLarge.mockReturnValue(takesSteps);
     run.send([remove(idsPerEntryMax as EntityId)]);
     expect([...run.graph.keys.keys()].join()).not.toContain('Jobs');
     run.finish();

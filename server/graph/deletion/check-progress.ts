@@ -20,7 +20,7 @@ export interface LeaderState {
   readonly isDeleting: boolean;
   /** How many commands have begun a large deletion at this leader. */
   readonly deletionsBegun: number;
-  /** For mixed nodes of 0.5.0: whether a member runs it. As the next leader, it would run the triggers in the steps. */
+  /** For mixed nodes of 0.6.0: whether a member runs it. As the next leader, it would drop deferred triggers. */
   readonly hasFormerMember?: (() => boolean) | undefined;
   /** Whether the record of the schema allows these operations now. Those of a trigger are not known before. */
   readonly isReadyFor?: (command: Command, view: GraphView) => boolean;
@@ -61,11 +61,22 @@ export class CheckProgress {
   awaited: Awaited | null = null;
   /** How many lists and entities the checks have dealt with. */
   done = 0;
+  /** Whether triggers have run for a command that deletes something. */
+  hasDeletionTriggers = false;
+  /** All deletions of the command are large, and their triggers write in later commits (`deferred-triggers.ts`). */
+  defersTriggers = false;
   /** The client that is charged for the command's functions. */
   readonly sender: string;
 
   constructor(sender = '') {
     this.sender = sender;
+  }
+
+  /** Call it if the command is too large or too slow for one commit. Returns whether another evaluation may succeed. */
+  deferTriggers(): boolean {
+    if (this.defersTriggers || !this.hasDeletionTriggers || this.leader?.hasFormerMember?.() === true) return false;
+    this.defersTriggers = true;
+    return true;
   }
 
   pause(awaited: Awaited): never {

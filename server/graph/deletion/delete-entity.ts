@@ -20,7 +20,7 @@ export function deleteEntity(operation: OperationOf<'delete-entity'>, context: E
   const { draft } = context;
   const entity = existingEntity(context, operation.id, operation.expectedType);
   refuseOtherVersion(draft, entity, operation.ifVersion);
-  const entities = smallDeletionOf(draft, entity);
+  const entities = context.marksOnly === true ? null : smallDeletionOf(draft, entity);
   const deletion = { id: entity.id, type: entity.type, isLarge: entities === null };
   draft.noteDeletion(deletion);
   if (entities !== null) removeWhole(draft, entities);

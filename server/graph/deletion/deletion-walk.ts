@@ -28,6 +28,8 @@ interface WalkOptions {
   readonly name: string;
   readonly roots: readonly Deletion[];
   readonly isWanted: (association: AssociationDeclaration) => boolean;
+  /** The roots count as ends too. */
+  readonly visitsRoots?: boolean;
 }
 
 interface UnreadList {
@@ -41,7 +43,9 @@ const walksOf = oncePer<CheckProgress, Map<string, DeletionWalk>>(() => new Map(
 
 /** The walk that an earlier evaluation of the command has begun, if it is still valid, or else a new one. */
 export function walkOf(draft: GraphDraft, progress: CheckProgress, options: WalkOptions): DeletionWalk {
-  const key = `${options.name} ${options.roots.map(({ id }) => id).join()}`;
+  // Each of many deferred triggers may add a small deletion, and must not begin the walk again.
+  const roots = draft.isPartOfDeletion ? options.roots.filter(({ isLarge }) => isLarge) : options.roots;
+  const key = `${options.name} ${roots.map(({ id }) => id).join()}`;
   const begun = walksOf(progress).get(key);
   if (begun?.catchUp(draft)) return begun;
   const walk = new DeletionWalk(draft.declarations, progress, options);
@@ -62,7 +66,8 @@ export class DeletionWalk {
   readonly #cascades: ReadonlyMap<AssociationType, AssociationDeclaration>;
   /** For each wanted type: the starts of its associations, by their ends. Most ends have one, which needs no set. */
   readonly #found: ReadonlyMap<AssociationType, Map<EntityId, EntityId | Set<EntityId>>>;
-  readonly #unvisited = new Set<EntityId>();
+  readonly #visitedRoots: ReadonlySet<EntityId>;
+  readonly #unvisited: Set<EntityId>;
   /** Dependents whose lists are not in `#lists` yet. */
   readonly #dependents = new Map<EntityId, AssociationDeclaration>();
   readonly #lists: UnreadList[] = [];
@@ -74,7 +79,7 @@ export class DeletionWalk {
   /** That of the evaluation with which the walk has last caught up. */
   #leader: LeaderState | null;
 
-  constructor(declarations: Declarations, progress: CheckProgress, { roots, isWanted }: WalkOptions) {
+  constructor(declarations: Declarations, progress: CheckProgress, { roots, isWanted, visitsRoots }: WalkOptions) {
     const wanted = [...declarations.associations.values()].filter(isWanted);
     this.#declarations = declarations;
     this.#progress = progress;
@@ -83,6 +88,8 @@ export class DeletionWalk {
     this.#found = new Map(wanted.map(({ type }) => [type, new Map()]));
     this.#cascades = cascadesTowards(declarations, wanted);
     for (const root of roots) if (root.isLarge) this.#enter(root);
+    this.#visitedRoots = new Set(visitsRoots === true ? this.doomed : []);
+    this.#unvisited = new Set(this.#visitedRoots);
   }
 
   /** The doomed entities from which a wanted association leads to this entity. */
@@ -166,7 +173,7 @@ export class DeletionWalk {
   /** Whether a wanted association leads to this entity. */
   isEnd(id: EntityId): boolean {
     for (const ends of this.#found.values()) if (ends.has(id)) return true;
-    return false;
+    return this.#visitedRoots.has(id);
   }
 
   #visitNext(draft: GraphDraft, visit: (id: EntityId) => void): void {

@@ -1,11 +1,12 @@
 /** Finds the entities that depend on a deleted one (`onDelete`): they are deleted too, or forbid the deletion. */
 import { associationsFrom, dependentsOn, constrains, declaredInverse } from '../declarations.ts';
-import type { AssociationDeclaration } from '../declarations.ts';
+import type { AssociationDeclaration, Declarations } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import type { CacheKey } from '../cache-key.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
+import { oncePer } from '../once-per.ts';
 import type { Deletion, GraphDraft } from '../evaluation/graph-draft.ts';
 import { readEach } from '../evaluation/graph-view.ts';
 import { nameOf, Refusal } from '../evaluation/refusal.ts';
@@ -26,8 +27,9 @@ export function smallDeletionOf(draft: GraphDraft, entity: Entity): readonly Ent
     return edgesCount(draft, entity) <= edgesMax ? [entity] : null;
   const all = withDependents(draft, [entity], edgesMax);
   if (all === null) return null;
-  // The triggers have seen what an earlier deletion dooms. So only steps may remove it, which run none.
-  if (draft.isDeleting && readEach(all, ({ id }) => isDoomed(draft, id)).includes(true)) return null;
+  // What an earlier deletion dooms is left to it, so that no trigger runs twice.
+  if ((draft.isDeleting || draft.isPartOfDeletion) && readEach(all, ({ id }) => isDoomed(draft, id)).includes(true))
+    return null;
   const ids = new Set(all.map(({ id }) => id));
   for (const id of readEach(all, (each) => idsOfDependents(draft, each, 'RESTRICT')).flat())
     if (!ids.has(id)) refuseIfInNeed(draft, id, { root: entity, deleted: ids });
@@ -59,6 +61,7 @@ export function withDependents(
 /** Refuses a large deletion if an entity that stays needs one that it dooms (`RESTRICT`). Call it after the mark is put. */
 export function refuseRestricted({ draft, progress }: DeletionScope, root: Deletion): void {
   const { declarations } = draft;
+  if (!restrictsAny(declarations)) return;
   const walk = walkOf(draft, progress, {
     name: 'restrictions',
     roots: [root],
@@ -67,6 +70,10 @@ export function refuseRestricted({ draft, progress }: DeletionScope, root: Delet
   noteDoomed(draft, walk.doomed);
   walk.finish(draft, (id) => refuseIfInNeed(draft, id, { root, deleted: walk.doomed }));
 }
+
+const restrictsAny = oncePer(({ associations }: Declarations) =>
+  [...associations.values()].some(({ onDelete }) => onDelete === 'RESTRICT'),
+);
 
 /** Throws Refusal if the entity stays, and needs one of those that are deleted with `root`. */
 function refuseIfInNeed(

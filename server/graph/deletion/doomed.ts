@@ -23,6 +23,12 @@ export function isDoomed(draft: GraphDraft, id: EntityId): boolean {
   return isDoomedByCommand(draft, id) || (draft.isDeleting && searchesOf(draft).all.isDoomed(id));
 }
 
+/** Whether one of these marks dooms any of the entities. Throws KeysMissing. */
+export function doomsAny(draft: GraphDraft, marks: ReadonlySet<EntityId>, ids: readonly EntityId[]): boolean {
+  const search = new MarkSearch(draft, null, (marked) => marks.has(marked));
+  return readEach(ids, (id) => search.isDoomed(id)).includes(true);
+}
+
 /** Whether a deletion of this command can doom entities of these types. */
 export function mayDoom(draft: GraphDraft, types: string): boolean {
   return draft.deletions.length > 0 && searchesOf(draft).own.concerns(types);

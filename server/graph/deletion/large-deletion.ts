@@ -22,6 +22,7 @@ import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax, listLengthMax } from '../limits.ts';
 import { announceDeletion, markEntity, removeBareEntity, removeWhole } from './delete-entity.ts';
 import { countKeys, edgesCount, withDependents } from './dependents.ts';
+import { doomsAny } from './doomed.ts';
 import { isTriggered, keyOfJobs, noteTriggered, releaseJobs } from './kept-jobs.ts';
 import { deletionUnderWay } from './under-way.ts';
 import { followCombinations } from '../evaluation/combination-keys.ts';
@@ -73,6 +74,22 @@ export function deletionStep(options: StepOptions): {
   if (step.runsTriggers) options.runTriggers?.(draft);
   afterCommand(draft, options.view, null);
   return { effects: draft.takeEffects(), finished: draft.entity(entity.id) === null, descent: step.descent };
+}
+
+/** Whether a step would remove rows that the deferred triggers of these marks may read. `before`: the graph without it. */
+export function takesFromTriggers(
+  before: GraphDraft,
+  effects: readonly Effect[],
+  marks: ReadonlySet<EntityId>,
+): boolean {
+  if (marks.size === 0) return false;
+  const ids = effects.flatMap((effect) => {
+    if (effect.kind === 'entity-removed') return before.declarations.entities.has(effect.type) ? effect.id : [];
+    return effect.kind === 'association-removed' && before.declarations.associations.has(effect.type)
+      ? effect.from
+      : [];
+  });
+  return doomsAny(before, marks, [...new Set(ids)]);
 }
 
 class Step {

@@ -131,11 +131,14 @@ export class CalledFunctions {
     const { command, context, view } = options;
     const { draft, progress } = context;
     const { declarations, index, isDeleting, now } = draft;
+    const before = new GraphDraft({ view, declarations, index, isDeleting, now });
+    // The deletions of a deferred trigger have begun before it.
+    before.takeOver([], draft.deletions);
     this.#options = options;
     this.#functionContext = {
       draft,
       now: new RemainingGraph(context),
-      before: new RemainingGraph({ draft: new GraphDraft({ view, declarations, index, isDeleting, now }), progress }),
+      before: new RemainingGraph({ draft: before, progress }),
       actor: command.actor,
       sender: () => ({
         ...(command.actor !== undefined && { actor: this.#presentActor() }),

@@ -1,4 +1,5 @@
 import { associationsFrom, constrains, type Declarations } from '../declarations.ts';
+import { deferredTriggerBytesMax } from '../limits.ts';
 import { oncePer } from '../once-per.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
@@ -12,7 +13,7 @@ import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from '../deletion/delete-entity.ts';
 import { undoDoomedWrites } from '../deletion/undo-doomed-writes.ts';
 import { CheckProgress } from '../deletion/check-progress.ts';
-import { isDoomed } from '../deletion/doomed.ts';
+import { isDoomed, type DeletionScope } from '../deletion/doomed.ts';
 import { keepJobs } from '../deletion/kept-jobs.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
@@ -27,7 +28,7 @@ import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts'
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
 import { followSingleAssociations } from './single-associations.ts';
-import { Triggers } from './triggers.ts';
+import { Triggers, type DeferredRun } from './triggers.ts';
 
 interface EvaluateOptions extends Omit<DraftOptions, 'isDeleting'> {
   /** Validated before (`validateCommand`). */
@@ -71,7 +72,7 @@ export function evaluate(options: EvaluateOptions): Evaluation {
     // The rules that `settle` decides may need too many look-ups.
     if (error instanceof Refusal)
       return { outcome: { kind: 'refused', code: error.code, message: error.messageForSubjects }, effects: [] };
-    if (!(error instanceof KeysMissing)) throw error;
+    if (!(error instanceof KeysMissing) || error.isPause) throw error;
     // Evaluation stopped at the first missing key. All of them are reported, so that they can be loaded together.
     const missing = keysOfCommand(command, declarations, view);
     throw missing.length > 0 ? new KeysMissing(missing) : error;
@@ -88,7 +89,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const isRestricted = rules !== undefined && command.actor !== undefined && !isCall(command);
   const authorization = isRestricted ? new CommandAuthorization({ draft, progress }, rules, command) : null;
   const hidden = authorization?.hidden ?? nothing;
-  const context: EvaluationContext = { draft, results, progress, key, nextId, alone, hidden };
+  const context = { draft, results, progress, key, nextId, alone, hidden, marksOnly: progress.defersTriggers };
   const app = functions && new CalledFunctions({ functions, evaluateOperation, context, view, command });
   let isPending: boolean;
   /** The position of the operation that is being evaluated. */
@@ -146,7 +147,35 @@ function runTriggers(app: CalledFunctions, command: Command, context: Evaluation
 }
 
 function triggersOf(app: CalledFunctions): Triggers {
-  return new Triggers({ ...app.forTriggers(), complete });
+  const scope = app.forTriggers();
+  const tryDeferred = (run: DeferredRun) => runDeferredTrigger(scope.context, scope.functions, run).hasAsked;
+  return new Triggers({ ...scope, complete, tryDeferred });
+}
+
+/**
+ * Runs a deferred trigger like a command of its own, with all that follows from its changes. The draft stays as it is.
+ * `hasAsked`: the trigger has asked for a change or a job, perhaps without effect.
+ */
+export function runDeferredTrigger(
+  { draft: base, progress }: DeletionScope,
+  functions: AppFunctions,
+  run: DeferredRun,
+) {
+  const { actor, nextId } = run;
+  const { view } = base;
+  const [key, command] = [`${run.key} ${run.trigger[0]}`, { operations: [], ...(actor !== undefined && { actor }) }];
+  return base.asOwnCommand((draft) => {
+    const context: EvaluationContext = { draft, progress, results: [], key, nextId, alone: false, hidden: nothing };
+    const app = new CalledFunctions({ functions, evaluateOperation, context, view, command });
+    const hasAsked = triggersOf(app).runDeferred(run);
+    afterCommand(draft, view, command);
+    draft.refuseTooMany();
+    const effects = draft.takeEffects();
+    const bytes = Buffer.byteLength(JSON.stringify(effects));
+    if (bytes > deferredTriggerBytesMax)
+      throw new Refusal('TOO_LARGE', `a trigger of this deletion changes more than ${deferredTriggerBytesMax} bytes`);
+    return { effects, deletions: draft.deletions, bytes, hasAsked };
+  });
 }
 
 /** Ends one change of a trigger as a command is ended. `before`: the graph without that change. */

@@ -17,6 +17,8 @@ export interface EvaluationContext extends DeletionScope {
   readonly alone: boolean;
   /** Entities that do not exist for the client, since it may not read them. */
   readonly hidden: ReadonlySet<EntityId>;
+  /** Each deletion is a large one, so that its triggers can be deferred. */
+  readonly marksOnly?: boolean;
   /** Only the rights matter (`dry-run.ts`), so a new association may lack required properties. */
   readonly isDryRun?: true;
 }

@@ -55,6 +55,8 @@ export class GraphDraft {
   /** How many effects the drafts below this one have (`allOrNothing`). */
   #effectsBelow = 0;
   #below: GraphDraft | null = null;
+  /** It is that of a deferred trigger (`asOwnCommand`). */
+  #isOwnCommand = false;
 
   constructor(options: DraftOptions) {
     this.#base = options.view;
@@ -111,7 +113,12 @@ export class GraphDraft {
 
   /** Whether the command has created the entity, also in an earlier call of its function. */
   isNew(id: EntityId): boolean {
-    return this.view.hasCreated(id) || this.#below?.isNew(id) === true;
+    return this.view.hasCreated(id) || (!this.#isOwnCommand && this.#below?.isNew(id) === true);
+  }
+
+  /** Whether it holds the changes of a deferred trigger. Its first deletions are then those of earlier commands. */
+  get isPartOfDeletion(): boolean {
+    return this.#isOwnCommand || this.#below?.isPartOfDeletion === true;
   }
 
   /** The effects of the whole command so far, also those of earlier calls of its function. Null: there are more than `countMax`. */
@@ -168,6 +175,14 @@ export class GraphDraft {
     } catch (error) {
       throw error instanceof KeysMissing ? this.#missing(error.keys) : error;
     }
+  }
+
+  /** The same for a deferred trigger, to which the effects so far are those of an earlier command. */
+  asOwnCommand<Result>(change: (own: GraphDraft) => Result): Result {
+    return this.tentatively((own) => {
+      own.#isOwnCommand = true;
+      return change(own);
+    });
   }
 
   /** Adds the effects of a draft that began where this one is, and adopts its deletions. */

@@ -3,22 +3,26 @@
  * entity as it is at its turn, and as `before` what it got in its last run. So it sees each change once.
  */
 import { inverseTypes, typesIn, type Declarations } from '../declarations.ts';
+import { addBacklog, UnmarkedView, type DeferredTrigger } from '../deletion/deferred-triggers.ts';
 import { walkOf, type DeletionWalk } from '../deletion/deletion-walk.ts';
 import { isDoomed, noteDoomed } from '../deletion/doomed.ts';
-import { AskedJobs, keepJobs, type Job } from '../deletion/kept-jobs.ts';
+import { KeptItems } from '../deletion/kept-items.ts';
+import { keepJobs, type Job } from '../deletion/kept-jobs.ts';
+import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import { undoDoomedWrites } from '../deletion/undo-doomed-writes.ts';
 import type { Entity } from '../entity.ts';
 import { assert, GraphError } from '../errors.ts';
-import type { EntityId } from '../identifiers.ts';
+import { idsPerEntryMax, type EntityId } from '../identifiers.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import { deletionWritersMax, triggerDepthMax } from '../limits.ts';
+import { textType } from '../long-texts.ts';
 import { oncePer } from '../once-per.ts';
 import type { Effect, OperationResult } from '../payload/log-payload.ts';
 import { entityTypeName } from '../schema-names.ts';
 import type { AppFunctions, EntityChange, FunctionContext, TriggerScope } from './app-functions.ts';
 import type { Operation } from './command.ts';
 import { DraftHistory } from './draft-history.ts';
-import type { GraphDraft } from './graph-draft.ts';
+import { GraphDraft, type Deletion } from './graph-draft.ts';
 import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
 import { Refusal } from './refusal.ts';
 import { validateCommand } from './validate.ts';
@@ -26,6 +30,16 @@ import { validateCommand } from './validate.ts';
 interface TriggersOptions extends TriggerScope {
   /** Checks a change as at the end of a command, and adds what follows from it. `before`: the graph without it. */
   readonly complete: (step: GraphDraft, before: GraphView) => void;
+  /** Runs a trigger as a later commit would, and drops its effects. Returns whether it has asked for anything. */
+  readonly tryDeferred: (run: DeferredRun) => boolean;
+}
+
+export interface DeferredRun extends Pick<FunctionContext, 'actor' | 'key'> {
+  readonly trigger: DeferredTrigger;
+  /** The deletions that it is about. */
+  readonly roots: readonly Deletion[];
+  readonly cause: Run | null;
+  readonly nextId: () => EntityId;
 }
 
 /** The run of a trigger. */
@@ -57,7 +71,8 @@ type Turn = EntityChange & Run;
 
 /** What the check of large deletions keeps from one evaluation to the next. */
 interface WalkedTriggers {
-  readonly jobs: AskedJobs;
+  /** The jobs of the triggers, or the triggers themselves if they are deferred. */
+  readonly kept: KeptItems;
   /** The entities whose triggers have changed something, or have run for other reasons. Each evaluation visits them again. */
   readonly repeated: Set<EntityId>;
   /** Those whose triggers have asked for a change without effect, perhaps because a repeated one had made it. */
@@ -91,14 +106,55 @@ export class Triggers {
     this.#incomplete = incomplete;
     this.#largeDeletions = largeDeletionsOf(this.#draft);
     this.#enqueue(this.#draft.effects, null);
+    this.#finish();
+  }
+
+  /** Runs a deferred trigger, and those that it causes. Returns whether it has asked for a change or a job. */
+  runDeferred(run: DeferredRun): boolean {
+    const { functions, shown } = this.#options;
+    const { cause } = run;
+    const [id, isDeleted] = run.trigger;
+    const past = this.#graphBefore(run);
+    const [now, before] = [isDeleted ? null : shown.now.entity(id), past.entity(id)];
+    // Since the check, another command may have deleted an entity that was to stay, or the app may have changed.
+    if (before === null || !functions.hasTrigger(before.type)) return false;
+    const turn = { now, before, entity: before, cause, depth: (cause?.depth ?? 0) + 1, isIncomplete: false };
+    const { moment } = this.#history;
+    this.#largeDeletions = largeDeletionsOf(this.#draft);
+    functions.runTriggers([turn], { ...this.#contextOf(id, shown), before: past });
+    this.#noteSeen(turn, moment);
+    this.#follow(turn, moment);
+    this.#finish();
+    return this.#askedChanges + this.#draft.effectsCount > 0;
+  }
+
+  /**
+   * The graph in which a deferred trigger reads `before`. An entity that stays is shown only the loss by these roots.
+   * A deleted one is shown whole, also if a later deletion dooms it too.
+   */
+  #graphBefore({ roots, trigger: [, isDeleted] }: DeferredRun): RemainingGraph {
+    const { declarations, deletions, index, isDeleting, now } = this.#draft;
+    const isUndone = (id: EntityId): boolean => isDeleted || idsOf(roots).has(id);
+    const view = new UnmarkedView(this.#options.view, isUndone);
+    const draft = new GraphDraft({ view, declarations, index, now, isDeleting: isDeleting && !isDeleted });
+    for (const deletion of deletions) if (deletion.isLarge && !isUndone(deletion.id)) draft.noteDeletion(deletion);
+    return new RemainingGraph({ draft, progress: this.#options.context.progress });
+  }
+
+  /** The deletions of this command, without those that a deferred trigger is a part of. */
+  get #roots(): readonly Deletion[] {
+    return this.#draft.deletions.slice(this.#options.shown.before.draft.deletions.length);
+  }
+
+  #finish(): void {
     this.#runQueue();
     let walk: DeletionWalk | null = null;
-    for (let walked = 0; walked < this.#largeDeletions;) {
+    for (let walked = largeDeletionsOf(this.#options.shown.before.draft); walked < this.#largeDeletions;) {
       walked = this.#largeDeletions;
       walk = this.#walkDeletions();
       this.#runQueue();
     }
-    if (walk !== null) this.#keepJobs(walk);
+    if (walk !== null) this.#keep(walk);
   }
 
   /** Runs the triggers for a step of a large deletion. They can neither refuse it nor change anything. */
@@ -119,11 +175,13 @@ export class Triggers {
 
   /** Adds the entities with a trigger whose properties or associations these effects change. */
   #enqueue(effects: readonly Effect[], cause: Run | null): void {
-    const { functions } = this.#options;
+    const { context, functions } = this.#options;
     const triggering = triggeringAssociations(functions)(this.#draft.declarations);
     for (const effect of effects) {
       if (effect.kind === 'entity-put' || effect.kind === 'entity-removed') {
         const { id, type } = effect.kind === 'entity-put' ? effect.entity : effect;
+        const isDeleted = effect.kind === 'entity-removed' ? type !== textType : effect.entity.deletingKey !== null;
+        context.progress.hasDeletionTriggers ||= isDeleted;
         if (functions.hasTrigger(type)) this.#due(id, cause).effects.push(effect);
       } else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
         const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
@@ -213,13 +271,19 @@ export class Triggers {
     const draft = this.#draft;
     draft.need(part.map(([id]) => ({ kind: 'entity', id })));
     return readEach(part, ([id, { cause, effects }]) => {
-      const [entity, seen] = [present(draft.entity(id)), this.#seen.get(id)];
-      const now = entity === null || isDoomed(draft, id) ? null : entity;
+      const [entity, seen] = [this.#walkedEntity(id), this.#seen.get(id)];
+      const now = entity === null || isDoomed(draft, id) ? null : present(entity);
       // A later commit deletes it, so the check of that deletion runs its trigger.
       if (now !== entity && seen === undefined) return [];
       if (seen?.largeDeletions === this.#largeDeletions && this.#isAsSeen(now, seen, effects)) return [];
       return this.#turnOf(id, now, cause) ?? [];
     }).flat();
+  }
+
+  /** The entity as the check of a large deletion visits it. It visits marked ones only if it defers their triggers. */
+  #walkedEntity(id: EntityId): Entity | null {
+    const entity = this.#draft.entity(id);
+    return this.#options.context.progress.defersTriggers ? entity : present(entity);
   }
 
   /** A trigger may change a value and set it back, or empty a list and fill it again. */
@@ -270,14 +334,15 @@ export class Triggers {
 
   /**
    * Runs the trigger of each entity that the later commits of large deletions will change or delete, on the result of them all.
-   * What these triggers change is a part of this commit. The jobs of those that change nothing are kept for the later ones.
+   * Unless they are deferred, their changes are a part of this commit. The jobs of those that change nothing are kept for the later ones.
    */
   #walkDeletions(): DeletionWalk {
     const { context, functions, shown } = this.#options;
     const { draft, progress } = context;
     const walk = walkOf(draft, progress, {
-      name: 'triggers',
-      roots: draft.deletions,
+      name: progress.defersTriggers ? 'deferred triggers' : 'triggers',
+      roots: this.#roots,
+      visitsRoots: progress.defersTriggers,
       isWanted: (each) =>
         inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
     });
@@ -298,15 +363,19 @@ export class Triggers {
   }
 
   #visit(id: EntityId, { walk, cause, budget }: { walk: DeletionWalk; cause: Run | null; budget: object }): void {
-    const { idle, jobs: kept, repeated } = walkedTriggers(walk);
+    const { idle, kept, repeated } = walkedTriggers(walk);
     const seen = this.#seen.get(id);
     if (seen !== undefined) {
       if (seen.largeDeletions < this.#largeDeletions) this.#due(id, cause);
       return void repeated.add(id);
     }
     const draft = this.#draft;
-    const entity = draft.isNew(id) ? null : present(draft.entity(id));
-    const turn = entity && this.#turnOf(id, isDoomed(draft, id) ? null : entity, cause);
+    const entity = draft.isNew(id) ? null : this.#walkedEntity(id);
+    const turn = entity && this.#turnOf(id, isDoomed(draft, id) ? null : present(entity), cause);
+    if (turn !== null && this.#options.context.progress.defersTriggers) {
+      repeated.delete(id);
+      return kept.set(id, this.#deferred(turn));
+    }
     const [{ moment }, askedChanges] = [this.#history, this.#askedChanges];
     const jobs = turn === null ? [] : this.#jobsOf(turn, budget);
     if (turn === null || this.#history.moment === moment) {
@@ -314,16 +383,28 @@ export class Triggers {
       stopRepeating(walk, id);
       return kept.set(id, jobs.map(keptJob));
     }
+    // The leader then defers the triggers. For mixed nodes of 0.6.0: beside them, the client gets this refusal.
     if (++this.#deletionWriters > deletionWritersMax)
       throw new Refusal(
         'TOO_LARGE',
-        `more than ${deletionWritersMax} triggers would change something for this deletion: delete a part first`,
+        `more than ${deletionWritersMax} triggers would change something for this deletion: finish the upgrade of all nodes`,
       );
     repeated.add(id);
     if (jobs.length > 0) this.#options.shown.addJobs(jobs);
     this.#noteSeen(turn, moment);
     this.#queue.delete(id);
     this.#follow(turn, moment);
+  }
+
+  /** Tries a trigger, which may refuse. Returns what to keep of it: nothing, if it has nothing to do. */
+  #deferred({ cause, depth, entity, now }: Turn): readonly DeferredTrigger[] {
+    const { shown, tryDeferred } = this.#options;
+    const trigger = [entity.id, now === null] as const;
+    // The ids of a later entry are free, and are dropped with the effects.
+    const nextId = idsOfEntry(this.#draft.index + depth);
+    return tryDeferred({ trigger, roots: this.#roots, cause, nextId, actor: shown.actor, key: shown.key })
+      ? [trigger]
+      : [];
   }
 
   /** Runs one trigger, and returns the jobs for which it asks. */
@@ -346,21 +427,35 @@ export class Triggers {
     return jobs;
   }
 
-  /** If the jobs are not kept, the later commits run the triggers again. That would not do for triggers that write. */
-  #keepJobs(walk: DeletionWalk): void {
-    const { context } = this.#options;
-    const { idle, jobs } = walkedTriggers(walk);
-    const texts = jobs.texts((id) => walk.isEnd(id) && !this.#seen.has(id));
-    const mayRunAgain = this.#askedChanges + idle.size === 0;
-    if (mayRunAgain && (texts === null || context.progress.leader?.hasFormerMember?.() === true)) return;
+  /** Stores what the walk has left for the later commits. */
+  #keep(walk: DeletionWalk): void {
+    const { context, shown } = this.#options;
+    const { defersTriggers } = context.progress;
+    const { idle, kept } = walkedTriggers(walk);
+    const texts = kept.texts((id) => walk.isEnd(id) && !this.#seen.has(id));
+    // If the jobs are not kept, the steps run the triggers again. That would not do for triggers that write.
+    if (texts === null && !defersTriggers && this.#askedChanges + idle.size === 0) return;
     if (texts === null)
-      throw new Refusal('TOO_LARGE', 'the triggers of this deletion ask for too many jobs: delete a part first');
-    keepJobs(context, texts);
+      throw new Refusal('TOO_LARGE', 'the triggers of this deletion have too much to do: delete a part first');
+    const roots = this.#roots.filter(({ id, isLarge }) => isLarge && this.#draft.entity(id) !== null);
+    keepJobs(context, defersTriggers ? [] : texts, roots);
+    if (defersTriggers && texts.length > 0) addBacklog(context, texts, { ...shown.sender(), roots });
   }
 }
 
+/** Gives out the ids of a log entry, and refuses to go beyond them. */
+export function idsOfEntry(index: number): () => EntityId {
+  let count = 0;
+  return () => {
+    if (count < idsPerEntryMax) return (index * idsPerEntryMax + count++) as EntityId;
+    throw new Refusal('TOO_LARGE', `the functions create more than ${idsPerEntryMax} entities at once`);
+  };
+}
+
+const idsOf = oncePer((deletions: readonly Deletion[]) => new Set(deletions.map(({ id }) => id)));
+
 const walkedTriggers = oncePer<DeletionWalk, WalkedTriggers>(() => ({
-  jobs: new AskedJobs(),
+  kept: new KeptItems(),
   repeated: new Set(),
   idle: new Set(),
 }));
