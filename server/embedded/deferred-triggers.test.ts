@@ -66,11 +66,7 @@ const untilBegun = (graph: Graph) => expect.poll(async () => (await tallyOf(grap
 test.each([
   ['many triggers write', 300, ''],
   ['the triggers of a small deletion are slow', 40, 'work(10)'],
-  [
-    'triggers create more than one commit can',
-    20,
-    'for (let nth = 0; nth < 210; nth++) graph.later(tell, nth, far)',
-  ],
+  ['triggers create more than one commit can', 20, 'for (let nth = 0; nth < 210; nth++) graph.later(tell, nth, far)'],
 ])('a person is deleted if %s', async (_, count, code) => {
   const { graph, ada, remove } = await chat(count, code);
   expect(await remove('Person', ada)).toBe('done');

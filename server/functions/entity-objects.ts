@@ -1,11 +1,14 @@
 /** Shows entities to functions as objects, in their thread. Reading an association, a long text or a computed property asks the leader. */
 import { isTextReference } from '#server/graph/long-texts.ts';
 import { GraphRefusal, idIn, jsonOf, lengthOf, rightsHint } from './given-values.ts';
-import type { Answers, GivenSelection, ListName, GraphRequest, SentEntity } from './messages.ts';
+import type { Answers, FileNote, GivenSelection, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { FieldOutline, Outline } from './outline.ts';
 import { withTimes } from './times.ts';
 
-export type Ask = <Asked extends GraphRequest>(request: Asked) => Answers[Asked['kind']];
+export interface Ask {
+  <Asked extends GraphRequest>(request: Asked): Answers[Asked['kind']];
+  (note: FileNote): void;
+}
 
 /** A value is not in the leader's memory. It loads the value, and calls the function again. */
 export class ValueUnknown extends Error {
@@ -96,6 +99,7 @@ export class EntityObjects {
     if (hidden?.includes(name)) return null;
     const stored = Object.hasOwn(properties, name) ? properties[name] : null;
     if (isTextReference(stored)) return this.#ask({ kind: 'text', reference: stored });
+    if (field.isFile && stored) this.#ask({ kind: 'file', id, name, address: stored });
     const value = stored ?? fallbackOf(field);
     return this.withTimes(value, this.#outline.times.get(type)?.get(name));
   }

@@ -11,9 +11,10 @@ import { loadFile } from './functions-file.ts';
 import { GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values.ts';
 import { GraphObjects } from './graph-objects.ts';
 import { Mailbox, type MailboxEnd } from './mailbox.ts';
-import { requestText, type EarlyAnswer, type RequestWithRights } from './messages.ts';
+import { requestText, type EarlyAnswer, type FileNote, type GraphRequest, type RequestWithRights } from './messages.ts';
 import type { AskedJob, FromFunction, FunctionCall, Moment, SentChange, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
+import { replaceClockAndRandom, withSteadyValues } from './steady-values.ts';
 
 export interface FunctionThreadStart {
   readonly mailbox: MailboxEnd;
@@ -31,14 +32,22 @@ const jobCharactersMax = 4_000_000;
 const { mailbox, file: appFile, outline } = workerData as FunctionThreadStart;
 const leader = new Mailbox<FromFunction, ToFunction>(mailbox);
 let requests = 0;
+const notedFiles = new Set<string>();
 /** The answers that came with the last message of the leader, and how many of them the function has used. */
 let ahead: { readonly early: readonly EarlyAnswer[]; used: number } = { early: [], used: 0 };
 
 const askAs =
   (isOperator: boolean): Ask =>
   // The leader answers each kind of request as `Answers` says.
-  (request) =>
-    valueFor({ request, isOperator }) as never;
+  (request: GraphRequest | FileNote) =>
+    (request.kind === 'file' ? noteFile(request) : valueFor({ request, isOperator })) as never;
+
+/** Each is sent once in a run, so that a loop cannot flood the leader. */
+function noteFile(note: FileNote): void {
+  const json = JSON.stringify(note);
+  if (!notedFiles.has(json)) leader.send(note);
+  notedFiles.add(json);
+}
 
 function valueFor(asked: RequestWithRights): unknown {
   const next = ahead.early[ahead.used];
@@ -74,6 +83,7 @@ function isStoppedBy(message: ToFunction | null): boolean {
   return (run.isStopped ||= message !== null && 'stop' in message);
 }
 
+replaceClockAndRandom();
 const { app, loaded } = await loadFile(appFile);
 
 /** The state of the present run. */
@@ -100,6 +110,7 @@ function later(job: unknown, input: unknown, options?: { readonly at?: unknown }
 
 function answerTo(call: FunctionCall): FromFunction {
   run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false };
+  notedFiles.clear();
   try {
     if (call.kind === 'trigger') return runTriggers(call.changes, call);
     const input = caller.entities.withTimes(call.input, `Mutation.${call.name}`);
@@ -121,11 +132,14 @@ function runTriggers(changes: readonly SentChange[], moment: Moment): FromFuncti
   return { kind: 'done', result: [], jobs: run.jobs, ...(writer !== undefined && { writer }) };
 }
 
-function runTrigger({ type, now, before, isIncomplete }: SentChange, moment: Moment): void {
+function runTrigger({ type, now, before, isIncomplete, repeats }: SentChange, moment: Moment): void {
   const { jobs, jobCharacters } = run;
   const askedBefore = jobs.length;
   try {
-    callFunction(type, [caller.entities.shownOrNull(now), caller.entities.shownOrNull(before), caller.look], moment);
+    const given = [caller.entities.shownOrNull(now), caller.entities.shownOrNull(before), caller.look];
+    withSteadyValues({ id: (now ?? before)?.id ?? '', nowMs: moment.nowMs, repeats }, () =>
+      callFunction(type, given, moment),
+    );
   } catch (error) {
     // A missing association makes a trigger fail, or gives its write a wrong input.
     const isOfGap = codeOf(error) === null || (run.writes > 0 && codeOf(error) === 'BAD_INPUT');

@@ -131,11 +131,12 @@ export class FunctionsOfApp implements AppFunctions {
     const moment = momentOf(context, null);
     const missing: CacheKey[] = [];
     for (const part of messageChunks(changes)) {
-      const sent = part.map(({ now, before, isIncomplete }) => ({
+      const sent = part.map(({ now, before, isIncomplete, repeats = 0 }) => ({
         type: entityTypeName(declarations, (now ?? before)?.type ?? ''),
         now: now && sentEntity(now, declarations),
         before: before && { ...sentEntity(before, declarations), isBefore: true },
         isIncomplete,
+        repeats,
       }));
       const names = [...new Set(sent.map(({ type }) => type))].sort().join(' and ');
       try {
@@ -208,6 +209,8 @@ export class FunctionsOfApp implements AppFunctions {
       const message = mailbox.receive(untilMs);
       if (message === null) continue;
       if (message.kind === 'log') this.#options.log.info({ function: name }, message.text);
+      else if (message.kind === 'file')
+        context.draft.readFiles.set(JSON.stringify(message), { ...message, id: decodeGlobalId(message.id).id });
       else if (message.kind === 'request') {
         const answer = voided.answer(() => answerOf(message.request, accessOf(message.isOperator)));
         if (!voided.isVoid) ahead.learn(message, answer.kind === 'answer' ? answer.value : null, message.used);

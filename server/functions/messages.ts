@@ -26,6 +26,7 @@ export interface SentChange {
   readonly now: SentEntity | null;
   readonly before: SentEntity | null;
   readonly isIncomplete: boolean;
+  readonly repeats: number;
 }
 
 /** What each function gets. */
@@ -143,7 +144,16 @@ export interface AskedJob {
   readonly at: string;
 }
 
+/** A function has read a property that holds files. The leader does not answer this. */
+export interface FileNote {
+  readonly kind: 'file';
+  readonly id: string;
+  readonly name: string;
+  readonly address: Properties[string];
+}
+
 export type FromFunction =
+  | FileNote
   /** `used`: how many of the last early answers the function has used. */
   | (RequestWithRights & { readonly kind: 'request'; readonly number: number; readonly used: number })
   | { readonly kind: 'log'; readonly text: string }

@@ -19,6 +19,8 @@ export interface FieldOutline {
   readonly isRequired: boolean;
   readonly isComputed: boolean;
   readonly isCopied: boolean;
+  /** It holds files or pictures. */
+  readonly isFile: boolean;
   /** The object type that declares the properties of the association, and their values if it has none. Null: they are not declared. */
   readonly edge: { readonly type: string; readonly fallbacks: Properties } | null;
   /** The value of entities that have none. */
@@ -70,6 +72,7 @@ export function outlineOf(
         isRequired: field.node.type.kind === Kind.NON_NULL_TYPE,
         isComputed: directiveOf(field.node, 'computed') !== undefined,
         isCopied: isCopied(field),
+        isFile: /^(Private)?(File|Picture)$/.test(namedType(field.node.type).name.value),
         edge: field.kind === 'association' && field.properties !== null ? edgeOf(field.properties, known) : null,
         fallback: fallbackOf(field.node),
       })),

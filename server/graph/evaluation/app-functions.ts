@@ -85,6 +85,8 @@ export interface EntityChange {
   readonly before: Entity | null;
   /** It is being imported and its associations follow, or the trigger of such an entity has led to it. So its trigger may fail, and asks for no jobs. */
   readonly isIncomplete: boolean;
+  /** How many runs for the same entity have led to this one. */
+  readonly repeats?: number;
 }
 
 /** A function of the app has a bug, or took too long. Nothing is written to the log, so a later try can succeed. */

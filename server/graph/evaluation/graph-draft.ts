@@ -1,5 +1,5 @@
 import type { AssociationType, EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
-import type { Association, Entity, Properties } from '../entity.ts';
+import type { Association, Entity, JsonValue, Properties } from '../entity.ts';
 import { cacheKeyText, type CacheKey, type ListPrefix } from '../cache-key.ts';
 import { changedKey, type Effect } from '../payload/log-payload.ts';
 import { declaredInverse, inverseTypes, type AssociationDeclaration, type Declarations } from '../declarations.ts';
@@ -19,6 +19,14 @@ export interface DeclaredEdge {
 /** An entity that a command deletes. `isLarge`: it is only marked, and later commits remove it. */
 export interface Deletion extends Pick<Entity, 'id' | 'type'> {
   readonly isLarge: boolean;
+}
+
+/** The value of a file's or picture's property, as a function has read it. `name` is that of the schema. */
+interface ReadFile {
+  readonly id: EntityId;
+  readonly name: string;
+  /** One address, or a list of them. */
+  readonly address: JsonValue;
 }
 
 const noDeletions: readonly Deletion[] = [];
@@ -51,6 +59,7 @@ export class GraphDraft {
   /** The positions of the rows. Null until a row is changed again: few commands do that, and rows are named by texts. */
   #positions: Map<string, number> | null = null;
   #writtenTexts: Map<string, string> | null = null;
+  #readFiles: Map<string, ReadFile> | null = null;
   #deletions = noDeletions;
   /** How many effects the drafts below this one have (`allOrNothing`). */
   #effectsBelow = 0;
@@ -70,6 +79,11 @@ export class GraphDraft {
   /** The long texts that the command has written, by their hashes. A function may still read one that was replaced since. */
   get writtenTexts(): Map<string, string> {
     return (this.#writtenTexts ??= new Map<string, string>());
+  }
+
+  /** The files that the functions of the command have read, by their JSON. They may copy these. */
+  get readFiles(): Map<string, ReadFile> {
+    return (this.#readFiles ??= new Map<string, ReadFile>());
   }
 
   /** The deletions of the command, from its first large one on. Each further one makes a new array. */

@@ -306,7 +306,9 @@ export class Triggers {
     const entity = now ?? before;
     if (entity === null || !functions.hasTrigger(entity.type)) return null;
     const isIncomplete = this.#incomplete.has(id) || cause?.isIncomplete === true;
-    const turn = { now, before, entity, cause, depth: (cause?.depth ?? 0) + 1, isIncomplete };
+    let repeats = 0;
+    for (let run = cause; run !== null; run = run.cause) if (run.entity.id === id) repeats += 1;
+    const turn = { now, before, entity, cause, depth: (cause?.depth ?? 0) + 1, isIncomplete, repeats };
     if (turn.depth > triggerDepthMax) throw tooDeep(turn, this.#draft.declarations);
     return turn;
   }
@@ -500,8 +502,9 @@ function tooDeep(last: Run, declarations: Declarations): Refusal {
   ];
   const cycle = chain.slice(0, (positions.find((position) => position >= 0) ?? chain.length) + 1);
   const names = [...cycle.toReversed(), last.entity].map(({ type }) => entityTypeName(declarations, type));
+  const hint = positions[0] === 0 ? '. A trigger also runs for its own change, so let it count from `before`' : '';
   return new Refusal(
     'LIMIT_EXCEEDED',
-    `triggers still cause each other after ${triggerDepthMax} steps: ${names.join(' -> ')}`,
+    `triggers still cause each other after ${triggerDepthMax} steps: ${names.join(' -> ')}${hint}`,
   ).about({ reason: 'TRIGGER_CYCLE' });
 }

@@ -9,6 +9,7 @@ import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
+import { copiesOf, type HeldPicture } from './copied-pictures.ts';
 import { checkFile } from './file-limits.ts';
 import { senderName } from './private-pictures.ts';
 import {
@@ -40,11 +41,11 @@ const sendersMax = 16;
  */
 export function followPictures(draft: GraphDraft, view: GraphView, command: Command | null): void {
   const changes = draft.effects.map((effect) => changeOf(effect, draft, view)).filter((change) => change !== null);
-  if (changes.length > 0) followChanges(draft, changes, command);
+  if (changes.length > 0) followChanges(draft, view, changes, command);
   removeDiscarded(draft);
 }
 
-function followChanges(draft: GraphDraft, changes: readonly Change[], command: Command | null): void {
+function followChanges(draft: GraphDraft, view: GraphView, changes: readonly Change[], command: Command | null): void {
   const pictures = new Map(
     identify(
       draft,
@@ -53,6 +54,7 @@ function followChanges(draft: GraphDraft, changes: readonly Change[], command: C
   );
   refuseMissing(
     draft,
+    view,
     changes.flatMap(({ written }) => written),
     command,
   );
@@ -207,8 +209,7 @@ function hasOtherPictures(entity: Entity | null, other: Entity | null): boolean 
 }
 
 /** A picture that a property has got as its value, or as an item of its list. */
-interface Written {
-  readonly key: string;
+interface Written extends HeldPicture {
   /** The property's declaration. Null if the schema does not declare the property as a picture or a file. */
   readonly property: PropertyDeclaration | null;
 }
@@ -220,15 +221,20 @@ function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft
     if (!Array.isArray(value) && pictureKey(value) === null) return [];
     const found = declared?.get(name);
     const property = found && storedKinds.has(found.kind) ? found : null;
-    return [...keysIn(value).difference(keysIn(old?.properties[name]))].map((key) => ({ key, property }));
+    return [...keysIn(value).difference(keysIn(old?.properties[name]))].map((key) => ({
+      entity: now,
+      name,
+      key,
+      property,
+    }));
   });
 }
 
 /**
- * A private picture is missing for everybody who has not sent it. That is checked for each property, since another one of the same entity may have other
+ * A private picture is missing for everybody who has not sent it, unless a function has copied it. That is checked for each property, since another one of the same entity may have other
  * readers, and for properties of any kind, since the schema may change.
  */
-function refuseMissing(draft: GraphDraft, written: readonly Written[], command: Command | null): void {
+function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Written[], command: Command | null): void {
   const { actor: subject, session } = command ?? {};
   const sender = subject === undefined ? null : senderName({ subject, person: session?.person });
   const needsSender = (key: string): boolean => sender !== null && isPrivateKey(key);
@@ -236,14 +242,21 @@ function refuseMissing(draft: GraphDraft, written: readonly Written[], command: 
   const pictures = identify(draft, keys);
   draft.need(pictures.flatMap(({ id }) => [leaseOf(id), { kind: 'entity', id }]));
   const ids = new Map(pictures.map(({ id, key }) => [key, id]));
-  for (const { key, property } of written) {
+  const isCopied = copiesOf(draft, view, command);
+  for (const each of written) {
+    const { key, property } = each;
     if (property === null && !needsSender(key)) continue;
     const id = ids.get(key);
     const entity = id === undefined ? null : draft.entity(id);
-    // An import or `undelete` brings entities that still have such an address.
-    if (sender === null && isTakenDown(entity)) continue;
+    const isOfClient = sender !== null && !isCopied(each);
+    // An import, `undelete` or a trigger's copy may still have such an address.
+    if (!isOfClient && isTakenDown(entity)) continue;
     if (entity && isKeptFor(command, draft, entity.id)) continue;
-    if (!entity || !contentOf(key, entity) || (needsSender(key) && !sendersOf(draft, entity.id).includes(sender))) {
+    if (
+      !entity ||
+      !contentOf(key, entity) ||
+      (isOfClient && isPrivateKey(key) && !sendersOf(draft, entity.id).includes(sender))
+    ) {
       const which = needsSender(key) ? 'that you have sent within a day' : '(any more)';
       const kind = isFileKey(key) ? 'file' : 'picture';
       throw new Refusal('NOT_FOUND', `there is no ${kind} ${pictureAddress(key)} ${which}: send it again to /${kind}s`);

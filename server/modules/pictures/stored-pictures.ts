@@ -57,7 +57,7 @@ function hidden(type: string): AssociationDeclaration {
 }
 
 const addressForm = /^(pictures|files)\/((?:private-)?[\w-]{43})$/;
-const hashLength = 43;
+export const hashLength = 43;
 const filePrefix = 'file-';
 
 export function pictureAddress(key: string): string {
