@@ -18,15 +18,14 @@ import { conditionsOf, IsCaller, ordersIn, type OrderBy, type Where } from '#ser
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { checkedLeaf, isObject } from './function-inputs.ts';
 import { describe } from './given-values.ts';
-import type { GivenSelection, ListName } from './messages.ts';
+import type { ListName } from './messages.ts';
 
 /** Deeper inputs have too many conditions anyway. */
 const depthMax = 300;
 
 /** Throws GraphError and KeysMissing. */
 export function askedList(
-  { id, association: name }: ListName,
-  given: GivenSelection,
+  { id, association: name, given }: ListName,
   { context, known }: { readonly context: FunctionContext; readonly known: KnownDefinitions },
 ): Selection {
   const { declarations } = context.draft;
@@ -35,6 +34,12 @@ export function askedList(
   const isPaired = (type: AssociationType): boolean =>
     stored !== null && declarations.associations.get(type)?.formerInverses === undefined;
   const computations = new Set<Computation>();
+  const within = {
+    from: decodeGlobalId(id).id,
+    association: association.type,
+    isIntact: isIntact({ isPaired, storedSchema: () => stored }, association),
+  };
+  if (given === undefined) return { within, where: [], orders: [], computations };
   const asked = filterableIn(
     {
       declarations,
@@ -61,11 +66,7 @@ export function askedList(
   if (hasShortenedBound(where))
     throw new GraphError('LIMIT_EXCEEDED', 'where compares with more of a text than an index holds');
   return {
-    within: {
-      from: decodeGlobalId(id).id,
-      association: association.type,
-      isIntact: isIntact({ isPaired, storedSchema: () => stored }, association),
-    },
+    within,
     where,
     orders: ordersIn(asked, inputsOf('orderBy', given.orders).map(asOrder), formOf),
     computations,

@@ -107,47 +107,36 @@ export class EntityObjects {
   #listOf(list: ListName, { edge, name }: FieldOutline, type: string): object {
     const ask = this.#ask;
     const edgeTo = (other: unknown): Answers['edge'] => ask({ kind: 'edge', ...list, to: idIn(other) });
-    return {
-      get count() {
-        return ask({ kind: 'count', ...list });
-      },
-      first: (length: unknown) => this.#first(list, lengthOf(length)),
-      ...this.#narrowing(list, { type, field: name, where: [], orders: [] }),
+    return Object.assign(this.#selected(list, { type, field: name, where: [], orders: [] }), {
       has: (other: unknown) => edgeTo(other) !== null,
       propertiesOf: (other: unknown) => {
         const properties = edgeTo(other);
         if (properties === null || edge === null) return properties;
         return this.withTimes({ ...structuredClone(edge.fallbacks), ...properties }, edge.type);
       },
-    };
+    });
   }
 
-  /** The members that add a condition or an order to a list. Each returns a new one. */
-  #narrowing(list: ListName, given: GivenSelection) {
-    const { where, orders } = given;
-    return {
-      where: (filter: unknown) => this.#selected(list, { ...given, where: withInput(where, 'where', filter) }),
-      orderBy: (order: unknown) => this.#selected(list, { ...given, orders: withInput([], 'orderBy', order) }),
-      thenBy: (order: unknown) => this.#selected(list, { ...given, orders: withInput(orders, 'thenBy', order) }),
-    };
-  }
-
-  #selected(list: ListName, given: GivenSelection): object {
+  /** A list with the conditions and orders so far. Each further one makes a new list. */
+  #selected(whole: ListName, given: GivenSelection): object {
     const ask = this.#ask;
+    const { where, orders } = given;
+    const list = where.length + orders.length === 0 ? whole : { ...whole, given };
     return {
       get count() {
-        return ask({ kind: 'count-matches', ...list, given });
+        return ask({ kind: 'count', ...list });
       },
-      first: (length: unknown) => this.#first(list, lengthOf(length), given),
-      ...this.#narrowing(list, given),
+      first: (length: unknown) => this.#first(list, lengthOf(length)),
+      where: (filter: unknown) => this.#selected(whole, { ...given, where: withInput(where, 'where', filter) }),
+      orderBy: (order: unknown) => this.#selected(whole, { ...given, orders: withInput([], 'orderBy', order) }),
+      thenBy: (order: unknown) => this.#selected(whole, { ...given, orders: withInput(orders, 'thenBy', order) }),
     };
   }
 
-  #first(list: ListName, length: number, given?: GivenSelection): Ends {
+  #first(list: ListName, length: number): Ends {
     const ends = new Ends();
     for (let offset: number | null = 0; offset !== null;) {
-      const part: ListName & Record<'length' | 'offset', number> = { ...list, length: length - ends.length, offset };
-      const page: Answers['ends'] = this.#ask(given ? { kind: 'matches', given, ...part } : { kind: 'ends', ...part });
+      const page: Answers['ends'] = this.#ask({ kind: 'ends', ...list, length: length - ends.length, offset });
       for (const entity of page.entities) ends.push(this.shown(entity));
       offset = page.next;
     }

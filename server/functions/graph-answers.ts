@@ -56,13 +56,15 @@ export function answerOf(request: GraphRequest, access: Access): AnswerValue {
 
 /** The answer to a read that the function may never make, so it leaves no trace. Undefined: the function has to ask. */
 export function earlyAnswerOf(request: GraphRequest, access: Access): AnswerValue | undefined {
-  const { draft } = access.context;
+  const { draft, progress } = access.context.now;
+  const { awaited } = progress;
   // During a large deletion, a read can begin a walk or make the command wait.
   if (draft.deletions.length > 0 || draft.isDeleting) return undefined;
   try {
     return findAnswer(request, access);
   } catch {
-    // If the function makes this read, it gets the error then.
+    // If the function makes this read, it gets the error then, or waits for an index.
+    progress.awaited = awaited;
     return undefined;
   }
 }
@@ -83,13 +85,9 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
     case 'ends':
       return endsOf(request, access);
     case 'count': {
-      const { from, type, graph } = namedList(request, access);
-      return graph.count(from, type);
+      const { from, type, whole } = namedList(request, access);
+      return selectedList(request, access)?.count() ?? whole.count(from, type);
     }
-    case 'matches':
-      return matchesOf(request, access);
-    case 'count-matches':
-      return selectedList(request, access)?.count() ?? findAnswer({ ...request, kind: 'count' }, access);
     case 'edge': {
       const { from, type, graph } = namedList(request, access);
       const edge = graph.association(from, type, decodeGlobalId(request.to).id);
@@ -180,14 +178,38 @@ function entityByCombination({ type: name, values }: Asked<'combination'>, acces
   return sentIfVisible(found ?? null, access);
 }
 
+/** The ids of the last list that was read. Its pages are asked for one right after the other. */
+const lastList = oncePer<FunctionContext, { ids: readonly EntityId[] | null }>(() => ({ ids: null }));
+
 function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   const { isBefore, offset } = request;
-  const { from, type, graph, whole } = namedList(request, access);
+  const { whole } = namedList(request, access);
+  const last = lastList(access.context);
+  if (offset === 0) last.ids = selectedIds(request, access);
+  const { ids } = last;
+  if (ids === null) return storedEnds(request, access);
+  if (ids.length > endsMax)
+    throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list`);
+  if (offset === 0) whole.draft.need(ids.map((id) => ({ kind: 'entity', id })));
+  const end = offset + entitiesPerMessageMax;
+  const found = readEach(ids.slice(offset, end), (id) => sentIfVisible(whole.entity(id), access) ?? []).flat();
+  return { entities: found.map((entity) => ({ ...entity, isBefore })), next: end < ids.length ? end : null };
+}
+
+/** The first entries of a list, or null if they are the stored ones. */
+function selectedIds(request: Asked<'ends'>, access: Access): readonly EntityId[] | null {
+  const { caller, context } = access;
+  const { single, type } = declaredAssociation(context.draft.declarations, request.association);
+  if (single) return caller?.graph().singleEnd(decodeGlobalId(request.id).id, type) ?? null;
+  return selectedList(request, access)?.first(Math.min(request.length, endsMax + 1)) ?? null;
+}
+
+function storedEnds(request: Asked<'ends'>, access: Access): Answers['ends'] {
+  const { isBefore, offset } = request;
+  const { from, type, whole } = namedList(request, access);
   // Short lists are read without their count, which may have to be loaded first.
   const isLong = request.length > entitiesPerMessageMax;
-  // Counting the visible entries may check them all, so only a length that could be refused does that.
-  const counted = request.length > endsMax ? graph : whole;
-  const length = isLong ? Math.min(request.length, counted.count(from, type)) : request.length;
+  const length = isLong ? Math.min(request.length, whole.count(from, type)) : request.length;
   if (length > endsMax)
     throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list, not ${length}`);
   if (offset >= passedEndsMax)
@@ -199,7 +221,7 @@ function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   const mayHaveGaps = inverse === null && !single;
   const rest = mayHaveGaps ? Math.max(length, entitiesPerMessageMax) : length;
   const wanted = offset === 0 ? length : Math.min(offset + rest, whole.count(from, type));
-  const edges = graph.list(from, type, wanted).edges.slice(offset, wanted);
+  const edges = whole.list(from, type, wanted).edges.slice(offset, wanted);
   if (offset === 0) draft.need(edges.map(({ to: id }) => ({ kind: 'entity', id })));
   const page = edges.slice(0, entitiesPerMessageMax);
   const found = readEach(page, ({ to }) =>
@@ -210,31 +232,14 @@ function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   return { entities, next: hasMore && found.length < length ? offset + page.length : null };
 }
 
-/** The ids of the last `matches`. Its pages are asked for one right after the other. */
-const lastMatches = oncePer<FunctionContext, { ids: readonly EntityId[] | null }>(() => ({ ids: null }));
-
-function matchesOf(request: Asked<'matches'>, access: Access): Answers['matches'] {
-  const { isBefore, length, offset } = request;
-  const { whole } = namedList(request, access);
-  const last = lastMatches(access.context);
-  if (offset === 0) last.ids = selectedList(request, access)?.first(Math.min(length, endsMax + 1)) ?? null;
-  const { ids } = last;
-  if (ids === null) return endsOf({ ...request, kind: 'ends' }, access);
-  if (ids.length > endsMax)
-    throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list`);
-  if (offset === 0) whole.draft.need(ids.map((id) => ({ kind: 'entity', id })));
-  const end = offset + entitiesPerMessageMax;
-  const found = readEach(ids.slice(offset, end), (id) => sentIfVisible(whole.entity(id), access) ?? []).flat();
-  return { entities: found.map((entity) => ({ ...entity, isBefore })), next: end < ids.length ? end : null };
-}
-
-/** The entries that the request selects. Null if the inputs ask for nothing, so that it is the list itself. */
-function selectedList(request: Asked<'matches' | 'count-matches'>, access: Access): SelectedList | null {
+/** The entries that the request selects, and the rules allow. Null if nothing is left to decide, so that it is the stored list. */
+function selectedList(list: ListName, access: Access): SelectedList | null {
   const { caller, context, schema } = access;
-  const selection = askedList(request, request.given, { context, known: schema.inputs.known });
-  if (selection.where.length + selection.orders.length === 0) return null;
+  const { from, type, whole } = namedList(list, access);
+  const selection = askedList(list, { context, known: schema.inputs.known });
+  const isPlain = selection.where.length + selection.orders.length === 0;
+  if (isPlain && (caller?.graph().seesAllOf(from, type) ?? true)) return null;
   if (selection.computations.size > 0) context.followComputed();
-  const { whole } = namedList(request, access);
   return new SelectedList({ whole, draft: context.draft, caller: caller?.graph() ?? null }, selection);
 }
 

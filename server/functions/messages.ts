@@ -63,6 +63,8 @@ export interface ListName {
   readonly id: string;
   readonly association: string;
   readonly isBefore: boolean;
+  /** Its conditions and orders, if it has any. */
+  readonly given?: GivenSelection;
 }
 
 /** What a function has given to `where`, and to `orderBy` and `thenBy`, each as JSON. The field of the list has the types of these inputs. */
@@ -90,14 +92,6 @@ export type GraphRequest =
   /** One page of the next `length` ends, after `offset` entries of the list. */
   | (ListName & { readonly kind: 'ends'; readonly length: number; readonly offset: number })
   | (ListName & { readonly kind: 'count' })
-  /** The same for a list with conditions or orders. */
-  | (ListName & {
-      readonly kind: 'matches';
-      readonly given: GivenSelection;
-      readonly length: number;
-      readonly offset: number;
-    })
-  | (ListName & { readonly kind: 'count-matches'; readonly given: GivenSelection })
   | (ListName & { readonly kind: 'edge'; readonly to: string })
   | { readonly kind: 'computed'; readonly id: string; readonly name: string; readonly isBefore: boolean }
   | { readonly kind: 'text'; readonly reference: TextReference }
@@ -129,8 +123,6 @@ export interface Answers {
   /** `next`: the offset of the next page; null: this is the last one. */
   readonly ends: { readonly entities: readonly SentEntity[]; readonly next: number | null };
   readonly count: number;
-  readonly matches: Answers['ends'];
-  readonly 'count-matches': number;
   readonly edge: Properties | null;
   readonly computed: Properties[string];
   readonly text: string;

@@ -29,6 +29,8 @@ export class ReadAhead {
   /** The ids and keys that the function has got. The last `#guessed` rows are of guesses. */
   readonly #rows: (readonly string[])[];
   #guessed = 0;
+  /** The last answer is the page of a list that goes on. The leader holds the rest of only one list. */
+  #isWithinList = false;
   #spentMs = 0;
   #characters = 0;
 
@@ -54,6 +56,7 @@ export class ReadAhead {
       if (value === undefined) break;
       answers.push([requestText(read), json]);
       this.#rows.push(idsIn(value));
+      this.#isWithinList = hasNextPage(value);
     }
     this.#guessed = answers.length;
     return answers;
@@ -63,6 +66,7 @@ export class ReadAhead {
   learn({ request, isOperator }: RequestWithRights, value: AnswerValue, used: number): void {
     this.#rows.length -= this.#guessed - Math.min(used, this.#guessed);
     this.#guessed = 0;
+    this.#isWithinList = hasNextPage(value);
     const at = this.#rows.length - 1;
     if (at === stepsMax) return;
     const sources = argumentsOf(request)?.map((text, nth) => this.#sourcesOf(text, this.#steps[at]?.sources[nth]));
@@ -76,7 +80,7 @@ export class ReadAhead {
 
   #nextRead(): RequestWithRights | null {
     const step = this.#steps[this.#rows.length - 1];
-    if (!step || this.#isSpent) return null;
+    if (!step || this.#isSpent || this.#isWithinList) return null;
     const texts = step.sources.map(([source]) => source && this.#textAt(source));
     if (!texts.every((text) => text !== undefined)) return null;
     return { request: withArguments(step.request, texts), isOperator: step.isOperator };
@@ -101,6 +105,7 @@ export class ReadAhead {
 
 /** The ids and keys in a request. Null: its answer changes the draft, counts towards a limit or is a later page of a list, or its arguments are JSON. */
 function argumentsOf(request: GraphRequest): readonly string[] | null {
+  if ('given' in request) return null;
   switch (request.kind) {
     case 'entity':
     case 'count':
@@ -115,8 +120,6 @@ function argumentsOf(request: GraphRequest): readonly string[] | null {
       return typeof request.person === 'string' ? [request.id, request.person] : [request.id];
     case 'combination':
     case 'trial':
-    case 'matches':
-    case 'count-matches':
     case 'computed':
     case 'text':
     case 'mutate':
@@ -138,6 +141,10 @@ function withTextsOf(value: unknown, texts: string[], depth = 4): string[] {
     for (const member of Object.values(value).slice(0, textsMax))
       if (texts.length < textsMax) withTextsOf(member, texts, depth - 1);
   return texts;
+}
+
+function hasNextPage(value: AnswerValue): boolean {
+  return typeof value === 'object' && value !== null && 'next' in value && value['next'] !== null;
 }
 
 /** The ids of the entities in an answer. */

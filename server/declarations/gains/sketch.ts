@@ -1,6 +1,7 @@
 import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
+import { operators } from '#server/graph/query/operators.ts';
 import { absentValue, declaredIndex, formsOf } from '#server/graph/query/property-indexes.ts';
 import { isAboutCaller } from '#server/graph/rules/client-conditions.ts';
 
@@ -116,7 +117,5 @@ export function fits({ property, condition, isMet }: Value, value: string | bool
 }
 
 function compares(text: string, { operator, values }: IndexCondition): boolean {
-  return values.some((value) =>
-    text === value ? operator !== '<' && operator !== '>' : operator.startsWith(text < value ? '<' : '>'),
-  );
+  return operators[operator].holds(text, values);
 }

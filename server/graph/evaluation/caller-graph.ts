@@ -2,29 +2,18 @@
  * The graph as a function reads it with the rights of its caller. Hidden entities and associations do not exist, as in a
  * query (`server/gateway/rules/visible-graph.ts`). It caches its decisions, so each state of the draft needs a new one.
  */
-import { bound } from '../bound.ts';
-import type { ListPrefix } from '../cache-key.ts';
 import type { PropertyDeclaration } from '../declarations.ts';
 import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import { comparePositions } from '../opaque-text.ts';
 import type { Conditions, IndexedList } from '../query/indexed-query.ts';
-import { Ready } from '../ready.ts';
 import { noRule, type Rule } from '../rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '../rules/actions.ts';
-import { firstVisible } from '../rules/first-visible.ts';
-import { isNever, namedIds, never } from '../rules/logic.ts';
+import { isNever, never } from '../rules/logic.ts';
 import { rightsOf, type ReadRights } from '../rules/read-rights.ts';
 import { readEach } from './graph-view.ts';
-import { Refusal } from './refusal.ts';
 import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
-
-/** How many entries of a list one read may check. That takes a small part of a function's time. */
-export const checkedMax = 2_000;
-/** If hidden entries leave too few, so many more are checked at least. Each further read may need the database. */
-const furtherMin = bound(32, { small: 1 });
 
 /** Every read throws KeysMissing if it lacks a value. */
 export class CallerGraph {
@@ -67,21 +56,15 @@ export class CallerGraph {
     return edge && (this.#meeting([edge], this.#ofEntries(from, type))[0] ?? null);
   }
 
-  count(from: EntityId, type: AssociationType): number {
-    const where = this.#ofEntries(from, type);
-    return where.length === 0
-      ? this.#whole.count(from, type)
-      : this.#first({ from, type, where }, Infinity).edges.length;
+  /** Whether the rules leave nothing to decide for the entries of a list. Otherwise `SelectedList` reads it. */
+  seesAllOf(from: EntityId, type: AssociationType): boolean {
+    return this.#ofEntries(from, type).length === 0;
   }
 
-  /** At least the newest `length` visible edges, or all. */
-  list(from: EntityId, type: AssociationType, length: number): ListPrefix {
+  /** The end of a single association, unless it is hidden. If it was a list before, only its newest entry counts. */
+  singleEnd(from: EntityId, type: AssociationType): readonly EntityId[] {
     const where = this.#ofEntries(from, type);
-    if (where.length === 0) return this.#whole.list(from, type, length);
-    if (!this.#whole.draft.declarations.associations.get(type)?.single)
-      return this.#first({ from, type, where }, length);
-    // If it was a list before, only its newest entry counts.
-    return { edges: this.#meeting(this.#whole.list(from, type, 1).edges.slice(0, 1), where), complete: true };
+    return this.#meeting(this.#whole.list(from, type, 1).edges.slice(0, 1), where).map(({ to }) => to);
   }
 
   /** Met by the visible entries that meet the conditions in the graph that the caller sees. `guards`: the rules of the properties that are asked about. */
@@ -106,25 +89,6 @@ export class CallerGraph {
     return hasOpenEntries ? [] : this.#decide((check) => check.ofEntries(from, type));
   }
 
-  #first(
-    { from, type, where }: Pick<Association, 'from' | 'type'> & { readonly where: Conditions },
-    length: number,
-  ): ListPrefix {
-    const named = isNever(where) ? [] : namedIds(where);
-    if (named !== null) {
-      const edges = readEach(named, (to) => this.#whole.association(from, type, to) ?? []).flat();
-      return { edges: this.#meeting(edges, where).toSorted(comparePositions), complete: true };
-    }
-    const head = newestMatches(this.#whole, { from, association: type }, length, (edges) =>
-      this.#meeting(edges, where),
-    );
-    if (head !== null) return head;
-    throw new Refusal(
-      'LIMIT_EXCEEDED',
-      `the rules would have to be checked for more than ${checkedMax} entries of a list`,
-    );
-  }
-
   #meeting(edges: readonly Association[], where: Conditions): readonly Association[] {
     if (where.length === 0) return edges;
     return this.#decide((_, graph) =>
@@ -146,24 +110,4 @@ export class CallerGraph {
     this.#checking = { graph, check };
     return result;
   }
-}
-
-/** At least the newest `length` entries that `matches` keeps, or all of them. Null: too many entries would have to be checked. */
-export function newestMatches(
-  whole: RemainingGraph,
-  { from, association }: IndexedList,
-  length: number,
-  matches: (edges: readonly Association[]) => readonly Association[],
-): ListPrefix | null {
-  const { value } = firstVisible<Association, never>(Math.min(length, checkedMax), {
-    read: (wanted) => {
-      // One more shows whether the list ends there.
-      const { edges } = whole.list(from, association, wanted + 1);
-      return new Ready({ items: edges, isAll: edges.length <= wanted });
-    },
-    visible: (edges) => new Ready(matches(edges)),
-    lengthMax: checkedMax,
-    furtherMin,
-  }).next();
-  return value.isAll || value.items.length >= length ? { edges: value.items, complete: value.isAll } : null;
 }

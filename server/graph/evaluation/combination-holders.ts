@@ -45,6 +45,6 @@ export function isFoundBy(caller: CallerGraph, { properties, associations }: Com
   return (
     caller.sees(entity) &&
     !caller.hiddenOf(entity).some((hidden) => properties.some(({ name }) => name === hidden.name)) &&
-    readEach(associations, (type) => caller.list(entity.id, type, 1).edges.length > 0).every(Boolean)
+    readEach(associations, (type) => caller.singleEnd(entity.id, type).length > 0).every(Boolean)
   );
 }

@@ -1,4 +1,6 @@
-/** A list with conditions and orders, as a function reads it: with the changes so far, and otherwise as a query would. */
+/** A list with rules, conditions and orders, as a function reads it: with the changes so far, and otherwise as a query would. */
+import { bound } from '../bound.ts';
+import type { ListPrefix } from '../cache-key.ts';
 import { accumulatorIn, withAccumulator } from '../computed/accumulator.ts';
 import { declaredAssociation, isOneOf, type Computation } from '../declarations.ts';
 import { RemainingGraph, remainingView } from '../deletion/remaining-graph.ts';
@@ -10,10 +12,12 @@ import { hasAscendingIds, type Conditions, type IndexedList, type IndexOrder } f
 import { listOrder } from '../query/property-indexes.ts';
 import { indexedValue } from '../query/scan.ts';
 import { thresholds } from '../query/thresholds.ts';
+import { Ready } from '../ready.ts';
+import { firstVisible } from '../rules/first-visible.ts';
 import { isNever, namedIds } from '../rules/logic.ts';
 import { rightsOf } from '../rules/read-rights.ts';
 import { unchangedEntries, type UnchangedEntries } from './applied-indexes.ts';
-import { checkedMax, newestMatches, type CallerGraph } from './caller-graph.ts';
+import type { CallerGraph } from './caller-graph.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { GraphOverlay } from './graph-overlay.ts';
@@ -39,6 +43,11 @@ interface Sight {
   /** The graph as the caller may read it. Null if no rules apply. */
   readonly caller: CallerGraph | null;
 }
+
+/** How many entries of a list one read may check. That takes a small part of a function's time. */
+const checkedMax = 2_000;
+/** If hidden entries leave too few, so many more are checked at least. Each further read may need the database. */
+const furtherMin = bound(32, { small: 1 });
 
 const budget: Budget = {
   readsMax: 50_000,
@@ -169,6 +178,26 @@ export class SelectedList {
   }
 }
 
+/** At least the newest `length` entries that `matches` keeps, or all of them. Null: too many entries would have to be checked. */
+function newestMatches(
+  whole: RemainingGraph,
+  { from, association }: IndexedList,
+  length: number,
+  matches: (edges: readonly Association[]) => readonly Association[],
+): ListPrefix | null {
+  const { value } = firstVisible<Association, never>(Math.min(length, checkedMax), {
+    read: (wanted) => {
+      // One more shows whether the list ends there.
+      const { edges } = whole.list(from, association, wanted + 1);
+      return new Ready({ items: edges, isAll: edges.length <= wanted });
+    },
+    visible: (edges) => new Ready(matches(edges)),
+    lengthMax: checkedMax,
+    furtherMin,
+  }).next();
+  return value.isAll || value.items.length >= length ? { edges: value.items, complete: value.isAll } : null;
+}
+
 /** During a large deletion, entities have the values of these computations that will be left. */
 class RemainingComputations extends RemainingGraph {
   readonly #computations: ReadonlySet<Computation>;
@@ -193,6 +222,6 @@ class RemainingComputations extends RemainingGraph {
 function refuseLong(): never {
   throw new Refusal(
     'LIMIT_EXCEEDED',
-    `no index in memory answers this where and orderBy, and more than ${checkedMax} entries of the list would have to be checked`,
+    `no index in memory answers these rules, where and orderBy, and more than ${checkedMax} entries of the list would have to be checked`,
   );
 }
