@@ -133,8 +133,7 @@ function buildWriting(
     storeReads.hasReplacedIndexes && monitor().isTrueOfOthers((other) => other.version === version) === true;
   const schemaChanges = new SchemaChanges({ ...common, isUpgraded, isDeclaredByAll });
   background.add(schemaChanges, deletions, expiry);
-  const hasOnlyLater = () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.5.'));
-  const leader = { ...leaderTools(core, readView, storeReads), isUpgraded: () => hasOnlyLater() === true };
+  const leader = leaderTools(core, readView, storeReads);
   for (const task of modules.flatMap((module) => module.leaderTasks?.(leader, { config, log: core.log }) ?? []))
     background.repeat(task);
   const queue: LeaderQueue = new LeaderQueue({

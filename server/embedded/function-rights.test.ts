@@ -162,13 +162,13 @@ test('rights follow the changes of the function', async () => {
   expect(await bob(leave)).toEqual([true, 'NOT_FOUND', 0, 'done']);
 });
 
-test('a long list is counted if its owner decides, and a large deletion counts as ended', async () => {
+test('a long list is counted and read under rules, and a large deletion counts as ended', async () => {
   const { ada, bob, eve, addNotes, secret } = await chessClub();
   await addNotes(3);
   expect(await eve('[ada.notes.count, ada.notes.first(1)[0].text]')).toEqual([1, 'public']);
   await addNotes(17);
   expect(await bob('[graph.club(club).notes.count, ada.notes.first(150).length]')).toEqual([2_002, 150]);
-  expect(await codeOf(eve('ada.notes.count'))).toBe('LIMIT_EXCEEDED');
+  expect(await eve('[ada.notes.count, ada.notes.first(5).map(({ text }) => text)]')).toEqual([1, ['public']]);
   expect(await codeOf(bob('graph.deleteClub({ id: club })'))).toBe('FORBIDDEN');
   const after = `graph.deleteClub({ id: club });
     [me.clubs.count, codeOf(() => graph.deleteNote({ id: ${secret} })), ...[me, bob].map((id) => codeOf(() => graph.updatePerson({ id, email: null })))]`;

@@ -36,6 +36,7 @@ import { NotApplicable, type Step } from './steps/step.ts';
 import { strictWriteSteps } from './steps/strict-writes.ts';
 import { undeclaredPropertySteps } from './steps/undeclared-properties.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
+import { slowTriggerSteps } from './steps/slow-triggers.ts';
 import { triggerSteps } from './steps/triggers.ts';
 import { secondProviderSteps } from './steps/two-providers.ts';
 import { shrink } from './shrink.ts';
@@ -65,6 +66,7 @@ const closingSteps = {
   ...takeDownSteps,
   ...secondProviderSteps,
   ...unusedUploadSteps,
+  ...slowTriggerSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -187,6 +189,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...undeclaredPropertySteps,
     ...keySteps,
     ...triggerSteps,
+    ...slowTriggerSteps,
     ...myDataSteps,
     ...takeDownSteps,
     ...unusedUploadSteps,

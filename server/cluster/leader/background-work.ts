@@ -31,8 +31,6 @@ export interface LeaderTools {
   query(query: StoreQuery): Promise<StoreResult | undefined>;
   /** It bypasses the cache, which should keep what clients ask for. */
   read(keys: readonly CacheKey[]): Promise<readonly CacheValue[]>;
-  /** For mixed nodes of 0.5.0: whether all members are known to run a later release. */
-  isUpgraded?(): boolean;
   /** Commits an operation of the module. */
   commit(name: string, input: PropertyChanges): Promise<void>;
 }

@@ -549,3 +549,24 @@ test('only the commands that need functions wait while these are loaded again', 
   await bench.commit();
   expect(await called).toMatchObject({ kind: 'done' });
 });
+
+test('one client cannot take all places of the checks that go on after their deadline', async () => {
+  const bench = new Bench([], {
+    loading: null,
+    has: () => false,
+    call: () => [],
+    hasTrigger: () => true,
+    runTriggers: (_, { now: { progress } }) => {
+      progress.done += 1;
+      return progress.pause({ kind: 'deletions' });
+    },
+  });
+  const answers: CommandAnswer[] = [];
+  for (const [nth, sender] of ['ada', 'ada', 'ada', 'ada', 'bob'].entries()) {
+    const answer = bench.queue.submit({ ...create(`user${nth}`, `k${nth}`), sender }, 100);
+    await bench.clock.settle();
+    await bench.clock.advance(100);
+    answers.push(await answer);
+  }
+  expect(kindsOf(answers)).toEqual(['unknown', 'unknown', 'rejected', 'rejected', 'unknown']);
+});

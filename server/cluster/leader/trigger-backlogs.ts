@@ -2,7 +2,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import { backlogStep } from '#server/graph/deletion/backlog-step.ts';
 import { CheckProgress, type LeaderState } from '#server/graph/deletion/check-progress.ts';
 import { backlogsOf, type Backlog } from '#server/graph/deletion/deferred-triggers.ts';
-import { FunctionsUnavailable, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
+import { FunctionFailed, FunctionTimeout, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { GraphDraft, type Deletion } from '#server/graph/evaluation/graph-draft.ts';
 import { KeysMissing, readEach } from '#server/graph/evaluation/graph-view.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -43,7 +43,12 @@ interface Work extends Loading {
    * it does its own. These are their marked entities, or null until then.
    */
   others: readonly EntityId[] | null;
+  /** How often the next trigger has failed by running out of time. */
+  timeouts: number;
 }
+
+/** A trigger was in time for the check, and no client can send it again. So a busy machine must not make it fail. */
+const timeoutsMax = 20;
 
 /** Runs the deferred triggers of large deletions (`deferred-triggers.ts`). The backlogs take turns. */
 export class TriggerBacklogs {
@@ -88,12 +93,13 @@ export class TriggerBacklogs {
     try {
       return this.#step(work, entry, marks);
     } catch (error) {
+      if (error instanceof FunctionTimeout) work.timeouts += 1;
       const kind = work.progress.awaited?.kind;
       if (kind === 'deletions' || kind === 'commits') work.others = othersAmong(marks, work.backlog);
       background.load(work, error instanceof KeysMissing ? this.#resume(work, error.keys) : background.pause());
       // Another backlog may be ready.
       background.schedule();
-      if (error instanceof KeysMissing || error instanceof FunctionsUnavailable) return null;
+      if (error instanceof KeysMissing || error instanceof FunctionFailed) return null;
       throw error;
     }
   }
@@ -101,7 +107,14 @@ export class TriggerBacklogs {
   #begin(backlog: Backlog): Work {
     const progress = new CheckProgress(`deletion ${backlog.id}`);
     progress.defersTriggers = true;
-    return { backlog, progress, others: null, pinned: new PinnedValues(this.#options.cache), isLoading: false };
+    return {
+      backlog,
+      progress,
+      others: null,
+      timeouts: 0,
+      pinned: new PinnedValues(this.#options.cache),
+      isLoading: false,
+    };
   }
 
   #step(work: Work, entry: EntryHead, marks: Marks): CommandRecord {
@@ -123,7 +136,15 @@ export class TriggerBacklogs {
     const others = readEach([...walked], (id) => draft.entity(id)).flatMap((entity): Deletion[] =>
       entity?.deletingKey ? [{ id: entity.id, type: entity.type, isLarge: true }] : [],
     );
-    const failure = backlogStep({ backlog, draft, functions, others, progress });
+    const failure = backlogStep({
+      backlog,
+      draft,
+      functions,
+      others,
+      progress,
+      isPatient: work.timeouts < timeoutsMax,
+    });
+    work.timeouts = 0;
     if (failure !== null)
       log.warn(
         { entity: backlog.roots[0]?.id },

@@ -1,5 +1,5 @@
 import { GraphError } from '../errors.ts';
-import { FunctionsUnavailable, type AppFunctions } from '../evaluation/app-functions.ts';
+import { FunctionsUnavailable, FunctionTimeout, type AppFunctions } from '../evaluation/app-functions.ts';
 import { runDeferredTrigger } from '../evaluation/evaluate.ts';
 import type { Deletion } from '../evaluation/graph-draft.ts';
 import { Refusal } from '../evaluation/refusal.ts';
@@ -17,13 +17,16 @@ interface BacklogStepOptions extends DeletionScope {
   readonly functions: AppFunctions | null;
   /** The other deletions whose losses the triggers find by walks, and not by waiting for their end. */
   readonly others: readonly Deletion[];
+  /** A trigger that runs out of time is tried again later, and does not count as failed. */
+  readonly isPatient?: boolean;
 }
 
 /**
  * Puts the next commit of deferred triggers into an empty draft. A trigger that fails now changes nothing, and cannot
- * undo the deletion: its error is returned. Throws KeysMissing and FunctionsUnavailable.
+ * undo the deletion: its error is returned. Throws KeysMissing, and FunctionFailed if it is to be tried again.
  */
-export function backlogStep({ backlog, draft, functions, others, progress }: BacklogStepOptions): Error | null {
+export function backlogStep(options: BacklogStepOptions): Error | null {
+  const { backlog, draft, functions, isPatient = false, others, progress } = options;
   const { roots } = backlog;
   const triggers = nextTriggers(draft, backlog);
   const nextId = idsOfEntry(draft.index);
@@ -45,6 +48,7 @@ export function backlogStep({ backlog, draft, functions, others, progress }: Bac
       if (count > 0) break;
       if (error instanceof FunctionsUnavailable || !(error instanceof Refusal || error instanceof GraphError))
         throw error;
+      if (error instanceof FunctionTimeout && isPatient) throw error;
       failure = error;
     }
     count += 1;

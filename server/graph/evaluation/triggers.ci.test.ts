@@ -100,6 +100,13 @@ test('only triggers that change something count towards the bound', () => {
   expect(annAndBob(deletionWritersMax + 1, () => 1).deleteAnn(unhurried)).toEqual(['pending', 1]);
 });
 
+test('beyond the bound, triggers are deferred, but not beside a member of 0.6.0', () => {
+  const { deleteAnn, progress } = annAndBob(deletionWritersMax + 1, (lost) => lost + 1);
+  expect([deleteAnn({ hasFormerMember: () => true }), progress.deferTriggers()]).toEqual([['TOO_LARGE', 0], false]);
+  expect([deleteAnn(), progress.deferTriggers()]).toEqual([['TOO_LARGE', 0], true]);
+  expect([deleteAnn(), progress.deferTriggers()]).toEqual([['pending', 0], false]);
+});
+
 test('the write of a trigger waits while the keys that it is about are replaced', () => {
   const { statuses, attempt, progress } = annAndBob(1, () => 1);
   const edits = statuses.map((status) => change(status, { text: 'edited' }));

@@ -24,7 +24,7 @@ const declarations = {
 function bench() {
   const [graph, clock, raft] = [new ReplayedGraph(), new ManualClock(), new RaftDouble()];
   const people: EntityId[] = [];
-  const state = { isUnavailable: false, isUpgraded: true, loaded: 0, commits: 0 };
+  const state = { isUnavailable: false, loaded: 0, commits: 0 };
   const commit = (operations: readonly Operation[]): void => {
     const nextId = (): EntityId => people[people.push((people.length + 1) as EntityId) - 1] as EntityId;
     const place = { key: '', now: 0, index: 1 as LogIndex, nextId };
@@ -40,7 +40,6 @@ function bench() {
     const leader: LeaderTools = {
       clock,
       declarations,
-      isUpgraded: () => state.isUpgraded,
       read: async (keys) => keys.map(valueOf),
       query: async (query) => {
         if (state.isUnavailable || query.kind !== 'entities-of-type') throw new Error('away');

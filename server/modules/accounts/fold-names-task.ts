@@ -47,7 +47,7 @@ export class FoldNamesTask implements LeaderTask {
       this.#unrecorded += ids.length;
     }
     this.#doneUpTo = newest;
-    if (this.#unrecorded >= peoplePerPage && this.#leader.isUpgraded?.() !== false) {
+    if (this.#unrecorded >= peoplePerPage) {
       await this.#leader.commit('fold-names', { ids: [], upTo: newest });
       this.#unrecorded = 0;
     }

@@ -51,6 +51,17 @@ export async function executeAll(request, client) {
   return Response.json(data);
 }
 
+/** The trigger of marks. Their texts say what it does. */
+export function Mark(now, before, { operator }) {
+  if (now?.text?.startsWith('stamp'))
+    operator.updateMark({ id: now, text: `stamp ${Date.now()} ${Math.random().toFixed(12)}` });
+  if (before?.text !== 'counted') return;
+  for (const endMs = performance.now() + 10; performance.now() < endMs;);
+  if (now !== null) return;
+  const counter = operator.mark(before.next.first(1)[0]);
+  operator.updateMark({ id: counter, text: String(Number(counter.text) + 1) });
+}
+
 /** A migration. */
 export async function visit({ ids }) {
   appendFileSync(new URL('visited.log', import.meta.url), ids.map((id) => `${id}\n`).join(''));

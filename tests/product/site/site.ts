@@ -192,7 +192,7 @@ export class Site {
   async ask(
     sender: Sender,
     request: Request,
-    { way = 'POST', node = 0, key = newKey(), isVerbatim = false }: Asking = {},
+    { way = 'POST', node = 0, key = newKey(), isVerbatim = false, mayTimeOut = false }: Asking = {},
   ): Promise<GraphResult> {
     const { urls } = this;
     const sending = {
@@ -208,7 +208,7 @@ export class Site {
         way === 'start()' ? await this.#execute(sender, sending.request) : await transports[way]({ ...sending, url });
       // Only one answer is lost. Otherwise a rate limit might never let two requests in a row through.
       if (way === 'a lost answer') way = 'POST';
-      if (result.errors?.some((error) => isPassing(error) || isOutOfTime(error.message)))
+      if (result.errors?.some((error) => isPassing(error) || (!mayTimeOut && isOutOfTime(error.message))))
         throw new Error(JSON.stringify(result.errors));
       return result;
     };
@@ -297,6 +297,8 @@ export class Site {
 }
 
 export interface Asking {
+  /** The request is not sent again if its functions run out of time. */
+  readonly mayTimeOut?: boolean;
   readonly way?: Way;
   /** The node that is asked first. Any whole number will do. */
   readonly node?: number;
