@@ -37,7 +37,8 @@ async function batch(graph: Graph, operations: readonly object[]): Promise<strin
 
 /** Ada has written so many messages in the hall, and Bob one. The trigger of each of hers ends with the code. */
 async function chat(count: number, code: string, options: StartOptions = { memory: true }) {
-  const { graph, lines } = await appWith(schema, functions, { ...options, social: false, logLevel: 'warn' });
+  const env = { INSTAFACE_MUTATION_DEADLINE_MS: '60000' };
+  const { graph, lines } = await appWith(schema, functions, { env, ...options, social: false, logLevel: 'warn' });
   const [ada = '', bob = '', room = ''] = await batch(graph, [
     { createPerson: { name: 'ada' } },
     { createPerson: { name: 'bob' } },

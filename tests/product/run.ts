@@ -334,7 +334,7 @@ export function itOf({ data }: GraphResult): unknown {
   return typeof data === 'object' && data !== null && 'it' in data ? data.it : null;
 }
 
-function codesOf({ errors = [] }: GraphResult): string[] {
+export function codesOf({ errors = [] }: GraphResult): string[] {
   return [...new Set(errors.map(({ extensions }) => extensions.code))];
 }
 

@@ -111,7 +111,9 @@ export class SelectedList {
   #byIndex(length: number, mayWait: boolean): readonly Association[] | null {
     const [order = listOrder, ...others] = this.#orders;
     const unchanged = this.#unchanged(mayWait);
-    const ids = unchanged?.first(others.length === 0 ? order : this.#orders, length);
+    let ids = unchanged?.first(others.length === 0 ? order : this.#orders, length);
+    // The matches may be too rare to be found in their order. They are then all read as for a count, and sorted here.
+    if (!ids && mayWait && (unchanged?.count() ?? Infinity) <= checkedMax) ids = unchanged?.first(null, Infinity);
     return unchanged && ids ? [...this.#edgesTo(ids), ...this.#matches(unchanged.changed)] : null;
   }
 

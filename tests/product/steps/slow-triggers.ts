@@ -1,8 +1,7 @@
 /** Triggers that together need more time than a commit has. They are those of marks, which the model does not know. */
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { waitFor } from '#tests/support/wait.ts';
-import { codesOf } from '';
-import { itOf } from '../run.ts';
+import { codesOf, itOf } from '../run.ts';
 import { waitMsMax } from '../site/site.ts';
 import type { Steps } from './step.ts';
 
