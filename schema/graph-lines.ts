@@ -23,6 +23,8 @@ export interface EndLine {
   readonly kind: 'end';
   readonly entities: number;
   readonly associations: number;
+  /** How many files a person's download lacks, if any. */
+  readonly filesLeftOut?: number;
 }
 
 /** The last line of a download that a node could not finish. */

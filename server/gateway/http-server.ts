@@ -294,8 +294,11 @@ class Gateway {
     const requestId = this.#requestIds.of(request);
     this.#watchPace(exchange.response, downloadBehindMsMax);
     if (route.method === 'POST') return route.serve(exchange, client, requestId);
-    const caller = { ...client, session: client.session, sent: { token: bearerToken(request) } };
-    await route.serve(exchange, { client, requestId, refusal: () => this.access.refusalOf(caller) });
+    await route.serve(exchange, {
+      client,
+      requestId,
+      refusal: this.access.checkOfDownload(client, bearerToken(request)),
+    });
   }
 
   async #onFunctionRoute(exchange: Exchange, routes: readonly FunctionRoute[]): Promise<void> {

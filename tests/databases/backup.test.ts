@@ -9,7 +9,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { valueForm } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { restore } from '#server/node/backup.ts';
-import { backUpStore, markAt, restoreStore } from '#server/store/backup-store.ts';
+import { backUpStore, markAt, propertiesAt, restoreStore } from '#server/store/backup-store.ts';
 import { runCommand } from '#tests/support/command-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { countPut, entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
@@ -77,6 +77,7 @@ await describeEveryStore('a backup', (databases) => {
     }
     await backUpStore(url, file, options);
     expect(['stays', 'secret'].filter((text) => readFileSync(file).includes(text))).toEqual(['stays']);
+    expect([...(await propertiesAt(url, ids, options))]).toEqual([[1, { handle: 'p1', name: 'stays' }]]);
   });
 
   it('holds the graph of one moment while it is written to, and can be restored into this database and into SQLite', async () => {

@@ -67,7 +67,8 @@ test('an export names a missing file and has all the rest, and a restore reports
   await expectAlbum(copy, 'lost', [lost]);
   await expectAlbum(copy, 'kept', [kept]);
   const restoring = run('restore', 'backup.db', '--data=new', '--picture-store=graph.jsonl', '--url', original.url);
-  await expect(restoring).rejects.toThrow(/^(?!.*\n +at ).*graph.jsonl cannot be used/s);
+  await expect(restoring).rejects.toThrow(/^(?!.*\n +at ).*graph.jsonl cannot be used.*Left out/s);
+  expect(readdirSync(join(folder, 'new'))).toContain('graph.db');
 });
 
 test('backup, restore and undelete bring the files back, and say if some are missing', async () => {

@@ -1,8 +1,10 @@
 // Goal: a file that is missing or refused is named, and keeps nothing else from being rescued. Method: the commands of an operator.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { connect, downloadMyData } from '#server/client/client.ts';
 import { dailyBackupPath } from '#server/command-line/backup-folder.ts';
+import { FolderStore } from '#server/modules/pictures/store/folder-store.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { download, photo } from '#server/modules/pictures/testing/photos.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
@@ -89,4 +91,69 @@ test('export and import name the files that are unreadable or refused, and bring
   expect(await keep(address, small)).toEqual({ missing: [address] });
   await copy.sendPicture(cover);
   expect(await download(copy.url, address, cover)).toBe('same');
+});
+
+test('files that are removed during a backup fail neither it nor its restore', async () => {
+  const { backUp, file, folder, run } = archiveSite();
+  await using graph = await start({ ...appWith(), data: join(folder, 'data') });
+  const [scan, page] = [await send(graph, 1), await send(graph, 2)];
+  const id = await create(graph, { name: 'a', scan, pages: [page] });
+  {
+    using _ = vi
+      .spyOn(FolderStore.prototype, 'get')
+      .mockResolvedValue(null)
+      .mockImplementationOnce(async () => {
+        await graph.mutate(
+          `mutation { discardFile(address: "${scan}") { index } takeDownFile(address: "${page}") { index } }`,
+        );
+        await commitOf(graph, `deleteReport(input: { id: "${id}" })`);
+        return null;
+      });
+    await backUp(graph.url, `sqlite:${folder}/data/graph.db`);
+  }
+  expect(process.exitCode ?? 0).toBe(0);
+  await run(
+    'restore',
+    file,
+    '--recover',
+    '--members=n1',
+    '--data=copy',
+    '--url',
+    graph.url,
+    '--database=sqlite:copy/graph.db',
+  );
+  await using copy = await start({ ...appWith(), data: join(folder, 'copy') });
+  expect(await sizesIn(copy)).toEqual(sizes(null, []));
+  await expect(send(copy, 2)).rejects.toThrow('taken down');
+});
+
+test("a person's download has the files that they may read, each once, and names those that are gone", async () => {
+  const { folder } = archiveSite();
+  const schema = `extend schema @strict
+    type Person @entity(key: "name") @subject @access(read: ["self"], write: ["self"]) {
+      name: String! note: String face: PrivatePicture scans: [File!] dossier: File @access(read: [], write: []) }`;
+  await using graph = await start({ ...appWith(), schema, data: join(folder, 'data') });
+  const lost = await send(graph, 1);
+  rmSync(join(folder, 'data', 'graph.db.pictures'), { recursive: true });
+  const [large, banned, dossier] = [await send(graph, 1_500_000), await send(graph, 2), await send(graph, 3)];
+  const face = await graph.sendPicture(await photo('face', 9_000), { private: true });
+  const input = { name: 'ada', note: dossier, face, dossier, scans: [lost, large, banned, large] };
+  await graph.mutate(
+    `mutation ($input: CreatePersonInput!) { createPerson(input: $input) { __typename } takeDownFile(address: "${banned}") { index } }`,
+    { input },
+  );
+  const text = await (await downloadMyData(connect(graph.url, { token: 'as:ada' }))).text();
+  const lines = text
+    .trim()
+    .split('\n')
+    .map((line): { data?: string } => JSON.parse(line));
+  expect(lines.slice(2)).toMatchObject([
+    { kind: 'file', address: face, type: 'image/jpeg' },
+    { kind: 'left-out', address: lost, code: 'PICTURES_UNAVAILABLE' },
+    { kind: 'file', address: large, name: 'a.pdf', part: 0 },
+    { kind: 'file', address: large, part: 1 },
+    { kind: 'left-out', address: banned, message: 'the file was taken down' },
+    { kind: 'end', filesLeftOut: 2 },
+  ]);
+  expect(Buffer.concat(lines.slice(3).map(({ data = '' }) => Buffer.from(data, 'base64'))).length).toBe(1_500_000);
 });

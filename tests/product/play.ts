@@ -19,6 +19,7 @@ import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, guardSteps, visitorSteps } from './steps/functions.ts';
 import { keySteps } from './steps/keys.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
+import { lostFileSteps } from './steps/lost-files.ts';
 import { myDataSteps } from './steps/my-data.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
 import { operationSteps } from './steps/operations.ts';
@@ -67,6 +68,7 @@ const closingSteps = {
   ...secondProviderSteps,
   ...unusedUploadSteps,
   ...slowTriggerSteps,
+  ...lostFileSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -186,6 +188,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
   const notDrawn = {
     ...onlyAtEnd,
+    ...lostFileSteps,
     ...undeclaredPropertySteps,
     ...keySteps,
     ...triggerSteps,

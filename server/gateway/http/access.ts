@@ -17,6 +17,9 @@ import { tokenProblems, type TokenProblem } from './reply.ts';
 /** The longest delay of a timer in Node.js, about 25 days. Then the connection is closed, and a client whose token is valid comes again. */
 const waitMsMax = 2 ** 31 - 1;
 
+/** How long a download may go on after its token has expired. */
+const downloadGraceMs = 24 * 3_600_000;
+
 /** The accepted tokens: fixed ones, and JSON Web Tokens of an issuer. */
 export type Credentials = Pick<GatewayConfig, 'tokenRoles' | 'tokenNames' | 'jsonWebTokens'>;
 
@@ -113,6 +116,26 @@ export class Access implements CallerCheck {
     const isSameClient = session !== undefined || now.subject === subject;
     if (isSameClient && role !== null && lackOfRole(role, now.role) === null) return null;
     return new GraphError('FORBIDDEN', 'the caller has lost rights while the request was running');
+  }
+
+  /**
+   * Makes the check that a download repeats. Its client cannot send a newer token, so expiry alone does not end it.
+   * The end of its session still does, and so does any change of the accepted tokens.
+   */
+  checkOfDownload(client: KnownClient, token: string | undefined): () => Promise<GraphError | null> {
+    const credentials = this.#credentials;
+    return async () => {
+      const refusal = await this.refusalOf({ ...client, session: client.session, sent: { token } });
+      const expiredMs = Date.now() - (client.expiresAtMs ?? Infinity);
+      if (refusal === null || expiredMs < 0 || expiredMs > downloadGraceMs || credentials !== this.#credentials)
+        return refusal;
+      const session = client.session ?? client.operatorSession;
+      if (session === undefined || this.sessions === null) return null;
+      return this.sessions.confirm(session).then(
+        () => null,
+        (error: unknown) => this.#unchecked(error),
+      );
+    };
   }
 
   /** The client, according to the tokens that are accepted when the result is ready. Never rejects. */

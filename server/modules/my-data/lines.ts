@@ -14,17 +14,33 @@ import { pictureKey } from '../pictures/stored-pictures.ts';
 export type DataLine =
   | (EntityLine & { readonly updatedAt: string })
   /** The other end may have no line, so its type and key tell what it is. */
-  | (AssociationLine & { readonly toType: string; readonly toKey?: JsonValue });
+  | (AssociationLine & { readonly toType: string; readonly toKey?: JsonValue })
+  /** A part of a picture or a file, in base64. Only a file has a name. */
+  | {
+      readonly kind: 'file';
+      readonly address: string;
+      readonly name?: string;
+      readonly type: string;
+      readonly part: number;
+      readonly data: string;
+    }
+  | { readonly kind: 'left-out'; readonly address: string; readonly code: string; readonly message: string };
 
-/** `site`: the URL that the addresses of files begin with, without a slash at its end. */
-export async function entityLine(context: OperationContext, entity: Entity, site: string): Promise<DataLine> {
+/** `site`: the URL that the addresses of files begin with, without a slash at its end. `files` gets their keys. */
+export async function entityLine(
+  context: OperationContext,
+  entity: Entity,
+  { site, files }: { readonly site: string; readonly files: Set<string> },
+): Promise<DataLine> {
   const { declarations } = context;
   const declared = declarations.entities.get(entity.type)?.properties;
   const shown = await readTexts(toSchemaNames(context.readable(entity.properties, declared), declared), context);
   const urlOf = (value: JsonValue): MaybePromise<JsonValue> => {
     if (Array.isArray(value)) return allOf(value.map(urlOf));
     const key = pictureKey(value);
-    return key === null ? value : andThen(new HeldPicture(key, entity.id).address(context), (to) => `${site}/${to}`);
+    if (key === null) return value;
+    files.add(key);
+    return andThen(new HeldPicture(key, entity.id).address(context), (to) => `${site}/${to}`);
   };
   const properties: Record<string, Properties[string]> = { ...shown };
   // Only a declared file is signed. Anybody can write the address of a private one into a text.

@@ -13,20 +13,24 @@ import { commonHeaders, refuseWith, type Exchange } from '#server/gateway/http/r
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { ScannedReader } from '#server/gateway/rules/scanned-reader.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf, nameOfPerson } from '../accounts/account.ts';
 import { emailsOf } from '../accounts/emails.ts';
 import { identitiesOf } from '../accounts/identities.ts';
 import { listsAlong } from '../accounts/lists-along.ts';
+import { PictureFiles } from '../pictures/picture-files.ts';
+import { storageOf } from '../pictures/picture-storage.ts';
+import { TransferSlots } from '../pictures/transfer-slots.ts';
+import { fileLines } from './file-lines.ts';
 import type { DataLine } from './lines.ts';
-import { PersonWalk, type ReadAsPerson } from './person-walk.ts';
+import { omissionsOf, PersonWalk, type ReadAsPerson } from './person-walk.ts';
 
 const name = 'my-data';
 const perHourMax = 10;
 /** A download keeps the id of each entity in memory, about 40 bytes. */
 const entitiesMax = 500_000;
-const atOnceMax = 16;
+const atOnceMax = { all: 16, ofClient: 2 };
 /** Proxies and clients give up on an answer that stalls. A space before the next line keeps it going. */
 const silentMsMax = 2_000;
 
@@ -45,10 +49,12 @@ export class MyDataRoute {
   readonly #actors: Actors;
   readonly #rules: RulesInForce;
   readonly #rate: RateLimit;
-  #running = 0;
+  readonly #files: PictureFiles;
+  readonly #slots = new TransferSlots(atOnceMax);
 
   constructor(host: ModuleHost) {
     this.#host = host;
+    this.#files = new PictureFiles({ service: host.service, ...storageOf(host.config, host.log) });
     this.#actors = new Actors(host.declarations);
     this.#rules = new RulesInForce({ ...host, onChange: () => undefined });
     this.#rate = host.rateLimit(perHourMax, 3_600);
@@ -59,25 +65,38 @@ export class MyDataRoute {
     const { config, declarations } = this.#host;
     const ended = new AbortController();
     response.once('close', () => ended.abort());
-    this.#running++;
     try {
       this.#admit(caller.client);
       const asked = new URLSearchParams(request.url?.split('?')[1]).getAll('along');
       const along = listsAlong(declarations, asked.flatMap((each) => each.split(',')).filter(Boolean));
       const read = this.#readerFor(caller, ended.signal);
-      const { person, firstLine } = await read((context) => findPerson(context, caller.client));
-      this.#count(person);
+      const { person, firstLine } = await read((context) => findPerson(context, caller.client, along));
       const site = (config.siteUrl ?? config.publicUrl).replace(/\/$/, '');
-      response.writeHead(200, headers).write(jsonLine(firstLine));
-      await send(response, new PersonWalk({ read, person, along, site, entitiesMax }).lines(), ended.signal);
+      const reading = {
+        read,
+        files: this.#files,
+        client: caller.client.name,
+        isStrict: declarations.rules?.isStrict === true,
+      };
+      const walk = new PersonWalk({
+        read,
+        person,
+        along,
+        site,
+        entitiesMax,
+        linesOfFile: (key) => fileLines(key, reading),
+      });
+      await this.#slots.hold(String(person), () => {
+        this.#count(person);
+        response.writeHead(200, headers).write(jsonLine(firstLine));
+        return send(response, walk.lines(), ended.signal);
+      });
     } catch (error) {
       if (ended.signal.aborted) return;
       if (!(error instanceof GraphError)) throw error;
       if (!response.headersSent) return refuseWith(exchange, error);
       exchange.onRefused?.(error.code);
       response.end(jsonLine({ kind: 'cut', code: error.code, message: error.message } satisfies CutLine));
-    } finally {
-      this.#running--;
     }
   }
 
@@ -91,7 +110,6 @@ export class MyDataRoute {
     const { only = false, texts } = config.trustedDocuments ?? {};
     if (only && role !== 'operate' && !texts?.has(name))
       throw new GraphError('FORBIDDEN', `this node accepts only trusted documents, and none has the id ${name}`);
-    if (this.#running > atOnceMax) throw new GraphError('OVERLOADED', 'too many downloads are running: try again');
   }
 
   #count(person: EntityId): void {
@@ -127,7 +145,11 @@ export class MyDataRoute {
 }
 
 /** The first line tells whose data follows. It also has what an account knows of its person, who alone may read that. */
-async function findPerson({ declarations, unfiltered }: OperationContext, client: KnownClient) {
+async function findPerson(
+  { declarations, unfiltered }: OperationContext,
+  client: KnownClient,
+  along: readonly AssociationType[],
+) {
   const subject = declarations.rules?.subject;
   const { session } = client;
   const caller = { subject: client.subject, ...(session && { person: session.person }) };
@@ -142,6 +164,7 @@ async function findPerson({ declarations, unfiltered }: OperationContext, client
     time: new Date().toISOString(),
     person: encodeGlobalId(person.type, person.id),
     subject: nameOfPerson(person, subject),
+    leavesOut: omissionsOf(declarations, person.type, along),
     ...(account && {
       account: {
         email: confirmed,
@@ -161,7 +184,7 @@ async function send(
   parts: AsyncIterable<readonly DataLine[]>,
   signal: AbortSignal,
 ): Promise<void> {
-  const counts = { entity: 0, association: 0 };
+  const counts = { entity: 0, association: 0, file: 0, 'left-out': 0 };
   let writtenAtMs = performance.now();
   for await (const lines of parts) {
     for (const { kind } of lines) counts[kind]++;
@@ -172,5 +195,8 @@ async function send(
     // Reads from memory never wait, and would keep other requests waiting.
     await nextTurn(undefined, { signal });
   }
-  response.end(jsonLine({ kind: 'end', entities: counts.entity, associations: counts.association } satisfies EndLine));
+  const { entity: entities, association: associations, 'left-out': filesLeftOut } = counts;
+  response.end(
+    jsonLine({ kind: 'end', entities, associations, ...(filesLeftOut > 0 && { filesLeftOut }) } satisfies EndLine),
+  );
 }

@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect, downloadMyData } from '#server/client/client.ts';
 import { serveGateway } from '#server/gateway/testing/served-gateway.ts';
 import { credentials, headersOf, servePeople, types as ofPeople } from '#server/gateway/testing/served-people.ts';
@@ -87,6 +87,7 @@ test('a download has what the deletion removes, each thing once, and nothing tha
       .sort(),
   ).toEqual(['posted', 'remarkby bob', 'remarked', 'remarked', 'remarkon', 'remarks', 'remarks', 'trips']);
   expect(lines.at(-1)).toEqual({ kind: 'end', entities: 6, associations: 8 });
+  expect(lines[0]).toHaveProperty('leavesOut.0', expect.stringMatching(/^(?!.*(posted|trips)).*friend/));
   expect(file).not.toMatch(/hidden|argon2|__|\u2028/);
   expect(ofKind(linesIn(await download(ada)), 'entity')).toHaveLength(5);
 
@@ -117,6 +118,23 @@ test('a large download waits for its client, and says that it is cut if the sess
   expect(stories).toHaveLength(120);
   await data('mutation { signOutEverywhere }', ada);
   expect(linesIn(await text(unread)).at(-1)).toMatchObject({ kind: 'cut', code: 'UNAUTHENTICATED' });
+});
+
+test('a person gets two slots, and a download outlasts its token but not its session', async () => {
+  const { ada, begin, bob, create, data, download, url } = await serve();
+  for (let nth = 0; nth < 120; nth++)
+    await create('Trip', { title: 'long', story: 'x'.repeat(250_000), owner: ada.id });
+  const headers = { authorization: `Bearer ${ada.token}` };
+  const open = () => new Promise<IncomingMessage>((resolve) => get(`${url}/my-data`, { headers }, resolve));
+  const [first, second] = [await open(), await open()];
+  expect(await text(await open())).toContain('OVERLOADED');
+  expect(await download(bob)).toContain('"end"');
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 2 * 3_600_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  expect(await text(await open())).toContain('UNAUTHENTICATED');
+  expect(linesIn(await text(first)).at(-1)).toMatchObject({ kind: 'end' });
+  await data('mutation { signOutEverywhere }', await begin(`renewSession(renewal: "${ada.renewal}")`));
+  expect(linesIn(await text(second)).at(-1)).toMatchObject({ kind: 'cut', code: 'UNAUTHENTICATED' });
 });
 
 test('a person may download ten times in an hour, and a refused request does not count', async () => {

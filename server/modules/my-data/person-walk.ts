@@ -1,12 +1,20 @@
 /** Finds what the deletion of a person would remove, as far as the reader shows it. */
+import { LRUCache } from 'lru-cache';
 import { allOf } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { readPage, type Page } from '#server/gateway/resolvers/pages.ts';
-import { associationsFrom, constrains, dependentsOn, type AssociationDeclaration } from '#server/graph/declarations.ts';
+import {
+  associationsFrom,
+  constrains,
+  dependentsOn,
+  type AssociationDeclaration,
+  type Declarations,
+} from '#server/graph/declarations.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { textReferences } from '#server/graph/long-texts.ts';
+import { associationTypeName } from '#server/graph/schema-names.ts';
 import { associationLine, entityLine, type DataLine } from './lines.ts';
 
 /** Calls `read`, perhaps several times, until it has seen the graph at one log index. */
@@ -18,11 +26,15 @@ interface WalkOptions {
   /** The lists of the person whose entities are deleted with them. */
   readonly along: readonly AssociationType[];
   readonly site: string;
+  readonly linesOfFile: (key: string) => AsyncIterable<DataLine>;
   readonly entitiesMax: number;
 }
 
 /** What one read takes on. Most lists are short, so many are begun at once, and a long one is then read alone. */
 const perRead = { entities: 50, textBytes: 1_000_000, lists: 100, firstEdges: 10, laterEdges: 200 } as const;
+
+/** A file is written again only if so many others lie between two entities that share it. */
+const rememberedFilesMax = 50_000;
 
 /** What is left to read of a list. */
 interface List {
@@ -44,6 +56,7 @@ export class PersonWalk {
   /** The entities in the order in which they were found. */
   readonly #found: EntityId[] = [];
   readonly #positions = new Map<EntityId, number>();
+  readonly #writtenFiles = new LRUCache<string, true>({ maxSize: rememberedFilesMax, sizeCalculation: () => 1 });
 
   constructor(options: WalkOptions) {
     this.#options = options;
@@ -52,12 +65,17 @@ export class PersonWalk {
 
   /** Yields the lines of each read, which may be none. Throws GraphError if it cannot go on. */
   async *lines(): AsyncGenerator<readonly DataLine[]> {
-    const { read } = this.#options;
+    const { linesOfFile, read } = this.#options;
     for (let done = 0; done < this.#found.length;) {
       const ids = this.#found.slice(done, done + perRead.entities);
-      const { lines, lists, taken } = await read((context) => this.#entities(context, ids));
+      const { files, lines, lists, taken } = await read((context) => this.#entities(context, ids));
       done += taken;
       yield lines;
+      for (const key of files) {
+        if (this.#writtenFiles.get(key)) continue;
+        this.#writtenFiles.set(key, true);
+        for await (const line of linesOfFile(key)) yield [line];
+      }
       while (lists.length > 0) {
         const unfinished = yield* this.#pages(lists.splice(0, perRead.lists), perRead.firstEdges);
         for (let list = unfinished.shift(); list !== undefined; list = unfinished.shift())
@@ -77,14 +95,15 @@ export class PersonWalk {
       entities.push(entity);
       for (const { bytes } of textReferences(entity.properties)) textBytes += bytes;
     }
-    const lines = await Promise.all(entities.map((entity) => entityLine(context, entity, this.#options.site)));
+    const [{ site }, files] = [this.#options, new Set<string>()];
+    const lines = await Promise.all(entities.map((entity) => entityLine(context, entity, { site, files })));
     const lists = entities.flatMap(({ id, type }) =>
       associationsFrom(context.declarations, type)
         // Such a list belongs to a module.
         .filter((association) => !association.type.startsWith('__'))
         .map((association): List => ({ from: { id, type }, association, after: null })),
     );
-    return { lines, lists, taken };
+    return { files, lines, lists, taken };
   }
 
   /** Reads one page of each list. Returns the lists that go on. */
@@ -145,6 +164,27 @@ export class PersonWalk {
     this.#positions.set(id, this.#found.length);
     this.#found.push(id);
   }
+}
+
+/** Tells a person what their download lacks. It follows from the schema alone, so it reveals nothing that is hidden. */
+export function omissionsOf(
+  declarations: Declarations,
+  type: EntityType,
+  along: readonly AssociationType[],
+): readonly string[] {
+  const cascading = new Set(
+    dependentsOn(declarations, type).flatMap(({ association, rule }) => (rule === 'CASCADE' ? association.type : [])),
+  );
+  const staying = associationsFrom(declarations, type)
+    .filter((each) => !each.type.startsWith('__') && !along.includes(each.type) && !cascading.has(each.type))
+    .map((each) => associationTypeName(declarations, each.type));
+  const examples = staying.length === 0 ? '' : `, such as those at the other end of ${staying.join(', ')}`;
+  return [
+    `Entities that stay when your account is deleted${examples}. Only the associations to them are here.`,
+    'Data that the rules of this app hide from you, and what only such data leads to.',
+    'Passwords and other secrets.',
+    'Each file that has a line of the kind left-out.',
+  ];
 }
 
 async function edgesOf(

@@ -78,7 +78,12 @@ async function takeKey(run: Run, draws: Draws, { type, values }: Entity): Promis
   await sendTyped(run, draws, run.operator, { ...change, values: { ...change.values, [key]: values[key] ?? null } });
 }
 
-async function runUndelete({ site, trace }: Run, entities: readonly Entity[], until: number): Promise<string | null> {
+export async function runUndelete(
+  { site, trace }: Run,
+  entities: readonly Entity[],
+  until: number,
+  ...flags: readonly string[]
+): Promise<string | null> {
   const [archive, backup] = [join(site.folder, 'archive'), join(site.folder, `start-${site.clusters}.db`)];
   const { cluster } = await markOfBackup(backup);
   const later = () => findCommits({ archive, cluster, since: { kind: 'commit', index: until } }).next();
@@ -86,7 +91,7 @@ async function runUndelete({ site, trace }: Run, entities: readonly Entity[], un
   const ids = entities.map(({ tag }) => idOf(tag));
   trace.push(`instaface undelete ${ids.join(' ')}`);
   writeFileSync(join(site.folder, 'ids.txt'), site.translate(ids.join('\n')));
-  return site.command('undelete', backup, `--archive=${archive}`, `--until=${until}`, '--ids=ids.txt');
+  return site.command('undelete', backup, `--archive=${archive}`, `--until=${until}`, '--ids=ids.txt', ...flags);
 }
 
 /** A type is removed and purged. When it is declared again, no entity, key, association or computed value is left of it. */

@@ -1,0 +1,36 @@
+import { Readable } from 'node:stream';
+import { GraphError } from '#server/graph/errors.ts';
+import { inParts } from '../pictures/in-parts.ts';
+import { readPicture, type PictureFiles } from '../pictures/picture-files.ts';
+import { contentOf, isFileKey, isTakenDown, pictureAddress } from '../pictures/stored-pictures.ts';
+import type { DataLine } from './lines.ts';
+import type { ReadAsPerson } from './person-walk.ts';
+
+interface Reading {
+  readonly read: ReadAsPerson;
+  readonly files: PictureFiles;
+  readonly client: string;
+  /** A strict app gives nobody but operators the metadata of a picture, which another person may have sent. */
+  readonly isStrict: boolean;
+}
+
+/** The bytes of a picture or a file, since its address ends with its entity. One that cannot be read is named. */
+export async function* fileLines(key: string, { read, files, client, isStrict }: Reading): AsyncGenerator<DataLine> {
+  const address = pictureAddress(key);
+  const entity = await read(async ({ unfiltered }) => readPicture(unfiltered, key));
+  try {
+    const content = entity && contentOf(key, entity);
+    if (content === null)
+      throw new GraphError('NOT_FOUND', `the file ${isTakenDown(entity) ? 'was taken down' : 'is gone'}`);
+    const file = await files.open(content, isStrict && !isFileKey(key) ? 'full' : null, client);
+    const label = { ...(content.kind === 'large' && content.file && { name: content.file.name }), type: file.type };
+    const body = await file.read();
+    let part = 0;
+    // Leaving the loop closes the stream.
+    for await (const bytes of inParts(Buffer.isBuffer(body) ? Readable.from([body]) : body))
+      yield { kind: 'file', address, ...label, part: part++, data: bytes.toString('base64') };
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+    yield { kind: 'left-out', address, code: error.code, message: error.message };
+  }
+}
