@@ -76,6 +76,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'server/gateway': {
     imports: [
       'schema',
+      'consensus/collections',
       'server/graph',
       'server/declarations',
       'server/cluster',
