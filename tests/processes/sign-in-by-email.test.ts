@@ -1,5 +1,5 @@
 // Goal: in an app whose names are addresses, an address has one account across nodes and a failover, and an operator gives them to many people.
-// Method: three processes with gateway threads, and a trigger that allows one domain.
+// Method: three processes with gateway threads, and a trigger that allows one domain and removes `+tags`.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -22,8 +22,10 @@ const functions = `
     graph.updatePerson({ id, email: 'moved@example.org' });
     return true;
   }
-  export function Person(person) {
+  export function Person(person, _, graph) {
     if (person && !person.email.endsWith('@example.org')) throw new Error('only for members');
+    if (person?.email.includes('+'))
+      graph.operator.updatePerson({ id: person.id, email: person.email.replace(/[+].*@/, '@') });
   }`;
 
 test('an address has one account, whichever node is asked and whichever leads', { timeout: 240_000 }, async () => {
@@ -65,6 +67,11 @@ test('an address has one account, whichever node is asked and whichever leads', 
     await client.mutate(`mutation { confirmEmail(code: "${await codeTo(email)}") }`);
   }
   await expect(ada.mutate(await askToChange(ada, 'ada@example.net'))).rejects.toMatchObject({ code: 'REFUSED' });
+  await expect(ada.mutate(await askToChange(ada, 'ada+news@example.org'))).rejects.toMatchObject({
+    code: 'BAD_INPUT',
+    message: 'the app stores ada+news@example.org as ada@example.org: use that address',
+  });
+  expect(await ada.query('{ myEmail }')).toEqual({ myEmail: 'ada@example.org' });
   const [ofAda, ofBob] = [await askToChange(ada, 'chair@example.org'), await askToChange(bob, 'Chair@example.org')];
   await (await cluster.leader()).kill();
   await cluster.leader(stepMsMax);

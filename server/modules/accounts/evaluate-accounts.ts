@@ -123,6 +123,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     const before = stored !== null && now === null ? { ...stored, deletingKey: null } : stored;
     const [former, name] = [nameOfPerson(before, subject), nameOfPerson(now, subject)];
     followIdentities(draft, id, accountOf(before));
+    if (before !== null && command?.skipsFunctions !== true) refuseRewrittenEmail(before, now, subject);
     dropFormerEmail(draft, id, former);
     followEmail(draft, id, accountOf(before));
     const account = accountOf(draft.entity(id) ?? before);
@@ -187,6 +188,14 @@ function followIdentities(draft: GraphDraft, id: EntityId, former: Account | nul
       throw new Refusal('CONFLICT', 'this identity already signs in to another account');
     draft.putKey(identityKeys, key, id);
   }
+}
+
+/** Refuses a confirmation whose address a trigger has replaced. It would leave the account without a confirmed one. */
+function refuseRewrittenEmail(before: Entity, now: Entity | null, subject: SubjectProperty): void {
+  const email = accountOf(now)?.email ?? null;
+  if (email === null || email === accountOf(before)?.email || hasConfirmed(now, email, subject)) return;
+  const message = `the app stores ${email} as ${nameOfPerson(now, subject)}: use that address`;
+  throw new Refusal('BAD_INPUT', message).about({ field: 'email' });
 }
 
 /** Where names are addresses, a new name ends the former address and all mailed codes, whoever has written it. */
