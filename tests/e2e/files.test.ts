@@ -174,6 +174,27 @@ describeWithService('files', findChromium(), (chromium: ChromiumService) => {
       expect(await axeViolations(page)).toEqual([]);
     });
 
+    it('a form keeps what is typed during an upload, and is not saved without the file', async () => {
+      const page = await newPage();
+      const line = Promise.withResolvers<void>();
+      await page.route(
+        ({ pathname }) => pathname === '/files',
+        (route) => line.promise.then(() => route.continue()),
+      );
+      writeFileSync(join(folder, 'late.txt'), 'late');
+      await page.goto(`${proxy.url}/data/Lesson`);
+      await page.getByRole('button', { name: 'New Lesson' }).click();
+      await chooseFile(page, 'Choose a file', join(folder, 'late.txt'));
+      await page.getByRole('textbox', { name: /name/i }).fill('Patience');
+      await page.getByRole('button', { name: /^Create/ }).click();
+      await page.getByText('Wait until this is sent.').waitFor();
+      line.resolve();
+      await page.getByText('late.txt (4 bytes)').waitFor();
+      expect(await page.getByRole('textbox', { name: /name/i }).inputValue()).toBe('Patience');
+      await page.getByRole('button', { name: /^Create/ }).click();
+      await page.getByRole('link', { name: 'late.txt (4 bytes)' }).waitFor();
+    });
+
     it('an operator sends a private file in a form, and its page links to it', async () => {
       const page = await newPage();
       writeFileSync(join(folder, 'notes.txt'), 'a'.repeat(1_500));

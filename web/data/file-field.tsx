@@ -1,9 +1,10 @@
 import { useEffect, useRef, useState, type ReactNode } from 'react';
-import { GraphError, type UploadProgress } from '#server/client/client.ts';
+import { GraphError, type FileOptions } from '#server/client/client.ts';
 import { labelIn } from '#server/client/file-label.ts';
 import { graph, pageRoot } from '../connection/page-client.ts';
 import { SentShare } from '../parts/sent-share.tsx';
 import { Problem } from '../parts/states.tsx';
+import { useUpload, type Sent } from '../parts/use-upload.ts';
 
 export function isFileType(type: string): boolean {
   return type === 'File' || type === 'PrivateFile';
@@ -50,6 +51,17 @@ function FileLink({ address }: { readonly address: string }): ReactNode {
   );
 }
 
+async function sendFile(file: File, options: FileOptions): Promise<Sent> {
+  try {
+    const address = await graph.sendFile(file, options);
+    sentLabels.set(address, labelOf(file.name, file.size));
+    return { address };
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+    return { problem: `Not sent: ${error.message}` };
+  }
+}
+
 interface FileInputProps {
   readonly id?: string;
   readonly describedBy?: string | undefined;
@@ -62,24 +74,9 @@ interface FileInputProps {
 /** A field for files. Each is sent when it is chosen, so that the form only has its address. */
 export function FileInput({ addresses, describedBy, id, isList, isPrivate, onChange }: FileInputProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
-  const [isSending, setIsSending] = useState(false);
-  const [progress, setProgress] = useState<UploadProgress | null>(null);
-  const [problem, setProblem] = useState<string | null>(null);
-  const send = async (file: File): Promise<void> => {
-    setIsSending(true);
-    setProgress(null);
-    setProblem(null);
-    try {
-      const address = await graph.sendFile(file, { private: isPrivate, onProgress: setProgress });
-      sentLabels.set(address, labelOf(file.name, file.size));
-      onChange(isList ? [...addresses, address] : [address]);
-    } catch (error) {
-      if (!(error instanceof GraphError)) throw error;
-      setProblem(`Not sent: ${error.message}`);
-    } finally {
-      setIsSending(false);
-    }
-  };
+  const { isSending, problem, progress, upload } = useUpload(input, (address) =>
+    onChange(isList ? [...addresses, address] : [address]),
+  );
   return (
     <div className="tools">
       <FileLinks value={addresses} />
@@ -107,7 +104,7 @@ export function FileInput({ addresses, describedBy, id, isList, isPrivate, onCha
         hidden
         onChange={({ target }) => {
           const file = target.files?.[0];
-          if (file) void send(file);
+          if (file) void upload((onProgress) => sendFile(file, { private: isPrivate, onProgress }));
           target.value = '';
         }}
       />

@@ -1,7 +1,7 @@
 import { useRef, useState, type ReactNode } from 'react';
-import type { UploadProgress } from '#server/client/client.ts';
 import { SentShare } from '../../parts/sent-share.tsx';
 import { Problem } from '../../parts/states.tsx';
+import { useUpload } from '../../parts/use-upload.ts';
 import { CropDialog } from './crop-dialog.tsx';
 import { sendPicture } from './send-picture.ts';
 import { PicturesInValue } from './shown-pictures.tsx';
@@ -27,22 +27,16 @@ interface PictureInputProps {
 export function PictureInput(props: PictureInputProps): ReactNode {
   const { pictures, isList = false, sideMax, isAvatar = false, onChange } = props;
   const input = useRef<HTMLInputElement>(null);
-  const [isSending, setIsSending] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
-  const [progress, setProgress] = useState<UploadProgress | null>(null);
+  const { isSending, problem, progress, upload } = useUpload(input, (address) =>
+    onChange(isList ? [...pictures, address] : [address]),
+  );
   const [uncropped, setUncropped] = useState<ImageBitmap | null>(null);
   const choose = (file: File | null): Promise<void> =>
     // Sending says why a file cannot be read.
     file && isAvatar ? createImageBitmap(file).then(setUncropped, () => send(file)) : send(file);
   const send = async (file: Blob | null): Promise<void> => {
     setUncropped(null);
-    if (file === null) return;
-    setIsSending(true);
-    setProgress(null);
-    const sent = await sendPicture(file, sideMax, setProgress);
-    setIsSending(false);
-    setProblem('problem' in sent ? sent.problem : null);
-    if ('address' in sent) onChange(isList ? [...pictures, sent.address] : [sent.address]);
+    if (file !== null) await upload((onProgress) => sendPicture(file, sideMax, onProgress));
   };
   return (
     <div className="tools picture-input">
