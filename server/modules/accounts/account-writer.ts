@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { Commit, NodeService } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { hashCommand, type Operation, type Session } from '#server/graph/evaluation/command.ts';
@@ -70,13 +71,15 @@ export class AccountWriter {
 
   /** Rules and triggers apply. The person goes last, so that they can send this again if it is interrupted. */
   async deletePerson(caller: Caller & { readonly session: Session }, along: readonly AssociationType[]): Promise<void> {
-    const { requestId, session, traceparent } = caller;
+    const { idempotency, requestId, session, traceparent } = caller;
     const { people, service } = this.#options;
     const remove = (id: EntityId) => {
       const operations = [{ kind: 'delete-entity', id, expectedType: null, ifVersion: null }] as const;
       return service.mutate({
         command: { operations, actor: session.name, session },
-        idempotencyKey: null,
+        // With the same key, a retry waits for the check of a large deletion, and does not begin another one.
+        idempotencyKey: idempotency ? hash('sha256', `${idempotency.key} ${id}`) : null,
+        client: idempotency?.owner ?? null,
         requestId,
         traceparent,
       });
@@ -95,7 +98,17 @@ export class AccountWriter {
         deleted += results.filter((result) => result.status === 'fulfilled' && result.value).length;
       }
     }
-    await remove(session.person);
+    try {
+      await remove(session.person);
+    } catch (error) {
+      // A large deletion goes on after its deadline. No retry can wait for it, since the session has ended.
+      const isUnknown = error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN';
+      if (!isUnknown || !(await this.#isGone(session.person).catch(() => false))) throw error;
+    }
+  }
+
+  async #isGone(id: EntityId): Promise<boolean> {
+    return (await this.#options.people.latest(id))?.deletingKey !== null;
   }
 
   /** A failure does not matter if the entity is hidden from the person, or is gone anyway, for example with another one. */
@@ -105,7 +118,7 @@ export class AccountWriter {
       return true;
     } catch (error) {
       const isNotFound = error instanceof GraphError && error.code === 'NOT_FOUND';
-      if (isNotFound || (await this.#options.people.latest(id))?.deletingKey !== null) return false;
+      if (isNotFound || (await this.#isGone(id))) return false;
       throw error;
     }
   }

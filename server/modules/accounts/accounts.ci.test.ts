@@ -1,6 +1,7 @@
 // Goal: an account is independent of its profile, its name is that of one person, and nobody tries or sends more than their share. Method: a gateway
 // with accounts over a graph in memory.
 import { expect, test, vi } from 'vitest';
+import { GraphError } from '#server/graph/errors.ts';
 import { propertiesBytesMax } from '#server/graph/limits.ts';
 import { password, serveWithAccounts } from './testing/gateway-with-accounts.ts';
 
@@ -183,6 +184,21 @@ test('deleting an account goes along an association without an inverse, and take
     users: { totalCount: 1 },
     files: { nodes: [{ owner: { handle: 'bob' } }] },
   });
+});
+
+test('the retry of a slow deletion is the same command, and succeeds once the person is gone', async () => {
+  const { repeatable, service, signUp: join } = await serveWithAccounts();
+  const remove = repeatable(`mutation { deleteAccount(password: "${password}") }`, await join('ada'));
+  const late = new GraphError('OUTCOME_UNKNOWN', 'no answer');
+  const mutate = vi.spyOn(service, 'mutate').mockRejectedValueOnce(late);
+  expect(await remove()).toBe('OUTCOME_UNKNOWN');
+  mutate.mockImplementationOnce(async (request) => {
+    await service.mutate(request);
+    throw late;
+  });
+  expect(await remove()).toBe('done');
+  const [first, second] = mutate.mock.calls.map(([{ idempotencyKey }]) => idempotencyKey);
+  expect([first, second]).toEqual([expect.any(String), first]);
 });
 
 test('the retry of a sign-up gets its refusal again, and a session only with its password', async () => {

@@ -146,7 +146,8 @@ const deleteAccount: Resolver = (
 ) =>
   context.once(info, async () => {
     const types = listsAlong(context.declarations, along ?? []);
-    await accountsOf(context).deleteAccount(callerOf(context), proof, types);
+    const caller = { ...callerOf(context), idempotency: idempotencyOf({}, context, info) };
+    await accountsOf(context).deleteAccount(caller, proof, types);
     return true;
   });
 
