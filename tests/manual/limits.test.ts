@@ -394,7 +394,7 @@ test('a function takes an input of so many bytes', async () => {
 });
 
 test('so many jobs run at the same time', async () => {
-  const count = figureOf('limits', '# at the same time');
+  const count = figureOf('limits', 'at the same time, and # of one client');
   await run(`for (let i = 0; i < ${2 * count}; i++) graph.later(hold, {})`);
   await expect.poll(() => logged('a job has begun')).toBeGreaterThanOrEqual(count);
   await run('');
