@@ -5,6 +5,7 @@ import { eagerCharactersMax, noProperties, propertiesJson } from '#server/graph/
 import { unparsedProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import { PackedValues, packValues, withFirstNumber } from './packed-values.ts';
 import type { PageReader, PageWriter } from './record-page.ts';
+import { interned } from '#server/graph/interned.ts';
 import { ValuePool } from './value-pool.ts';
 
 /** How many entities that are read often are held as objects as well: a power of two, one for about so many bytes of the cache. */
@@ -233,7 +234,7 @@ class EntityTexts {
 }
 
 function newLayout(number: number, type: EntityType, names: readonly string[]): Layout {
-  return { number, type, names, template: Object.fromEntries(names.map((name) => [name, null])) };
+  return { number, type: interned(type), names: names.map(interned), template: Object.fromEntries(names.map((name) => [name, null])) };
 }
 
 function areSame(one: readonly string[], other: readonly string[]): boolean {

@@ -98,6 +98,8 @@ export interface ReadSession {
   queryIfIndexed(query: StoreQuery, missRows: number, note?: OnDependencies): StoreResult | undefined;
   /** Whether the cache has all entities of the type. This may only decide how something is found. */
   holdsAll(type: EntityType): boolean;
+  /** The length of a list if it is cached, and lists may be answered from memory. It is no look-up, and the same caution applies. */
+  cachedCount(from: EntityId, type: AssociationType): number | undefined;
   /** Which source in memory has given the result of the last query, as operators read it, and in how many steps. Null: the database has. */
   lastWork(): { readonly source: string; readonly steps: number } | null;
   /** Why the database answers a query. Null: memory does, perhaps after values were loaded for it. It is final after the query's `fetch`. */

@@ -1,4 +1,5 @@
-import { GraphQLError, Source, isExecutableDefinitionNode, parse, type DefinitionNode } from 'graphql';
+import { GraphQLError, Source, isExecutableDefinitionNode, parse, type DefinitionNode, visit, type DocumentNode } from 'graphql';
+import { interned } from '#server/graph/interned.ts';
 import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 
@@ -52,7 +53,7 @@ export function parseFile(name: string, text: string): ParsedFile {
   const broken: string[] = [];
   while (lines.some((line) => /^\s*[^\s#]/.test(line))) {
     try {
-      return { definitions: parse(new Source(lines.join('\n'), name)).definitions, errors, broken };
+      return { definitions: withInternedNames(parse(new Source(lines.join('\n'), name))).definitions, errors, broken };
     } catch (error) {
       if (!(error instanceof GraphQLError)) throw error;
       errors.push(error);
@@ -87,4 +88,10 @@ function withDescription(lines: readonly string[], definition: number): number {
   if (!above.endsWith('"""') || above.length > 3) return above.startsWith('"') ? definition - 1 : definition;
   const opening = lines.slice(0, definition - 1).findLastIndex((line) => line.trim().startsWith('"""'));
   return opening < 0 ? definition : opening;
+}
+
+/** The names of associations are strings in directives. */
+function withInternedNames(document: DocumentNode): DocumentNode {
+  const intern = (node: { readonly value: string }): void => void Object.assign(node, { value: interned(node.value) });
+  return visit(document, { Name: intern, StringValue: intern });
 }

@@ -191,6 +191,7 @@ export class EmbeddedGraph implements Graph {
         // Not needed here: the node's answers always include the mutations that it has acknowledged.
         atLeast: 0 as LogIndex,
         isLive,
+        ownsData: true,
         ...this.#clientOf(options.subject),
         requestId: this.#requestIds.next(),
         signal: options.signal ?? new AbortController().signal,
@@ -310,8 +311,9 @@ function asJson(variables: unknown): Readonly<Record<string, unknown>> {
   throw badInput('the variables must be an object');
 }
 
-function copyOf(result: ExecutionResult): AnyResult {
-  const copy = JSON.parse(JSON.stringify(result)) as AnyResult;
+/** The result as plain JSON. Its data needs no copy, since the request `ownsData`. */
+function copyOf({ data, ...rest }: ExecutionResult): AnyResult {
+  const copy = { ...(data !== undefined && { data }), ...JSON.parse(JSON.stringify(rest)) } as AnyResult;
   // This extension is only for the HTTP server, which takes its status code from it.
   for (const { extensions } of copy.errors ?? []) Reflect.deleteProperty(extensions, 'http');
   return copy;

@@ -293,6 +293,10 @@ export class NodeReadSession implements ReadSession {
     return this.#options.indexes.isWhole(type);
   }
 
+  cachedCount(from: EntityId, type: AssociationType): number | undefined {
+    return this.#options.indexes.isOff === true ? undefined : this.#pinned.count(from, type);
+  }
+
   /** Where the result of the last query came from. Null: from the database. */
   lastSource(): SourceName | null {
     return this.#inMemory.lastSource;

@@ -45,6 +45,8 @@ export interface RequestDetails {
   readonly atLeast?: LogIndex;
   /** A function of the app has sent it, so its document is trusted. */
   readonly isOfFunction?: true;
+  /** The client gets the data as objects, and may change them. */
+  readonly ownsData?: true;
   /** The key of the client's address (`clientAt`), and the header `Origin` of its request. */
   readonly address?: string;
   readonly origin?: string | undefined;
@@ -175,6 +177,7 @@ export class OperationContext {
 
   /** The edge of a single association. If that has been a list, an older edge does not take the place of a hidden one. */
   onlyEdge(from: EntityId, type: string, reader = this.reader): MaybePromise<Association | null> {
+    if (reader instanceof VisibleGraph) return reader.newestEdge(from, type);
     if (!this.wasList(type)) return andThen(reader.list(from, type, 1), ({ edges }) => edges[0] ?? null);
     return andThen(this.unfiltered.list(from, type, 1), ({ edges: [newest] }) =>
       newest === undefined ? null : reader.association(from, type, newest.to),
@@ -416,6 +419,11 @@ export class OperationContext {
 
   get partial(): readonly string[] {
     return this.#partial === null ? [] : [...this.#partial];
+  }
+
+  /** See `RequestDetails`. */
+  get ownsData(): boolean {
+    return this.#options.request.ownsData === true;
   }
 
   /** The name under which the node shares its time among clients. No answer depends on it. */

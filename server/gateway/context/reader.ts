@@ -8,6 +8,7 @@ import type { AssociationType, EntityId, EntityType } from '#server/graph/identi
 import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
+import { loopThresholds } from '#server/graph/query/thresholds.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice } from './time-slices.ts';
@@ -59,6 +60,8 @@ export class Reader {
   /** The last look-up of this run that went to a fill. */
   #loading: Promise<unknown> | null = null;
   #lookups = 0;
+  /** The look-ups of loops, which have a bound of their own. */
+  #looped = 0;
   #hasLooked = false;
   #run = 0;
   /** What the answer depends on. Null if dependencies are not recorded (`noteDependencies`). */
@@ -84,6 +87,7 @@ export class Reader {
     this.#isExcused = false;
     this.#isFindingMore = isFindingMore;
     this.#lookups = 0;
+    this.#looped = 0;
     this.#hasLooked = false;
     this.#remaining = undefined;
     this.#prepared = null;
@@ -329,6 +333,24 @@ export class Reader {
   /** See `ReadSession`. */
   holdsAll(type: EntityType): boolean {
     return this.#session?.holdsAll(type) === true;
+  }
+
+  /** See `ReadSession`. It is not known during a large deletion. */
+  cachedCount(from: EntityId, type: AssociationType): number | undefined {
+    return this.#isPlain ? this.#session?.cachedCount(from, type) : undefined;
+  }
+
+  /** Whether the run may begin a loop over a list, given whether the cache has all entities of its type. */
+  mayLoop(isWhole: boolean): boolean {
+    const { triesLoops, skipsChecks } = policyOf(this.#run);
+    const hasRoom = this.#lookups + 2 * loopThresholds.lookups < lookupsPerRunMax;
+    return (isWhole ? skipsChecks : triesLoops) && hasRoom && this.#looped < loopThresholds.lookupsOfRun;
+  }
+
+  /** Counts all look-ups since `lookups` as one, like the query that the loop stands for. */
+  endLoop(lookups: number): void {
+    this.#looped += this.#lookups - lookups;
+    this.#lookups = Math.min(this.#lookups, lookups + 1);
   }
 
   /** The result from an index in memory, or undefined if none has it now. The database is not asked. See `ReadSession`. */

@@ -517,9 +517,11 @@ function leaf(type: GraphQLLeafType, absent: Absent): Complete {
     const written: unknown = type.serialize(value);
     if (written === null || written === undefined) throw new Error(`${type.name} cannot hold ${String(value)}`);
     if (typeof written === 'string') run.bytes += written.length;
+    if (typeof written !== 'object') return written;
     // The schema's scalars write nothing but JSON.
-    else if (typeof written === 'object') run.bytes += heapBytes(written as JsonValue);
-    return written;
+    run.bytes += heapBytes(written as JsonValue);
+    // The value may belong to the cache.
+    return run.context.ownsData ? JSON.parse(JSON.stringify(written)) : written;
   };
   if (type === GraphQLInt)
     return (value, run) => (typeof value === 'number' && (value | 0) === value ? value : serialize(value, run));

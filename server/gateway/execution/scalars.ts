@@ -141,14 +141,32 @@ export function shown(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }
 
-const twoDigits = Array.from({ length: 100 }, (_, number) => String(number).padStart(2, '0'));
+const dayMs = 86_400_000;
+/** The characters of the time that was written last, and its day. A text that is made in one piece is written as JSON faster. */
+const last = { day: Number.NaN, codes: Array.from('0000-00-00T00:00:00.000Z', (each) => each.charCodeAt(0)) };
 
 /** The same as `toISOString`, which is slow enough to matter in an answer with many times. */
 function timeText(ms: number): string {
-  const date = new Date(ms);
-  const year = date.getUTCFullYear();
-  if (!(year >= 1_000 && year <= 9_999)) return date.toISOString();
-  const day = `${year}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}`;
-  const time = `${twoDigits[date.getUTCHours()]}:${twoDigits[date.getUTCMinutes()]}:${twoDigits[date.getUTCSeconds()]}`;
-  return `${day}T${time}.${String(date.getUTCMilliseconds()).padStart(3, '0')}Z`;
+  const day = Math.floor(Math.trunc(ms) / dayMs);
+  if (day !== last.day) {
+    const date = new Date(ms);
+    const year = date.getUTCFullYear();
+    if (!(year >= 0 && year <= 9_999)) return date.toISOString();
+    last.day = day;
+    writeDigits(year, 0, 4);
+    writeDigits(date.getUTCMonth() + 1, 5, 7);
+    writeDigits(date.getUTCDate(), 8, 10);
+  }
+  const ofDay = Math.trunc(ms) - day * dayMs;
+  writeDigits(ofDay / 3_600_000, 11, 13);
+  writeDigits(Math.floor(ofDay / 60_000) % 60, 14, 16);
+  writeDigits(Math.floor(ofDay / 1_000) % 60, 17, 19);
+  writeDigits(ofDay, 20, 23);
+  return String.fromCharCode(...last.codes);
+}
+
+/** Writes the last digits of a number's whole part. */
+function writeDigits(number: number, start: number, end: number): void {
+  for (let at = end - 1, rest = number | 0; at >= start; at--, rest = (rest / 10) | 0)
+    last.codes[at] = 0x30 + (rest % 10);
 }

@@ -23,16 +23,15 @@ import {
 } from '#server/graph/schema-names.ts';
 import { isTextReference, textIn, textReferences, withTexts, type TextReference } from '#server/graph/long-texts.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { oncePerRun } from '../context/once-per-run.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
-import { declaredAssociation } from './arguments.ts';
 import { associationConnection, twoWayConnection } from './connections.ts';
 import { filteredAssociations } from './filtered-list.ts';
+import { listFieldOf } from './list-field.ts';
 import type { ListArguments } from './list-plan.ts';
-import { withTraits, type FieldInfo, type FieldResolvers, type Resolver } from './resolver.ts';
+import { withTraits, type FieldResolvers, type Resolver } from './resolver.ts';
 
 /** The resolvers that follow from the declaration of an entity type: for properties, associations, and the fields of every entity. */
 export function entityResolvers(
@@ -87,10 +86,9 @@ export function entityResolvers(
     const name = directiveText(directiveOf(field, 'association'), 'type');
     if (name === null) continue;
     const association = storedAssociation(name, declarations);
-    const isOfPeople = declarations.associations.get(association)?.toType === declarations.rules?.subject?.type;
     const isRequired = field.type.kind === Kind.NON_NULL_TYPE;
     resolvers[field.name.value] = namedType(field.type).name.value.endsWith('Connection')
-      ? withTraits(isOfPeople ? { listsPeople: association } : {}, associationList(association))
+      ? withTraits({ bindsCaller: true }, associationList(association))
       : onlyAssociation(association, isRequired ? field.name.value : null);
   }
   return resolvers;
@@ -133,11 +131,13 @@ export function edgePropertyResolvers({ type, properties }: DeclaredProperties):
 function storedValue(property: PropertyDeclaration, type: string): (holder: Holder) => JsonValue {
   const { defaultValue, required, values } = property;
   const shown = propertyName(property);
+  const isText = !property.list && (property.kind === 'String' || property.kind === 'ID');
   const read = (holder: Holder): JsonValue => {
     // Without this, the client would see the default.
     if (holder.unreadable?.has(property.name) === true) return null;
     const value =
       valueIn(property, holder.properties) ?? defaultValue ?? (required ? undeclaredThen(holder, type, shown) : null);
+    if (isText && typeof value === 'string') return value;
     // `isWritable` comes last, since it refuses a reference by making an error.
     if (value === null || isTextReference(value) || isWritable(property, value)) return value;
     if (property.computed !== undefined)
@@ -192,13 +192,11 @@ function undeclaredThen(holder: Holder, type: string, name: string): never {
 }
 
 function associationList(type: string): Resolver {
-  const plan = (args: ListArguments, context: OperationContext, info: FieldInfo) =>
-    filteredAssociations(context, declaredAssociation(context.declarations, type), args, info);
-  const planOnce = oncePerRun(plan);
+  const fieldOf = listFieldOf(type);
   return ({ id: from }: Entity, args: ListArguments, context, info) => {
-    if (!args.where && !args.orderBy && !args.thenBy) return associationConnection(context, { from, type }, args);
-    // While the order of texts may still change, each cached part must depend on that.
-    return (context.hasFormerTexts ? plan : planOnce)(args, context, info)(from);
+    const field = args.where || args.orderBy || args.thenBy ? fieldOf(args, context, info) : null;
+    if (field === null || field.plan.isPlain) return associationConnection(context, { from, type }, args);
+    return filteredAssociations(context, { field, from }, args);
   };
 }
 

@@ -1,14 +1,11 @@
 /** What `where` can ask of the entities of a list. */
 import type { GraphQLResolveInfo } from 'graphql';
 import { fieldsIn, filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
-import type { AssociationDeclaration } from '#server/graph/declarations.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
-import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { mayBeShortened } from '#server/graph/query/sorted-text.ts';
 import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfType } from './arguments.ts';
-import { isIntact } from '../rules/schema-history.ts';
 
 export type SchemaOfList = Pick<GraphQLResolveInfo, 'schema'>;
 
@@ -47,13 +44,4 @@ export function hasShortenedBound(where: Conditions): boolean {
       return /^[<>]/.test(each.operator) && each.values.some((value) => mayBeShortened(value.slice(1)));
     return each.kind === 'any' ? each.of.some(hasShortenedBound) : 'where' in each && hasShortenedBound(each.where);
   });
-}
-
-/** The list of an entity, as queries name it. */
-export function indexedListOf(
-  context: Pick<OperationContext, 'isPaired' | 'storedSchema'>,
-  from: EntityId,
-  declaration: AssociationDeclaration,
-): IndexedList {
-  return { from, association: declaration.type, isIntact: isIntact(context, declaration) };
 }

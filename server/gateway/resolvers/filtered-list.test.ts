@@ -374,6 +374,7 @@ test('a count with conditions checks no rule for its entities if their owner dec
       await own.data(`mutation { createToy(input: { size: ${size}, box: "${box}" }) { toy { id } } }`);
   }
   own.subject = null;
+  own.node.state.hasIndexes = false;
   const countIn = (name: string) =>
     own.data(`{ box(name: "${name}") { toys(where: { size: { eq: 2 } }) { totalCount } } }`);
   expect(await countIn('open')).toEqual({ box: { toys: { totalCount: 1 } } });

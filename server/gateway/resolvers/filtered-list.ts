@@ -7,8 +7,7 @@ import {
   encodeIndexCursor,
   type IndexCursor,
 } from '#server/graph/opaque-text.ts';
-import type { AssociationDeclaration } from '#server/graph/declarations.ts';
-import type { Entity, ListPosition } from '#server/graph/entity.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
@@ -23,12 +22,19 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
-import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
-import { indexedListOf, type SchemaOfList } from './filterable.ts';
-import { withFormerCursors } from './former-cursors.ts';
+import { cursorOfEdge, type Connection, type Edge } from './connections.ts';
+import { presentCursor } from './former-cursors.ts';
+import type { ListField } from './list-field.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
-import type { PagingArguments, TwoWayList } from './paging.ts';
+import type { TwoWayList } from './paging.ts';
+import type { FieldInfo } from './resolver.ts';
+
+/** The list of associations of one row. */
+export interface RowList {
+  readonly field: ListField;
+  readonly from: EntityId;
+}
 
 interface Answer {
   readonly result: StoreResult;
@@ -36,44 +42,30 @@ interface Answer {
 }
 
 /** All entities of a type. */
-export function listOfType(
-  context: OperationContext,
-  name: string,
-  args: ListArguments,
-  schema: SchemaOfList,
-): Connection {
+export function listOfType(context: OperationContext, name: string, args: ListArguments, info: FieldInfo): Connection {
   const { type } = declaredEntity(context.declarations, name);
-  const plan = planList(context, { type, association: null }, args, schema);
+  const plan = planList(context, { type, association: null }, args, info);
   return plan.isPlain ? allOfType(context, type, args) : twoWayConnection(new FilteredList(context, plan, null), args);
 }
 
-/** Plans a list of associations. The returned function gives the list of one entity. */
-export function filteredAssociations(
-  context: OperationContext,
-  association: AssociationDeclaration,
-  args: ListArguments,
-  schema: SchemaOfList,
-): (from: EntityId) => Connection {
-  const plan = planList(context, { type: association.toType, association }, args, schema);
-  if (plan.isPlain) return (from) => associationConnection(context, { from, type: association.type }, args);
-  return (from) => {
-    const list = indexedListOf(context, from, association);
-    const filtered = new FilteredList(context, plan, list);
-    const connect = (paging: PagingArguments): Connection => twoWayConnection(filtered, paging);
-    return plan.orders.length > 0 ? connect(args) : withFormerCursors(context, list, args, connect);
-  };
+export function filteredAssociations(context: OperationContext, row: RowList, args: ListArguments): Connection {
+  return twoWayConnection(new FilteredList(context, row.field.plan, row), args);
 }
 
 class FilteredList implements TwoWayList<Edge, IndexCursor> {
   readonly #context: OperationContext;
   readonly #plan: ListPlan;
   /** The list of associations that it filters. Null if it lists a whole type. */
-  readonly #within: IndexedList | null;
+  readonly #row: RowList | null;
 
-  constructor(context: OperationContext, plan: ListPlan, within: IndexedList | null) {
+  constructor(context: OperationContext, plan: ListPlan, row: RowList | null) {
     this.#context = context;
     this.#plan = plan;
-    this.#within = within;
+    this.#row = row;
+  }
+
+  get #within(): IndexedList | null {
+    return this.#row && this.#row.field.listOf(this.#row.from);
   }
 
   readonly cursor = cursorOfEdge;
@@ -91,6 +83,11 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     throw ofAnotherOrder(argument);
   }
 
+  presentCursor(cursor: string): MaybePromise<string> {
+    const within = this.#plan.orders.length === 0 ? this.#within : null;
+    return within === null ? cursor : presentCursor(this.#context, within, cursor);
+  }
+
   compare(edge: Edge, position: IndexCursor): number {
     const { orders } = this.#plan;
     if (position.value === null) return position.id - edge.to;
@@ -100,15 +97,47 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     return compareSorted(orders, own, position);
   }
 
-  forwards(length: number, after: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return this.#page(length, after, false);
+  forwards(length: number, after: IndexCursor | null, end?: IndexCursor): MaybePromise<Page<Edge>> {
+    return this.#pageByLoop(length, after, false, end) ?? this.#pageByQuery(length, after, false);
   }
 
   backwards(length: number, before: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return this.#page(length, before, true);
+    return this.#pageByLoop(length, before, true) ?? this.#pageByQuery(length, before, true);
   }
 
-  readonly count = (): MaybePromise<number | null> => {
+  count(): MaybePromise<number | null> {
+    const row = this.#row;
+    if (row === null) return this.#countByQuery();
+    const { where, isGuarded } = this.#plan;
+    const whole = where.length === 0 && !isGuarded ? this.#within : null;
+    if (whole?.isIntact === true && this.#context.unfiltered.isDeleting() === false)
+      return this.#context.reader.count(whole.from, whole.association);
+    return row.field.withMatches(row.from, null, lengthOf) ?? this.#countByQuery();
+  }
+
+  #pageByLoop(
+    length: number,
+    start: IndexCursor | null,
+    isBackwards: boolean,
+    end?: IndexCursor,
+  ): Page<Edge> | undefined {
+    if (this.#row === null || this.#isByValue(start)) return undefined;
+    const { field, from } = this.#row;
+    const isInOwnOrder = this.#plan.orders.length === 0;
+    const head =
+      isInOwnOrder && !isBackwards
+        ? { length: length + 1, after: start && inListOrder(start), end: end ? inListOrder(end) : null }
+        : null;
+    return field.withMatches(from, head, (matches) => {
+      const sign = isBackwards ? -1 : 1;
+      const all =
+        isInOwnOrder || matches.length === 0 ? beyond(matches, start, sign) : sortedBeyond(field, matches, start, sign);
+      const hasNextPage = all.length > length;
+      return { edges: hasNextPage ? all.slice(0, length) : all, hasNextPage, hasPreviousPage: start !== null };
+    });
+  }
+
+  #countByQuery(): MaybePromise<number | null> {
     const within = this.#within;
     const countOf = (plan: ListPlan): StoreQuery => {
       const { type } = plan;
@@ -118,9 +147,9 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
         : { kind: 'count-indexed', type, within, where };
     };
     return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
-  };
+  }
 
-  #page(length: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge>> {
+  #pageByQuery(length: number, start: IndexCursor | null, isBackwards: boolean): MaybePromise<Page<Edge>> {
     const within = this.#within;
     const after = start && { value: start.value, id: start.id };
     const queryOf = ({ type, where, orders }: ListPlan): IndexedQuery => {
@@ -147,15 +176,22 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   #ask(queryOf: (plan: ListPlan) => StoreQuery, start: IndexCursor | null): MaybePromise<Answer> {
     const sorted = this.#plan;
     const byValue = (): ListPlan => sorted.withForm(valueForm);
+    const row = this.#row;
+    const resultOf = (plan: ListPlan): MaybePromise<StoreResult> =>
+      andThen(row?.field.conditionsAt(row.from, plan.where) ?? plan.where, (where) =>
+        this.#context.reader.query(queryOf(where === plan.where ? plan : { ...plan, where })),
+      );
     const ask = (plan: ListPlan): MaybePromise<Answer> =>
-      andThen(this.#context.reader.query(queryOf(plan)), (result) =>
+      andThen(resultOf(plan), (result) =>
         result.kind === 'index-missing' && plan === sorted && start?.order === undefined
           ? ask(byValue())
           : { result: available(result, plan.asked), plan },
       );
-    const isByValue =
-      start !== null && start.order === undefined && orderKey(byValue().orders) !== orderKey(sorted.orders);
-    return ask(isByValue ? byValue() : sorted);
+    return ask(this.#isByValue(start) ? byValue() : sorted);
+  }
+
+  #isByValue(start: IndexCursor | null): boolean {
+    return start !== null && start.order === undefined && this.#plan.columns.some(({ isChanging }) => isChanging);
   }
 
   /** Without the entities that have left the list in the meantime. The query has applied the rules of the edges. */
@@ -171,11 +207,42 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   }
 }
 
+export function lengthOf({ length }: readonly unknown[]): number {
+  return length;
+}
+
+/** The edges beyond a position in the list's own order, the nearest first. The sign is negative for reading backwards. */
+function beyond(edges: readonly Association[], start: IndexCursor | null, sign: number): readonly Edge[] {
+  const position = start && inListOrder(start);
+  const rest = position === null ? edges : edges.filter((edge) => sign * comparePositions(edge, position) > 0);
+  return sign < 0 ? rest.toReversed() : rest;
+}
+
+/** The same in the order of the field. */
+function sortedBeyond(
+  field: ListField,
+  edges: readonly Association[],
+  start: IndexCursor | null,
+  sign: number,
+): readonly Edge[] {
+  const { plan } = field;
+  const rows = edges.map((edge) => {
+    const entity = field.entityOf(edge);
+    return { id: edge.to, value: plan.columns.map(({ valueOf }) => valueOf(entity, edge)), entity, edge };
+  });
+  return (start === null ? rows : rows.filter((row) => sign * compareSorted(plan.orders, row, start) > 0))
+    .sort((one, other) => sign * compareSorted(plan.orders, one, other))
+    .map(({ entity, edge }) => new SortedEdge(plan, entity, edge));
+}
+
+function valueAt({ value }: IndexCursor, nth: number): string {
+  return typeof value === 'string' ? value : (value?.[nth] ?? '');
+}
+
 /** Entities with the same values are sorted by id, in the direction of the last order. */
 function compareSorted(orders: readonly IndexOrder[], left: IndexCursor, right: IndexCursor): number {
-  const [ofLeft, ofRight] = [[left.value ?? []].flat(), [right.value ?? []].flat()];
   for (const [nth, direction] of orders.entries()) {
-    const order = compareInDirection(direction, ofLeft[nth] ?? '', ofRight[nth] ?? '');
+    const order = compareInDirection(direction, valueAt(left, nth), valueAt(right, nth));
     if (order !== 0) return order;
   }
   return hasAscendingIds({ order: orders }) ? left.id - right.id : right.id - left.id;

@@ -1,11 +1,13 @@
 /**
  * What `where`, `orderBy` and `thenBy` ask of a list. It is the same for all rows of a field, so it is planned once in each
- * run. If the arguments have no variables, all operations of the document share the plan.
+ * run. The field keeps its last plan, so all operations with the same conditions and orders share it.
  */
+import type { FieldNode } from 'graphql';
 import type { FilteredList } from '#server/declarations/filterable.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import { valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
@@ -15,7 +17,9 @@ import { valueIn } from '#server/graph/schema-names.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { ConnectionArguments } from './connections.ts';
-import { filterableOf, hasShortenedBound, type SchemaOfList } from './filterable.ts';
+import { filterableOf, hasShortenedBound } from './filterable.ts';
+import { isForLoop, planLoop, type LoopPlan } from './loop-plan.ts';
+import type { FieldInfo } from './resolver.ts';
 
 export interface ListArguments extends ConnectionArguments {
   readonly where?: Where | null;
@@ -45,6 +49,9 @@ export interface ListPlan {
   readonly isPlain: boolean;
   /** Its cursors must name their order, since they would look like those of a search that is not sorted. */
   readonly isSearch: boolean;
+  /** For a list of associations. */
+  readonly loop: LoopPlan | null;
+  readonly isForLoop: boolean;
   /** The same plan with another form of the values. */
   readonly withForm: (formOf: FormOf) => ListPlan;
 }
@@ -54,26 +61,37 @@ interface SharedPlan {
   readonly plan: Omit<ListPlan, 'withForm'>;
   /** Its conditions compare with more of a text than an index holds. */
   readonly isPartial: boolean;
-  /** It holds while these three stay the same. */
+  /** It holds while the following members stay the same. */
+  readonly key: string;
+  readonly association: FilteredList['association'];
   readonly inForce: Declarations;
   readonly stored: StoredSchema | null;
   readonly formOf: FormOf;
 }
 
-/** By arguments without variables. These belong to one field of a compiled document, so the cache of documents bounds the plans. */
-const sharedPlans = new WeakMap<ListArguments, SharedPlan>();
+/** The cache of documents bounds these plans. */
+const sharedPlans = new WeakMap<FieldNode, SharedPlan>();
+/** A plan is not kept if the JSON of its arguments is longer. */
+const keyLengthMax = 2_000;
 
 export function planList(
   context: OperationContext,
   list: FilteredList,
   args: ListArguments,
-  schema: SchemaOfList,
+  info: FieldInfo,
 ): ListPlan {
+  const key = Object.isFrozen(args) ? keyOfConstant(args) : keyOfArguments(args);
+  const [node] = info.fieldNodes;
   const withForm = (formOf: FormOf): ListPlan => {
-    let shared = sharedPlans.get(args);
-    if (shared?.inForce !== context.inForce || shared.stored !== context.storedSchema() || shared.formOf !== formOf) {
-      shared = newPlan(context, filterableOf(context, schema, list), list, args, formOf);
-      if (Object.isFrozen(args)) sharedPlans.set(args, shared);
+    let shared = node && sharedPlans.get(node);
+    if (
+      shared?.key !== key || shared.association !== list.association ||
+      shared.inForce !== context.inForce ||
+      shared.stored !== context.storedSchema() ||
+      shared.formOf !== formOf
+    ) {
+      shared = { key, association: list.association, ...newPlan(context, filterableOf(context, info, list), list, args, formOf) };
+      if (node && key.length <= keyLengthMax) sharedPlans.set(node, shared);
     }
     if (shared.isPartial) context.markPartial('where');
     return { withForm, ...shared.plan };
@@ -81,13 +99,19 @@ export function planList(
   return withForm(context.sortForm);
 }
 
+function keyOfArguments({ where, orderBy, thenBy, since, until, words }: ListArguments): string {
+  return JSON.stringify([where, orderBy, thenBy, since, until, words]);
+}
+
+const keyOfConstant = oncePer(keyOfArguments);
+
 function newPlan(
   context: OperationContext,
   asked: Filterable,
   { type, association }: FilteredList,
   args: ListArguments,
   formOf: FormOf,
-): SharedPlan {
+): Omit<SharedPlan, 'key' | 'association'> {
   const { inForce } = context;
   const { since = null, until = null } = args;
   const hasTimes = association !== null && (since !== null || until !== null);
@@ -106,6 +130,8 @@ function newPlan(
     isGuarded: rightsOf(inForce).guardsOf(query).length > 0,
     isPlain: stated.length === 0 && orders.length === 0,
     isSearch: args.words !== undefined,
+    loop: association && planLoop(inForce, association, where),
+    isForLoop: association !== null && isForLoop(inForce, query),
   };
   return { plan, isPartial: hasShortenedBound(filter), inForce, stored: context.storedSchema(), formOf };
 }

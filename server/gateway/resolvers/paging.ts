@@ -1,5 +1,5 @@
 /** What `first`, `after`, `last` and `before` mean (https://relay.dev/graphql/connections.htm), for any list that can be read both ways. */
-import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { pageLength } from './arguments.ts';
 import type { Page } from './pages.ts';
 
@@ -15,12 +15,14 @@ export interface TwoWayList<Item, Position> {
   positionOf(cursor: string, argument: string): Position;
   /** Negative if the edge comes before the position. */
   compare(edge: Item, position: Position): number;
-  /** The entries after a position, or from the start. */
-  forwards(length: number, after: Position | null): MaybePromise<Page<Item>>;
+  /** The entries after a position, or from the start. The list may act as if it ended at `end`. */
+  forwards(length: number, after: Position | null, end?: Position): MaybePromise<Page<Item>>;
   /** The same for the reversed list: the nearest entry comes first, and the next page is the one nearer to the start. */
   backwards(length: number, before: Position | null): MaybePromise<Page<Item>>;
   /** Counts the entries, or returns null if they are too many. */
   count?(): MaybePromise<number | null>;
+  /** Converts a cursor of an earlier release. */
+  presentCursor?(cursor: string): MaybePromise<string>;
   /** Default: its time and id. */
   readonly cursor?: (edge: Item) => string;
 }
@@ -39,12 +41,14 @@ export class Paging<Item, Position> {
   readonly #start: Position | null;
   readonly #end: Position | null;
   readonly #isBackwards: boolean;
+  readonly #args: PagingArguments;
 
   /** Checks the arguments, and reads nothing. */
   constructor(list: TwoWayList<Item, Position>, args: PagingArguments) {
     const { first = null, after = null, last = null, before = null } = args;
     this.cursor = list.cursor;
     this.#list = list;
+    this.#args = args;
     this.#first = pageLength(first);
     this.#last = last === null ? null : pageLength(last, 'last');
     this.#start = after === null ? null : list.positionOf(after, 'after');
@@ -53,9 +57,22 @@ export class Paging<Item, Position> {
   }
 
   page(): MaybePromise<Page<Item>> {
+    const { after = null, before = null } = this.#args;
+    if (!this.#list.presentCursor || (after === null && before === null)) return this.#between(this.#start, this.#end);
+    const positions = allOf([this.#present(after, 'after'), this.#present(before, 'before')]);
+    return andThen(positions, ([start = null, end = null]) => this.#between(start, end));
+  }
+
+  #present(cursor: string | null, argument: string): MaybePromise<Position | null> {
+    const list = this.#list;
+    if (cursor === null) return null;
+    return andThen(list.presentCursor?.(cursor) ?? cursor, (present) => list.positionOf(present, argument));
+  }
+
+  #between(start: Position | null, end: Position | null): MaybePromise<Page<Item>> {
     const [first, last] = [this.#first, this.#last];
-    if (this.#isBackwards) return andThen(between(mirrored(this.#list), last ?? first, this.#end, this.#start), turned);
-    const page = between(this.#list, Math.max(first, last ?? 0), this.#start, this.#end);
+    if (this.#isBackwards) return andThen(between(mirrored(this.#list), last ?? first, end, start), turned);
+    const page = between(this.#list, Math.max(first, last ?? 0), start, end);
     return last === null ? page : andThen(page, lastOfFirst(first, last));
   }
 
@@ -65,13 +82,12 @@ export class Paging<Item, Position> {
 
   /** The number of entries before a cursor, up to `max`. Null: the list gave up its search for them. */
   countBefore(cursor: string | null, max: number): MaybePromise<number | null> {
-    const end = cursor === null ? null : this.#list.positionOf(cursor, 'cursor');
-    const countUpTo = (length: number): MaybePromise<number | null> =>
+    const countUpTo = (length: number, end: Position | null): MaybePromise<number | null> =>
       andThen(between(this.#list, length, null, end), ({ edges, hasNextPage }) => {
         if (!hasNextPage || edges.length === max) return edges.length;
-        return length === max ? null : countUpTo(Math.min(max, growth * length));
+        return length === max ? null : countUpTo(Math.min(max, growth * length), end);
       });
-    return countUpTo(Math.min(max, countedAtFirst));
+    return andThen(this.#present(cursor, 'cursor'), (end) => countUpTo(Math.min(max, countedAtFirst), end));
   }
 }
 
@@ -97,7 +113,7 @@ function between<Item, Position>(
   end: Position | null,
 ): MaybePromise<Page<Item>> {
   if (end === null) return list.forwards(length, start);
-  return andThen(list.forwards(length + 1, start), (page) => {
+  return andThen(list.forwards(length + 1, start, end), (page) => {
     const edges = page.edges.filter((edge) => list.compare(edge, end) < 0);
     if (edges.length > length) return endingWith(edges.slice(0, length), page, true);
     const farthest = page.lastChecked ?? page.edges.at(-1);

@@ -32,8 +32,8 @@ export interface FieldTraits {
   readonly readInput?: ReadInput;
   /** A function of the app answers the field. */
   readonly callsFunction?: true;
-  /** The field lists the people to whom associations of this type lead from its entity. */
-  readonly listsPeople?: string;
+  /** The resolver itself finds out whom `id: { isMe }` stands for. */
+  readonly bindsCaller?: true;
   /** The root field waits for work outside the graph (`context.once`). That is done before the first run of a query, which cannot be live. */
   readonly isAsync?: true;
 }

@@ -1,4 +1,5 @@
 import type { Declarations } from '#server/graph/declarations.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Reader } from '../context/reader.ts';
@@ -11,8 +12,18 @@ export function idOfCaller(
   unfiltered: Reader,
   declarations: Declarations,
 ): MaybePromise<string | null> {
+  const type = declarations.rules?.subject?.type ?? '';
+  return andThen(personOfCaller(client, unfiltered, declarations), (id) =>
+    id === null ? null : encodeGlobalId(type, id),
+  );
+}
+
+/** The same as a number. */
+export function personOfCaller(
+  client: Pick<Actor, 'person' | 'subject'>,
+  unfiltered: Reader,
+  declarations: Declarations,
+): MaybePromise<EntityId | null> {
   const property = declarations.rules?.subject;
-  if (!property) return null;
-  const id = new ScannedReader(unfiltered, declarations).personOf(client, property);
-  return andThen(id, (found) => (found === null ? null : encodeGlobalId(property.type, found)));
+  return property ? new ScannedReader(unfiltered, declarations).personOf(client, property) : null;
 }

@@ -41,6 +41,7 @@ beforeAll(async () => {
     await gateway.data(batch, { operations });
   }
   gateway.subject = 'ada';
+  gateway.node.state.hasIndexes = false;
 });
 
 /** The result, and the longest time between two rounds of the event loop. Each look-up and each reading of the clock takes `stepMs`. */

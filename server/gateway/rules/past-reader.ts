@@ -50,6 +50,10 @@ export class PastReader extends Reader {
     return andThen(id, (found) => found !== null);
   }
 
+  override cachedCount(): undefined {
+    return undefined;
+  }
+
   protected override storedEntity(id: EntityId): MaybePromise<Entity | null> {
     if (createdIn(id) > this.#index) return null;
     const key = { kind: 'entity', id } as const;

@@ -1,6 +1,7 @@
 import type { Association } from '#server/graph/entity.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { isPlain, type AskedList, type Restriction } from '#server/graph/rules/restricted-list.ts';
+import { isPlain, wholeList, type AskedList, type Restriction } from '#server/graph/rules/restricted-list.ts';
 import type { ListPlans, RuleWay } from '../context/list-plans.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { ReadAuthorizer, type AuthorizerOptions } from './read-authorizer.ts';
@@ -18,8 +19,8 @@ export class PlanGraph extends VisibleGraph {
     this.#rights = rightsOf(options.declarations);
   }
 
-  protected override get isNoting(): boolean {
-    return true;
+  override restrictionOfEdges(from: EntityId, type: AssociationType): MaybePromise<Restriction | null> {
+    return this.restrictionOf(wholeList(this.#rights, from, type));
   }
 
   override restrictionOf(list: AskedList): MaybePromise<Restriction | null> {

@@ -68,10 +68,6 @@ export class RecordingGraph extends VisibleGraph {
     }
   }
 
-  protected override get isNoting(): boolean {
-    return this.#reader.isInPart;
-  }
-
   /** Everybody who gets the present part may read this entity, if it has one of the types. So that is not recorded again. */
   noteVisible(id: EntityId, types: string): void {
     this.#part?.visible.set(id, types);

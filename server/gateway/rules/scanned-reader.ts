@@ -17,10 +17,10 @@ import { boundConditions } from '#server/graph/query/id-parameters.ts';
 /** Reads the whole graph, including hidden entities. */
 export type UnfilteredReader = GraphReader &
   MemoReader &
-  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'isDeleting'>;
+  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'cachedCount' | 'isDeleting'>;
 
 /** The part of it by which rules are decided. */
-export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed' | 'isDeleting'>;
+export type RuleReader = Omit<UnfilteredReader, 'count' | 'cachedCount' | 'queryIfIndexed' | 'isDeleting'>;
 
 /** The result of each search. It is null if it depends on `lostProperties`. */
 type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;

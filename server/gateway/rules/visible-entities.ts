@@ -1,5 +1,6 @@
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
 import { isOpen } from '#server/graph/rules/access-rules.ts';
 import type { GuardedProperty, ReadRights } from '#server/graph/rules/read-rights.ts';
@@ -71,25 +72,23 @@ export class VisibleEntities {
   #withoutHidden(entity: Entity, guarded: readonly GuardedProperty[]): MaybePromise<VisibleEntity> {
     return this.#readable.get(entity.id, () =>
       andThen(allOf(guarded.map(({ rule }) => this.#authorizer.allows(rule, entity.id))), (isAllowed) =>
-        without(
-          entity,
-          guarded.filter((_, position) => isAllowed[position] === false),
-        ),
+        isAllowed.includes(false) ? without(entity, isAllowed.includes(true) ? guarded.filter((_, nth) => !isAllowed[nth]) : guarded) : entity,
       ),
     );
   }
 }
 
-function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
-  if (hidden.length === 0) return entity;
-  const unreadable = new Set(hidden.map(({ property }) => property.name));
+const namesOf = oncePer((hidden: readonly GuardedProperty[]) => ({
+  unreadable: new Set(hidden.map(({ property }) => property.name)),
   // A value may also be stored under the present name of the property, or follow from an accumulator.
-  const names = new Set(
-    hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key]),
-  );
+  names: new Set(hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key])),
+}));
+
+function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
+  const { names, unreadable } = namesOf(hidden);
   const shown = (): Entity['properties'] =>
     Object.fromEntries(Object.entries(entity.properties).filter(([name]) => !names.has(name)));
-  if (unparsedProperties(entity) === undefined) return { ...entity, properties: shown(), unreadable };
+  if (unparsedProperties(entity) === undefined) return { unreadable, ...entity, properties: shown() };
   // Large properties are parsed only when they are read, and are not kept.
   return Object.defineProperty({ ...withoutProperties(entity), unreadable }, 'properties', { get: shown });
 }

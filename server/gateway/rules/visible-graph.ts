@@ -7,10 +7,11 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { denialsOf, isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
+import { firstQuestion, type ListQuestion } from '#server/graph/rules/list-questions.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { ListRestrictions, wholeList, type AskedList, type Asking } from '#server/graph/rules/restricted-list.ts';
+import { ListRestrictions, type AskedList, type Asking } from '#server/graph/rules/restricted-list.ts';
 import type { Place, Restriction } from '#server/graph/rules/restricted-list.ts';
-import { allOf, andThen, perform, type MaybePromise } from '../context/maybe-promise.ts';
+import { allOf, andThen, isPromise, perform, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import { ReadAuthorizer, type Authorizer, type AuthorizerOptions, type VisibleEntity } from './read-authorizer.ts';
@@ -31,16 +32,22 @@ export class VisibleGraph implements GraphReader {
   readonly #lists: VisibleLists;
   /** Many entities of an answer lead to the same list, and many lists to the same owner. */
   readonly #outcomes = new Map<Rule, RunMemo<Place, boolean>>();
-  readonly #counts = new Map<AssociationType, RunMemo<EntityId, number>>();
-  readonly #ofLists = new Map<AssociationType, RunMemo<EntityId, Restriction | null>>();
+  /** Null if plans are asked for, since each must name its source. */
+  readonly #counts: Map<AssociationType, RunMemo<EntityId, number>> | null;
+  readonly #questions = new Map<AssociationType, ListQuestion>();
+  #runOfQuestions = 0;
+  readonly #firstQuestion: (type: AssociationType) => ListQuestion;
 
   constructor(options: AuthorizerOptions, authorizer: Authorizer = new ReadAuthorizer(options)) {
     const { reader, declarations, history } = options;
     this.#reader = reader;
     this.#rights = rightsOf(declarations);
     this.#authorizer = authorizer;
+    this.#counts = options.plans ? null : new Map();
     this.#entities = new VisibleEntities(reader, this.#rights, authorizer);
-    this.#restrictions = new ListRestrictions(declarations, listHistoryOf(history, this.#rights));
+    const listHistory = listHistoryOf(history, this.#rights);
+    this.#restrictions = new ListRestrictions(declarations, listHistory);
+    this.#firstQuestion = (type) => firstQuestion(declarations, listHistory, type);
     this.#lists = new VisibleLists(this, options, authorizer);
   }
 
@@ -61,22 +68,38 @@ export class VisibleGraph implements GraphReader {
   }
 
   #visibleEdge(edge: Association): MaybePromise<Association | null> {
-    return andThen(this.sees(edge), (isVisible) => (isVisible ? edge : null));
+    return edgeIf(this.sees(edge), edge);
   }
 
+  /** The newest edge of a list, if the client may read it. */
+  newestEdge(from: EntityId, type: AssociationType): MaybePromise<Association | null> {
+    return andThen(this.#reader.list(from, type, 1), this.#visibleNewest);
+  }
+
+  readonly #visibleNewest = ({ edges }: ListPrefix): MaybePromise<Association | null> => {
+    const edge = edges[0] ?? null;
+    const isVisible = edge === null || this.#sees(edge);
+    return isVisible === true ? edge : edgeIf(isVisible, edge);
+  };
+
   /** Whether the client may read an association and both of its ends. It must exist. */
-  sees({ from, type, to }: EdgeName): MaybePromise<boolean> {
-    if (this.#isOpenList(from, type)) return true;
-    return andThen(this.restrictionOfEdges(from, type), (left) => {
-      if (left === null) return false;
-      const { toType } = this.#rights.listOf(type);
-      const rule = this.#lists.ruleOfEntries({ type: toType, within: { from, association: type } }, left.ofEntries);
-      const seesEnd =
-        rule === null
-          ? this.isVisible(to, toType)
-          : andThen(this.allows(rule, to), (yes) => (yes && this.noteReadable([to], toType), yes));
-      return isOpen(left.ofEdges) ? seesEnd : andThen(allOf([seesEnd, this.allows(left.ofEdges, to)]), areTrue);
-    });
+  sees(edge: EdgeName): MaybePromise<boolean> {
+    return this.#sees(edge);
+  }
+
+  #sees(edge: EdgeName): MaybePromise<boolean> {
+    if (this.#isOpenList(edge.from, edge.type)) return true;
+    const left = this.restrictionOfEdges(edge.from, edge.type);
+    return isPromise(left) ? andThen(left, this.#passes.bind(this, edge)) : this.#passes(edge, left);
+  }
+
+  #passes({ from, type, to }: EdgeName, left: Restriction | null): MaybePromise<boolean> {
+    if (left === null) return false;
+    const { toType } = this.#rights.listOf(type);
+    const rule = this.#lists.ruleOfEntries({ type: toType, within: { from, association: type } }, left.ofEntries);
+    const seesEnd = rule === null ? this.isVisible(to, toType) : this.allows(rule, to);
+    if (rule !== null && seesEnd === true) this.noteReadable([to], toType);
+    return isOpen(left.ofEdges) ? seesEnd : andThen(allOf([seesEnd, this.allows(left.ofEdges, to)]), areTrue);
   }
 
   /** Whether a rule gives the client its right there. */
@@ -124,15 +147,26 @@ export class VisibleGraph implements GraphReader {
     return andThen(seesOwner, (yes) => (yes ? this.#decided(this.#restrictions.of(list)) : null));
   }
 
-  /** The same for a whole list. Its count, its page and its single edges share one decision in a run. */
+  /** The same for a whole list. */
   restrictionOfEdges(from: EntityId, type: AssociationType): MaybePromise<Restriction | null> {
-    const decide = () => this.restrictionOf(wholeList(this.#rights, from, type));
-    return this.isNoting ? decide() : this.#memoIn(this.#ofLists, type).get(from, decide);
+    const seesOwner = this.isVisible(from, this.#rights.listOf(type).fromType);
+    // The history of the schema may have changed since the last run.
+    if (this.#runOfQuestions !== this.#reader.run) this.#questions.clear();
+    this.#runOfQuestions = this.#reader.run;
+    let question = this.#questions.get(type);
+    if (question === undefined) this.#questions.set(type, (question = this.#firstQuestion(type)));
+    return seesOwner === true ? this.#answered(question, from) : this.#answeredIf(seesOwner, question, from);
   }
 
-  /** Whether a subclass notes the questions that are asked now, so that none may be skipped. */
-  protected get isNoting(): boolean {
-    return false;
+  #answeredIf(seesOwner: MaybePromise<boolean>, question: ListQuestion, owner: EntityId) {
+    return andThen(seesOwner, (yes) => (yes ? this.#answered(question, owner) : null));
+  }
+
+  #answered(question: ListQuestion, owner: EntityId): MaybePromise<Restriction | null> {
+    if (question.rule === null) return question.left;
+    const holds = this.allows(question.rule, question.at ?? owner);
+    if (!isPromise(holds)) return this.#answered(question.next(holds), owner);
+    return andThen(holds, (yes) => this.#answered(question.next(yes), owner));
   }
 
   #decided<Result>(asking: Asking<Result>, answers: readonly boolean[] = []): MaybePromise<Result> {
@@ -153,7 +187,8 @@ export class VisibleGraph implements GraphReader {
   }
 
   countUnderRules(from: EntityId, type: AssociationType): MaybePromise<number> {
-    return this.#memoIn(this.#counts, type).get(from, () => perform(this.#lists.countUnderRules(from, type)));
+    const count = () => perform(this.#lists.countUnderRules(from, type));
+    return this.#counts === null ? count() : this.#memoIn(this.#counts, type).get(from, count);
   }
 
   namedEdges(from: EntityId, type: AssociationType): MaybePromise<readonly Association[] | null> {
@@ -177,6 +212,10 @@ export class VisibleGraph implements GraphReader {
     const seesPublic = this.allows(denialsOf(this.#rights.ruleOf(type)), 'everywhere');
     return andThen(seesPublic, (yes) => yes || this.isVisible(id, type));
   }
+}
+
+function edgeIf(isVisible: MaybePromise<boolean>, edge: Association | null): MaybePromise<Association | null> {
+  return andThen(isVisible, (yes) => (yes ? edge : null));
 }
 
 function exists(entity: Entity | null): boolean {

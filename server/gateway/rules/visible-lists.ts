@@ -15,7 +15,7 @@ import type { IndexedCountQuery, IndexedList, IndexedQuery } from '#server/graph
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { listOrder } from '#server/graph/query/property-indexes.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
-import { ruleThresholds as limits } from '#server/graph/query/thresholds.ts';
+import { ruleThresholds as limits, thresholds } from '#server/graph/query/thresholds.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
@@ -83,10 +83,23 @@ export class VisibleLists {
   }
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
+    const cached = this.#reader.cachedCount(from, type) ?? Infinity;
+    if (cached === 0) return this.#reader.count(from, type);
     return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
       if (left === null) return 0;
       const isStored = isPlain(left) && this.takesStoredCount(type);
-      return isStored ? this.#reader.count(from, type) : this.#graph.countUnderRules(from, type);
+      if (isStored) return this.#reader.count(from, type);
+      const { toType } = this.#rights.listOf(type);
+      // Most callers skip mere denials for the whole list.
+      const isLoop =
+        cached <= thresholds.shortList &&
+        left.ofEntries === null &&
+        this.#rights.ruleOf(toType).grants !== null &&
+        isOpen(left.ofEdges) &&
+        this.#reader.holdsAll(toType);
+      if (!isLoop || !this.#affords(cached * this.#lookupsOfEntry(toType, left)))
+        return this.#graph.countUnderRules(from, type);
+      return andThen(this.#allVisible({ from, association: type }, left, cached), ({ length }) => length);
     });
   }
 
@@ -99,13 +112,27 @@ export class VisibleLists {
     return andThen(this.#graph.restrictionOfEdges(from, association), (left) => {
       if (left === null) return emptyPrefix;
       const read = (wanted: number) => this.#reader.list(from, association, wanted);
-      if (!isPlain(left)) return perform(this.#firstEdges({ from, association }, left, length, read, (all) => all));
+      if (!isPlain(left)) {
+        const [within, cached] = [{ from, association }, this.#reader.cachedCount(from, association) ?? Infinity];
+        if (cached > length || left.ofEdges.grants !== null)
+          return perform(this.#firstEdges(within, left, length, read, (all) => all));
+        return andThen(this.#allVisible(within, left, cached), (edges) => ({ edges, complete: true }));
+      }
       return andThen(read(length), (prefix) => {
-        const ends = prefix.edges.slice(0, length).map(({ to }) => to);
+        if (prefix.edges.length === 0) return prefix;
+        const ends = prefix.edges.slice(0, length).map(endOf);
         this.#graph.noteReadable(ends, this.#rights.listOf(association).toType);
         return prefix;
       });
     });
+  }
+
+  /** Checks each entry of a list that has this length. */
+  #allVisible(within: IndexedList, left: Restriction, length: number): MaybePromise<readonly Association[]> {
+    const { toType: type } = this.#rights.listOf(within.association);
+    return andThen(this.#reader.list(within.from, within.association, Math.max(1, length)), ({ edges }) =>
+      this.#visible({ type, within }, left, edges, endOf),
+    );
   }
 
   *query(query: StoreQuery): Waiting<StoreResult> {
@@ -248,17 +275,25 @@ export class VisibleLists {
     return this.#reader.count(from, association);
   }
 
-  #affordsChecks({ type, within, where }: IndexedCountQuery, { ofEdges }: Restriction, length: number): boolean {
+  #affordsChecks({ type, within, where }: IndexedCountQuery, left: Restriction, length: number): boolean {
     if (length <= 1) return true;
     const key = `${within?.from} ${within?.association ?? type} ${where.length}`;
     const chosen = (this.#areChecked ??= new Map<string, boolean>()).get(key);
     if (chosen !== undefined) return chosen;
-    const rules = [ofEdges, ...typesIn(type).map((each) => this.#rights.ruleOf(each))];
-    const lookups = rules.reduce((sum, rule) => sum + variantsOf(this.#options.declarations, rule).lookups, 1) * length;
-    const fits = this.#countLookups + lookups <= limits.countLookups;
-    if (fits) this.#countLookups += lookups;
+    const fits = this.#affords(length * this.#lookupsOfEntry(type, left));
     this.#areChecked.set(key, fits);
     return fits;
+  }
+
+  #affords(lookups: number): boolean {
+    const fits = this.#countLookups + lookups <= limits.countLookups;
+    if (fits) this.#countLookups += lookups;
+    return fits;
+  }
+
+  #lookupsOfEntry(type: string, { ofEdges }: Restriction): number {
+    const rules = [ofEdges, ...typesIn(type).map((each) => this.#rights.ruleOf(each))];
+    return rules.reduce((sum, rule) => sum + variantsOf(this.#options.declarations, rule).lookups, 1);
   }
 
   *#pageOfEdges(query: QueryOf<'page'>): Waiting<StoreResult> {

@@ -72,6 +72,7 @@ export class MemoryNode implements NodeService {
       log: this.#log,
       touched: new Map(),
       known: null,
+      hasIndexes: true,
       fills: [],
       beforeFill: () => {},
     };

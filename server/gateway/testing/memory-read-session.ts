@@ -27,6 +27,8 @@ export interface MemoryState {
   readonly touched: Map<number, LogIndex>;
   /** The cached keys as texts, each with the cached length if it is a list. Null: everything is cached. */
   known: Map<string, number> | null;
+  /** Whether lists may be answered from memory while everything is cached. Otherwise each takes a query. */
+  hasIndexes: boolean;
   /** The keys and queries of each fill. */
   readonly fills: { readonly keys: readonly CacheKey[]; readonly queries: readonly StoreQuery[] }[];
   /** Called before a fill answers: may throw, or change the graph under the reader. */
@@ -89,7 +91,11 @@ export class MemoryReadSession implements ReadSession {
   }
 
   holdsAll(): boolean {
-    return false;
+    return this.#state.known === null && this.#state.hasIndexes;
+  }
+
+  cachedCount(from: EntityId, type: string): number | undefined {
+    return this.holdsAll() ? this.#state.graph.count(from, type) : undefined;
   }
 
   queryIfIndexed(): undefined {

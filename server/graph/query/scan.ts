@@ -176,6 +176,11 @@ export class Scan {
     return this.#compiled(where)({ id, edge: null, entity: undefined, values: null }, this.#source);
   }
 
+  /** The same for the end of an edge. */
+  holdsAt(edge: Association, where: Conditions): Truth {
+    return this.#compiled(where)({ id: edge.to, edge, entity: undefined, values: null }, this.#source);
+  }
+
   #compiled(where: Conditions): Check {
     let check = precompiledChecks.get(where);
     if (check === undefined) precompiledChecks.set(where, (check = checkOfAll(withJoinedSteps(where))));
@@ -276,10 +281,12 @@ function checkOfValue(condition: IndexCondition): Check {
 class ListSearch {
   readonly #condition: AssociatedCondition;
   readonly #checkEnd: Check;
+  readonly #pairEnds: readonly EntityId[];
 
   constructor(condition: AssociatedCondition) {
     this.#condition = condition;
     this.#checkEnd = checkOfAll(condition.where);
+    this.#pairEnds = (condition.pair && namedEnd(condition, condition.pair)) ?? [];
   }
 
   check(): Check {
@@ -309,7 +316,7 @@ class ListSearch {
   /** At least the entries that match. Null: no key finds them. */
   #holdersOfPair(owner: EntityId, { graph, parameters }: Source): readonly EntityId[] | null | undefined {
     const { pair } = this.#condition;
-    const [end, other] = boundIds((pair && namedEnd(this.#condition, pair)) ?? [], parameters);
+    const [end, other] = boundIds(this.#pairEnds, parameters);
     if (!pair || !graph.holdersOf || end === undefined || other !== undefined) return null;
     return graph.holdersOf(pair, pairKey(this.#condition, pair, { owner, end }));
   }

@@ -39,6 +39,17 @@ export const thresholds = {
 
 export type Thresholds = typeof thresholds;
 
+/** The sizes at which the loop of a field leaves a list to the planner. */
+export const loopThresholds = {
+  /** The most look-ups for one list, and for all lists of a run. */
+  lookups: bound(4_000, { small: 60 }),
+  lookupsOfRun: 400_000,
+  /** The most entries of a long list that are found from the client, and then checked one by one. */
+  named: bound(256, { small: 3 }),
+  /** The head of a long list is read while one of so many entries matches. */
+  sparseness: 4,
+};
+
 /** The sizes at which the rules that are left of a list become conditions of a query, instead of being checked entry by entry. */
 export const ruleThresholds = {
   /** The most entries of a list that are checked. */

@@ -199,7 +199,7 @@ class WhereReader {
   }
 
   #ofId(filter: Where, idOf: (id: string) => EntityId): Conditions {
-    if (!this.#isRule || typeof filter['isMe'] !== 'boolean') return withIsMe(filter, (each) => idsIn(each, idOf));
+    if (typeof filter['isMe'] !== 'boolean') return withIsMe(filter, (each) => idsIn(each, idOf));
     return [...(filter['isMe'] ? [isClient] : not([isClient])), ...idsIn(filter, idOf)];
   }
 

@@ -3,7 +3,7 @@ import { declaredAssociation, type AssociationDeclaration, type Declarations } f
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
-import { namedEnd } from '../query/pair-keys.ts';
+import { withPair } from '../query/pair-keys.ts';
 import { precompiled } from '../query/scan.ts';
 import { associated } from '../query/where.ts';
 import type { MetCallers } from './callers.ts';
@@ -44,9 +44,7 @@ const sharedIn = oncePer((declarations: Declarations) =>
 
 function searched(declarations: Declarations, stated: AssociatedCondition, isPaired: boolean): Condition {
   const condition = { ...stepOf(declaredAssociation(declarations, stated.association)), where: stated.where };
-  if (!isPaired) return { ...condition, inverse: null };
-  const pair = declarations.pairs?.find((each) => namedEnd(condition, each) !== undefined);
-  return pair === undefined ? condition : { ...condition, pair };
+  return isPaired ? withPair(declarations, condition) : { ...condition, inverse: null };
 }
 
 const stepOf = oncePer((declaration: AssociationDeclaration) => associated(declaration, declaration.inverse, []));

@@ -1,0 +1,71 @@
+import type { ListPrefix } from '#server/graph/cache-key.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { UniquePair } from '#server/graph/query/indexed-query.ts';
+import type { ScannedGraph } from '#server/graph/query/scan.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
+import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import type { OperationContext } from '../context/operation-context.ts';
+
+/** Thrown to end a loop that lacks a value or takes too long. It is made once, since a new error costs more than the loop. */
+export const loopEnded = new Error('the planner must answer this list');
+
+const emptyList: ListPrefix = { edges: [], complete: true };
+
+export function inMemory<Value>(value: MaybePromise<Value>): Value {
+  if (isPromise(value)) throw loopEnded;
+  return value;
+}
+
+/**
+ * The associations that a client sees, as far as they are in memory. A client's conditions are decided on it, so hidden
+ * ends do not exist for them. Every method may throw `loopEnded`.
+ */
+export class CachedGraph implements ScannedGraph {
+  readonly #context: OperationContext;
+  /** The present loop ends when the run has made so many look-ups. */
+  lookupsMax = 0;
+
+  constructor(context: OperationContext) {
+    this.#context = context;
+  }
+
+  /** The id must be the end of a visible association. The entity still has its hidden properties. */
+  entity(id: EntityId): Entity | null {
+    return this.#known(this.#context.unfiltered.entity(id));
+  }
+
+  /** Reads a single association, or all of a short list. */
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix {
+    const context = this.#context;
+    if (length === 1 && context.inForce.associations.get(type)?.single === true) {
+      const edge = this.#known(context.onlyEdge(from, type));
+      return edge === null ? emptyList : { edges: [edge], complete: true };
+    }
+    const count = context.unfiltered.cachedCount(from, type) ?? Infinity;
+    if (count > thresholds.shortList) throw loopEnded;
+    return { edges: this.edges(from, type, count), complete: true };
+  }
+
+  /** All visible edges of a list that has this many in the cache. An empty list is empty for everybody. */
+  edges(from: EntityId, type: AssociationType, count: number): readonly Association[] {
+    const { reader, unfiltered } = this.#context;
+    const { edges, complete } = this.#known((count === 0 ? unfiltered : reader).list(from, type, count + 1));
+    if (!complete || edges.length > count) throw loopEnded;
+    return edges;
+  }
+
+  association(from: EntityId, type: AssociationType, to: EntityId): Association | null {
+    return this.#known(this.#context.reader.association(from, type, to));
+  }
+
+  holdersOf({ space }: UniquePair, key: string): readonly EntityId[] {
+    const id = this.#known(this.#context.unfiltered.unique(space, key));
+    return id === null ? [] : [id];
+  }
+
+  #known<Value>(value: MaybePromise<Value>): Value {
+    if (this.#context.unfiltered.lookups > this.lookupsMax) throw loopEnded;
+    return inMemory(value);
+  }
+}

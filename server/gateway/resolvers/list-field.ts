@@ -1,0 +1,232 @@
+/**
+ * A field that filters, sorts or groups a list of associations, prepared once for all rows of a run. For each row it
+ * loops over a few cached entries:
+ *
+ * - the one that a unique pair names,
+ * - all entries of a short list,
+ * - those of a long list that a condition names, or that lead to the client, or
+ * - the head of a long list, if most entries match.
+ *
+ * A method returns undefined if there is no such way or a value is not cached. The planner then answers a query.
+ */
+import type { AssociationDeclaration } from '#server/graph/declarations.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
+import { assert } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
+import { boundConditions, boundIds, clientParameter } from '#server/graph/query/id-parameters.ts';
+import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import { namedEnd, pairKey } from '#server/graph/query/pair-keys.ts';
+import { Scan } from '#server/graph/query/scan.ts';
+import { loopThresholds, thresholds } from '#server/graph/query/thresholds.ts';
+import { foundBackwards } from '#server/graph/query/way-back.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { oncePerRun } from '../context/once-per-run.ts';
+import type { OperationContext } from '../context/operation-context.ts';
+import { personOfCaller } from '../rules/id-of-caller.ts';
+import { isIntact } from '../rules/schema-history.ts';
+import { declaredAssociation } from './arguments.ts';
+import { CachedGraph, inMemory, loopEnded } from './cached-graph.ts';
+import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
+import type { LoopPlan } from './loop-plan.ts';
+import { readPage } from './pages.ts';
+import type { FieldInfo } from './resolver.ts';
+
+/** The part of a list in its own order that a page needs. */
+interface Head {
+  readonly length: number;
+  readonly after: ListPosition | null;
+  /** Entries from here on are not needed. */
+  readonly end: ListPosition | null;
+}
+
+const nobody: readonly EntityId[] = [];
+const noEdges: readonly Association[] = [];
+
+/** Returns a function that prepares the field once in each run. */
+export function listFieldOf(
+  type: string,
+): (args: ListArguments, context: OperationContext, info: FieldInfo) => ListField {
+  const prepare = (args: ListArguments, context: OperationContext, info: FieldInfo): ListField => {
+    const association = declaredAssociation(context.declarations, type);
+    return new ListField(
+      context,
+      association,
+      planList(context, { type: association.toType, association }, args, info),
+    );
+  };
+  const prepareOnce = oncePerRun(prepare);
+  // While the order of texts may still change, each cached part must depend on that.
+  return (args, context, info) => (context.hasFormerTexts ? prepare : prepareOnce)(args, context, info);
+}
+
+export class ListField {
+  readonly plan: ListPlan;
+  readonly #context: OperationContext;
+  readonly #association: AssociationDeclaration;
+  readonly #loop: LoopPlan;
+  readonly #isIntact: boolean;
+  readonly #isWhole: boolean;
+  readonly #graph: CachedGraph;
+  readonly #parameters = new Map<EntityId, readonly EntityId[]>();
+  readonly #scan: Scan;
+  /** The entities at the far end of the pair that finds the only match, if there is such a pair. */
+  readonly #pairEnds: readonly EntityId[] | undefined;
+  #person: MaybePromise<readonly EntityId[]> | undefined;
+
+  constructor(context: OperationContext, association: AssociationDeclaration, plan: ListPlan) {
+    const { loop } = plan;
+    assert(loop !== null, 'a list of associations has a loop');
+    const { pair } = loop.search;
+    this.plan = plan;
+    this.#context = context;
+    this.#association = association;
+    this.#loop = loop;
+    this.#isIntact = isIntact(context, association);
+    this.#isWhole = context.unfiltered.holdsAll(plan.type);
+    this.#graph = new CachedGraph(context);
+    this.#scan = new Scan(context.inForce, this.#graph, { parameters: this.#parameters });
+    this.#pairEnds = pair && !context.wasList(association.inverse ?? '') ? namedEnd(loop.search, pair) : undefined;
+  }
+
+  /** The list of an entity, as queries name it. */
+  listOf(from: EntityId): IndexedList {
+    return { from, association: this.#association.type, isIntact: this.#isIntact };
+  }
+
+  /** The conditions for a query about the list of an entity, with the client in place of `isMe`. */
+  conditionsAt(from: EntityId, where: Conditions): MaybePromise<Conditions> {
+    if (this.#loop.ofClient === null) return where;
+    return andThen(this.#clientAt(from, Infinity), (ids) => boundConditions(where, new Map([[clientParameter, ids]])));
+  }
+
+  /**
+   * Passes the visible edges that meet the conditions to `use`, newest first, and returns its result. With a head,
+   * edges outside of it may be left out. `use` may call `entityOf` and `endOf`.
+   */
+  withMatches<Result>(
+    from: EntityId,
+    head: Head | null,
+    use: (edges: readonly Association[]) => Result,
+  ): Result | undefined {
+    const reader = this.#context.unfiltered;
+    const count = this.#isIntact && this.plan.isForLoop ? reader.cachedCount(from, this.#association.type) : undefined;
+    if (count === undefined || !reader.mayLoop(this.#isWhole)) return undefined;
+    const before = reader.lookups;
+    this.#graph.lookupsMax = before + loopThresholds.lookups;
+    try {
+      const edges = this.#matches(from, count, head);
+      return edges && use(edges);
+    } catch (error) {
+      if (error === loopEnded) return undefined;
+      throw error;
+    } finally {
+      reader.endLoop(before);
+    }
+  }
+
+  /** The entity of a match, with its hidden properties. */
+  entityOf({ to }: Association): Entity {
+    const entity = this.#graph.entity(to);
+    if (entity === null) throw loopEnded;
+    return entity;
+  }
+
+  /** The visible entity to which a single association leads from a match. */
+  endOf({ to }: Association, type: string): EntityId | null {
+    const [edge] = this.#unplanned(() => this.#graph.list(to, type, 1).edges);
+    return (edge && this.#graph.entity(edge.to)?.id) ?? null;
+  }
+
+  #matches(from: EntityId, count: number, head: Head | null): readonly Association[] | undefined {
+    const { type } = this.#association;
+    if (count === 0) return this.#graph.edges(from, type, count);
+    const { isDense, ofClient, search, start } = this.#loop;
+    if (ofClient !== null) {
+      const client = inMemory(this.#clientAt(from, count));
+      if (client.length === 0 && ofClient.isRequired) return noEdges;
+      this.#parameters.set(clientParameter, client);
+    }
+    const [end, other] = this.#pairEnds ? boundIds(this.#pairEnds, this.#parameters) : nobody;
+    if (search.pair && end !== undefined && other === undefined)
+      return this.#among(from, this.#graph.holdersOf(search.pair, pairKey(search, search.pair, { owner: from, end })));
+    const named = start && this.#isWhole ? this.#unplanned(() => this.#namedBy(start, count)) : null;
+    if (named) return this.#among(from, named);
+    if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
+    return count > thresholds.shortList ? undefined : this.#meeting(this.#graph.edges(from, type, count));
+  }
+
+  /**
+   * Whom `isMe` stands for in one list. "Mine" is the same for all to whom no entry leads. Asked as a rule, that is a
+   * decision which other clients can repeat, so they share the row.
+   */
+  #clientAt(from: EntityId, count: number): MaybePromise<readonly EntityId[]> {
+    const context = this.#context;
+    const { concerns = null, isKeyed = false } = this.#loop.ofClient ?? {};
+    if (concerns === null || !context.isRecording || !(isKeyed || count <= thresholds.shortList)) return this.#client();
+    return andThen(context.allows(concerns, from), (yes) => (yes ? this.#client() : nobody));
+  }
+
+  #client(): MaybePromise<readonly EntityId[]> {
+    // Reading it marks the row as personal.
+    const { client } = this.#context;
+    return (this.#person ??= andThen(personInRun(null, this.#context, client), (ids) => (this.#person = ids)));
+  }
+
+  /** At least the entries that meet the conditions, hidden ones too. Null if reading the list itself is less work. */
+  #namedBy(start: Conditions, count: number): readonly EntityId[] | null | undefined {
+    const reader = this.#context.unfiltered;
+    const graph = {
+      list: (from: EntityId, type: string, length: number) => inMemory(reader.list(from, type, length)),
+      cachedCount: ({ from, association }: IndexedList) => reader.cachedCount(from, association),
+    };
+    const lengthMax = count > thresholds.shortList ? loopThresholds.named : thresholds.listedPerLookup * count;
+    return foundBackwards(start, { graph, parameters: this.#parameters }, lengthMax);
+  }
+
+  #among(from: EntityId, ids: readonly EntityId[]): readonly Association[] {
+    this.#context.plans?.current?.noteSource('query', {
+      from: 'memory',
+      detail: 'the entities that a condition names',
+    });
+    const edges: Association[] = [];
+    for (const to of ids.length > 1 ? new Set(ids) : ids) {
+      const edge = this.#graph.association(from, this.#association.type, to);
+      if (edge !== null) edges.push(edge);
+    }
+    return this.#meeting(edges.length > 1 ? edges.sort(comparePositions) : edges);
+  }
+
+  #atHead(from: EntityId, { length, after, end }: Head, count: number): readonly Association[] | undefined {
+    const matches: Association[] = [];
+    const list = { from, type: this.#association.type, since: end?.time ?? null };
+    for (let [checked, last] = [0, after]; ;) {
+      const first = 2 * (length - matches.length);
+      const { edges, hasNextPage } = inMemory(readPage(this.#context.reader, { ...list, first, after: last }));
+      for (const edge of edges) {
+        if (this.#meets(edge) && matches.push(edge) === length) return matches;
+        if (++checked > thresholds.shortList + loopThresholds.sparseness * matches.length && checked < count) return;
+      }
+      if (!hasNextPage) return matches;
+      if (edges.length < first) return undefined;
+      last = edges.at(-1) ?? null;
+    }
+  }
+
+  #meeting(edges: readonly Association[]): readonly Association[] {
+    return this.#loop.where.length === 0 ? edges : edges.filter(this.#meets);
+  }
+
+  readonly #meets = (edge: Association): boolean =>
+    this.#unplanned(() => this.#scan.holdsAt(edge, this.#loop.where)) === true;
+
+  /** Other lists that a condition reads are no part of this list's plan. */
+  #unplanned<Value>(read: () => Value): Value {
+    const { plans } = this.#context;
+    return plans === null ? read() : plans.outside(read);
+  }
+}
+
+const personInRun = oncePerRun((_: null, { unfiltered, declarations }, client: OperationContext['client']) =>
+  andThen(personOfCaller(client, unfiltered, declarations), (id) => (id === null ? nobody : [id])),
+);

@@ -1,0 +1,96 @@
+/** What the loop of `list-field.ts` needs to know about the conditions of a list. It is the same for all rows and all clients. */
+import { LRUCache } from 'lru-cache';
+import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { oncePer } from '#server/graph/once-per.ts';
+import type { AnyIndexedQuery, AssociatedCondition, Condition, Conditions } from '#server/graph/query/indexed-query.ts';
+import { operators } from '#server/graph/query/operators.ts';
+import { withPair } from '#server/graph/query/pair-keys.ts';
+import { touchedBy } from '#server/graph/query/touched-by.ts';
+import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { associated } from '#server/graph/query/where.ts';
+import type { Rule } from '#server/graph/rules/access-rules.ts';
+import { isClient, leadsToClient, namesClient } from '#server/graph/rules/client-conditions.ts';
+import { leafConditions, nestedConditions, rewritten } from '#server/graph/rules/logic.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
+import { entityTypeName } from '#server/graph/schema-names.ts';
+
+export interface LoopPlan {
+  /** The conditions, with the unique pairs by which lists within them are searched. */
+  readonly where: Conditions;
+  /** The list and its conditions as one condition at its owner. It has a pair if one key finds the only match. */
+  readonly search: AssociatedCondition;
+  /** A condition from which a long list starts: it names the entries, or leads to the client through another list. */
+  readonly start: Conditions | null;
+  /** The conditions only leave entries out, as `parent: null` does. So the head of a long list probably fills a page. */
+  readonly isDense: boolean;
+  /** How the conditions depend on the client. Null if they do not. */
+  readonly ofClient: ClientInList | null;
+}
+
+interface ClientInList {
+  /** No entry matches for a visitor. */
+  readonly isRequired: boolean;
+  /** Holds at the owner if some entry leads to the client. All others get the list of a visitor. Null if deciding that takes long. */
+  readonly concerns: Rule | null;
+  /** One look-up decides `concerns`, however long the list is. */
+  readonly isKeyed: boolean;
+}
+
+export function planLoop(declarations: Declarations, list: AssociationDeclaration, stated: Conditions): LoopPlan {
+  const where = rewritten(stated, (each) => [each.kind === 'associated' ? withPair(declarations, each) : each]);
+  const search = (each: Conditions) => withPair(declarations, associated(list, list.inverse, each));
+  const isThroughList = (each: Condition): boolean => leadsToClient(each) && hasWayBack(each) && followsList(each);
+  const start = where.find(({ kind }) => kind === 'ids') ?? where.find(isThroughList);
+  const paths = pathsToClient(declarations, list.toType, stated);
+  const ofClient = paths.length > 0 && {
+    isRequired: stated.some(leadsToClient),
+    concerns: paths.some(followsList) ? null : ruleOfPaths(list, paths),
+    isKeyed: paths.every((path) => namesClient(path) || search([path]).pair !== undefined),
+  };
+  return {
+    where,
+    search: search(where),
+    start: start ? [start] : null,
+    isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasWayBack),
+    ofClient: ofClient || null,
+  };
+}
+
+/** Whether a loop may answer the query. It knows no rules of properties, and cannot pause in a long text. */
+export function isForLoop(declarations: Declarations, query: AnyIndexedQuery): boolean {
+  const rights = rightsOf(declarations);
+  return touchedBy(query).every((each) => {
+    if (each.kind !== 'property') return each.kind === 'association';
+    if (each.operator !== undefined && operators[each.operator].needsWholeText) return false;
+    return typesIn(each.type).every((type) => rights.guardOf(type, each.property) === undefined);
+  });
+}
+
+function followsList(condition: Condition): boolean {
+  return nestedConditions([condition]).some((each) => each.kind === 'associated' && each.newest !== 1);
+}
+
+/** The associations that lead to each `isMe`, without the other conditions. */
+function pathsToClient(declarations: Declarations, type: string, where: Conditions): Conditions {
+  return leafConditions(where).flatMap((each): Conditions => {
+    if (each.kind === 'associated')
+      return pathsToClient(declarations, each.type, each.where).map((path) => ({ ...each, where: [path] }));
+    if (!namesClient(each)) return [];
+    const person = declarations.rules?.subject?.type;
+    if (person === undefined || isOneOf(type, person)) return [isClient];
+    const [found, wanted] = [type, person].map((name) => entityTypeName(declarations, name));
+    throw new GraphError('BAD_INPUT', `isMe is at the id of a ${found}, and tokens stand for a ${wanted}`);
+  });
+}
+
+/** A rule is compiled once for each object, so equal ones are kept. */
+const rulesOf = oncePer((_: AssociationDeclaration) => new LRUCache<string, Rule>({ max: 16 }));
+
+function ruleOfPaths(list: AssociationDeclaration, paths: Conditions): Rule {
+  const [rules, key] = [rulesOf(list), JSON.stringify(paths)];
+  const grantOf = (path: Condition) => ({ text: list.type, where: [associated(list, list.inverse, [path])] });
+  const rule = rules.get(key) ?? { grants: paths.map(grantOf), denials: [] };
+  rules.set(key, rule);
+  return rule;
+}
