@@ -30,6 +30,20 @@ test('a trigger can stamp its entity with the time or a random value', async () 
   await expect(create('Number(note.stamp) + 1')).rejects.toThrow('count from `before`');
 });
 
+test('a trigger that runs many times gives each other entity a new random value', async () => {
+  const { graph } = await appWith(
+    'type Show @entity { free: Int! } type Ticket @entity(key: "code") { code: String! }',
+    `export function Show(show, before, { operator }) {
+      if (show.free === 0) return;
+      operator.createTicket({ code: crypto.randomUUID() });
+      operator.updateShow({ id: show, free: show.free - 1 });
+    }`,
+    options,
+  );
+  await change(graph, '{ createShow(input: { free: 8 }) { __typename } }');
+  expect(await graph.query('{ tickets { totalCount } }')).toEqual({ tickets: { totalCount: 8 } });
+});
+
 test('a function can copy a stored private file, but not one that the client has only named', async () => {
   const { graph } = await appWith(
     `extend schema @strict

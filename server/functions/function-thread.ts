@@ -14,7 +14,7 @@ import { Mailbox, type MailboxEnd } from './mailbox.ts';
 import { requestText, type EarlyAnswer, type FileNote, type GraphRequest, type RequestWithRights } from './messages.ts';
 import type { AskedJob, FromFunction, FunctionCall, Moment, SentChange, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
-import { replaceClockAndRandom, withSteadyValues } from './steady-values.ts';
+import { noteEffect, replaceClockAndRandom, withSteadyValues } from './steady-values.ts';
 
 export interface FunctionThreadStart {
   readonly mailbox: MailboxEnd;
@@ -62,7 +62,10 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
   // The request may change the graph.
   ahead = { early: [], used: 0 };
   const number = ++requests;
-  if (request.kind === 'mutate') run.writes += 1;
+  if (request.kind === 'mutate') {
+    run.writes += 1;
+    noteEffect(request.input);
+  }
   leader.send({ kind: 'request', request, isOperator, number, used });
   for (;;) {
     const message = leader.receive(Infinity);
@@ -106,6 +109,7 @@ function later(job: unknown, input: unknown, options?: { readonly at?: unknown }
     );
   run.jobCharacters += asked.input.length;
   run.jobs.push(asked);
+  noteEffect();
 }
 
 function answerTo(call: FunctionCall): FromFunction {

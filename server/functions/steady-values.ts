@@ -5,13 +5,14 @@
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { LRUCache } from 'lru-cache';
+import * as is from '#consensus/collections/checks.ts';
 import { effectsPerCommandMax } from '#server/graph/limits.ts';
 
 /** After so many readings in one run, the clock goes on. Otherwise a loop that waits for it would never end. */
 const steadyReadingsMax = 100;
 /**
- * So many runs in a chain get new random values for one entity, since each may need its own, as for the key of a log
- * entry. The later ones get the values of the last of them.
+ * So many runs in a chain get new random values for one entity. A later one gets those of the run before, if that has
+ * only updated its own entity.
  */
 const drawingRunsMax = 3;
 const keptDrawsMax = 100;
@@ -53,13 +54,26 @@ export function replaceClockAndRandom(): void {
 
 export function withSteadyValues(run: SteadyRun, trigger: () => void): void {
   running = { ...run, beganMs: performance.now(), readings: 0, draws: 0 };
-  if (run.repeats === drawingRunsMax - 1) keptDraws.set(run.id, []);
+  if (run.repeats === drawingRunsMax - 1 || (run.repeats >= drawingRunsMax && !keptDraws.has(run.id)))
+    keptDraws.set(run.id, []);
   try {
     trigger();
   } finally {
     running = null;
   }
 }
+
+/**
+ * Call it for each write with its input as JSON, and for each job. A random value that leaves the trigger's entity may
+ * be somebody's secret, such as the code of a ticket, so it is never repeated.
+ */
+export function noteEffect(input?: string): void {
+  if (running === null || running.repeats < drawingRunsMax - 1) return;
+  const written: unknown = JSON.parse(input ?? 'null');
+  if (!hasId(written) || written.id !== running.id) keptDraws.delete(running.id);
+}
+
+const hasId = is.fields({ id: is.string });
 
 function steadyNow(): number | null {
   if (running === null) return null;
