@@ -1,6 +1,6 @@
-// A whole app: an issue tracker with mostly private projects, a filter bar, counts and searches. A different person sends each request, and one in twenty
-// is a write. A node is compared with mercurius by the CPU time of server and database, which share a core. The client has the other core.
-// Nothing is measured unless both give the same answers.
+// Whole apps: an issue tracker and a chat. A different person sends each request, and one in twenty is a write. A node
+// is compared with mercurius by the CPU time of server and database, which share a core. The client has the other core.
+// Nothing is measured unless both give the same answers. BENCH_ONLY: `tracker` or `chat` runs only that app.
 import { deepStrictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
@@ -13,14 +13,15 @@ import { measureLoad } from '#tests/support/load/measured-load.ts';
 import { cpuSeconds } from '#tests/support/load/process-usage.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { chat } from './chat/chat.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
 import { headersOf } from './support/app-graph.ts';
+import type { ComparedApp, DrawRequest } from './support/compared-app.ts';
+import type { Random } from './support/draws.ts';
 import { leftOut } from './support/on-each-database.ts';
-import { secondsOf } from './support/parameters.ts';
+import { onlyOf, secondsOf } from './support/parameters.ts';
 import { atLeast, type BenchRow } from './support/row.ts';
-import type { Random } from './tracker/contents.ts';
-import { anyPage, anyWrite, pages, withWrites, type Draw } from './tracker/requests.ts';
-import { writeToNode, writeToTables, type Ids } from './tracker/write-contents.ts';
+import { tracker } from './tracker/tracker.ts';
 
 const clients = 32;
 const writeShare = 0.05;
@@ -28,25 +29,9 @@ const comparedRequests = 800;
 const warmUpMs = { ofAll: 6_000, ofEach: 500 };
 const waitMsMax = 120_000;
 const cores = { servers: '0', client: '1' };
-const schema = fileURLToPath(new URL('tracker/tracker.graphql', import.meta.url));
 
-/** The CPU time of mercurius, divided by that of a node. */
-const kinds = [
-  { name: 'the open tickets of a project by priority, with their count', draw: pages.board, goal: 1.5, bound: 1 },
-  { name: 'the tickets of a project by a filter bar, with their count', draw: pages.filtered, goal: 2, bound: 1 },
-  { name: 'the members of a project, with a count for each', draw: pages.workload, goal: 1.5, bound: 0.75 },
-  { name: 'a ticket with its notes', draw: pages.ticket, goal: 1.5, bound: 1 },
-  { name: 'my tickets by due date', draw: pages.assigned, goal: 1.5, bound: 1 },
-  { name: 'my projects, with a count for each', draw: pages.projects, goal: 1.5, bound: 1 },
-  { name: 'the open tickets with the most stars', draw: pages.wanted, goal: 1.5, bound: 1 },
-  { name: 'search', draw: pages.search, goal: 1.5, bound: 1 },
-  { name: 'search within a project', draw: pages.searchInProject, goal: 1, bound: 0.5 },
-  { name: 'the members of a project by the beginning of a name', draw: pages.picker, goal: 1.2, bound: 0.6 },
-  { name: 'the mix of all pages', draw: anyPage, goal: 2, bound: 1.2 },
-  { name: 'only writes', draw: anyWrite, goal: 1, bound: 0.5 },
-];
-
-interface Server {
+interface Server<Ids> {
+  readonly app: ComparedApp<Ids>;
   readonly name: 'node' | 'mercurius';
   readonly url: string;
   /** Its process, and that of the database. */
@@ -62,17 +47,23 @@ interface Server {
 export async function run(): Promise<readonly BenchRow[]> {
   const noPinning = pinningMissing();
   if (noPinning !== null) return [leftOut(noPinning)];
+  const only = onlyOf(['tracker', 'chat']);
+  return [...(only === 'chat' ? [] : await runApp(tracker)), ...(only === 'tracker' ? [] : await runApp(chat))];
+}
+
+async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> {
   const database = await privateDatabase({ bufferPool: '1G' });
   if (isMissing(database)) return [leftOut(database.reason)];
   const cleanUps: (() => unknown)[] = [() => database.stop()];
   try {
     const databasePid = database.pid();
     if (databasePid === null) return [leftOut('the database is no process of ours, so its time is not known')];
+    const schema = fileURLToPath(new URL(`${app.name}/${app.name}.graphql`, import.meta.url));
     const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0' };
     const cluster = await startCluster({ nodes: 1, databaseUrl: database.freshUrl(), env });
     cleanUps.push(() => cluster.stop());
     const tablesUrl = database.freshUrl();
-    const mercurius = await startMercurius(tablesUrl, 'tracker');
+    const mercurius = await startMercurius(tablesUrl, app.name);
     cleanUps.push(() => mercurius.stop());
     const tables = await createConnection(tablesUrl);
     const posts = new KeepAlivePost();
@@ -85,20 +76,22 @@ export async function run(): Promise<readonly BenchRow[]> {
       const health = await node.health(1_000);
       return health !== null && health['materializedIndex'] === health['commitIndex'];
     };
-    const ours: Server = {
+    const ours: Server<Ids> = {
+      app,
       name: 'node',
       url: node.url,
       pids: [node.pid ?? 0, databasePid],
-      ids: await writeToNode(node.url),
+      ids: await app.writeToNode(node.url),
       posts,
       random: seededRandom(2),
       rest: () => waitFor('the database to have every commit', isMaterialized, waitMsMax),
     };
-    const theirs: Server = {
+    const theirs: Server<Ids> = {
+      app,
       name: 'mercurius',
       url: mercurius.url,
       pids: [mercurius.pid, databasePid],
-      ids: await writeToTables(tables),
+      ids: await app.writeToTables(tables),
       posts,
       random: seededRandom(2),
       rest: () => Promise.resolve(),
@@ -116,7 +109,7 @@ export async function run(): Promise<readonly BenchRow[]> {
 }
 
 /** Sends the next request of a server. Resolves to its data. */
-async function send({ name, url, ids, posts, random }: Server, draw: Draw): Promise<unknown> {
+async function send<Ids>({ name, url, ids, posts, random }: Server<Ids>, draw: DrawRequest<Ids>): Promise<unknown> {
   const { documents, person, variables } = draw(random, ids);
   const body = JSON.stringify({ query: documents[name], variables: variables[name] });
   const { data, errors } = (await posts.send(
@@ -129,19 +122,24 @@ async function send({ name, url, ids, posts, random }: Server, draw: Draw): Prom
   return data;
 }
 
+function withWrites<Ids>({ anyWrite }: ComparedApp<Ids>, read: DrawRequest<Ids>, share: number): DrawRequest<Ids> {
+  return (random, ids) => (random() < share ? anyWrite : read)(random, ids);
+}
+
 /** With more writes than usual, so that the pages show their effects. */
-async function checkSame(ours: Server, theirs: Server): Promise<void> {
-  const draw = withWrites(anyPage, 0.25);
+async function checkSame<Ids>(ours: Server<Ids>, theirs: Server<Ids>): Promise<void> {
+  const draw = withWrites(ours.app, ours.app.anyPage, 0.25);
   for (let nth = 0; nth < comparedRequests; nth++) deepStrictEqual(await send(ours, draw), await send(theirs, draw));
 }
 
-async function compare(ours: Server, theirs: Server, tables: Connection): Promise<readonly BenchRow[]> {
-  for (const server of [ours, theirs]) await load(server, anyPage, warmUpMs.ofAll);
+async function compare<Ids>(ours: Server<Ids>, theirs: Server<Ids>, tables: Connection): Promise<readonly BenchRow[]> {
+  const { app } = ours;
+  for (const server of [ours, theirs]) await load(server, app.anyPage, warmUpMs.ofAll);
   const rows: BenchRow[] = [];
-  for (const { name, draw, ...limits } of kinds) {
+  for (const { name, draw, ...limits } of app.kinds) {
     const [own, other] = [await costOf(ours, draw, tables), await costOf(theirs, draw, tables)];
     rows.push({
-      name: `${name}, against mercurius`,
+      name: `${app.name}: ${name}, against mercurius`,
       measured: other.micros / own.micros,
       unit: '×',
       target: atLeast(limits),
@@ -154,8 +152,8 @@ async function compare(ours: Server, theirs: Server, tables: Connection): Promis
 }
 
 /** Resolves to the number of requests, when all their work is done. */
-async function load(server: Server, read: Draw, measureMs: number): Promise<number> {
-  const draw = withWrites(read, writeShare);
+async function load<Ids>(server: Server<Ids>, read: DrawRequest<Ids>, measureMs: number): Promise<number> {
+  const draw = withWrites(server.app, read, writeShare);
   let requests = 0;
   const sendNext = () => send(server, draw).then(() => (requests += 1));
   await measureLoad({ inFlight: clients, warmUpMs: 0, measureMs, pids: new Map(), send: sendNext });
@@ -164,7 +162,7 @@ async function load(server: Server, read: Draw, measureMs: number): Promise<numb
 }
 
 /** For one request. */
-async function costOf(server: Server, draw: Draw, tables: Connection) {
+async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, tables: Connection) {
   const totals = async () => {
     const [[status]] = await tables.query<RowDataPacket[]>("show global status like 'Questions'");
     const fetches = server.name === 'node' ? await metricOf(server.url, 'instaface_database_fetches_total') : 0;

@@ -2,32 +2,49 @@
 // same own data twice: beside a few other tenants, and beside ten times as many. A case is a cliff if its cost doubles, if it asks SQL, if it
 // fails, or if its answer changes. Each cliff is printed with its rules, its query and the command that replays it.
 //
+// A page can also be slow at any size. So the cases are then ranked by their CPU time for each entity that they need.
+//
+// BENCH_ONLY: `growth` or `ranking` runs only that part.
 // BENCH_SEED: of the first app; the others count on from it. BENCH_APPS, BENCH_PAGES: the number of apps, and of cases in each.
 // BENCH_TENANTS: the few other tenants. BENCH_ROUNDS: of a measurement. BENCH_CASE: only this case runs, such as `4711.3`.
 // BENCH_CASES: a regular expression. Only the cases whose names match it run, and all of them are printed.
 import { randomInt } from 'node:crypto';
+import { median } from '#tests/support/load/statistics.ts';
 import { upTo } from './support/app-graph.ts';
-import { countOf, roundsOf } from './support/parameters.ts';
-import { zero, type BenchRow } from './support/row.ts';
-import { detailsOf, headlineOf } from './tenants/describe-case.ts';
-import { drawApp } from './tenants/draw-app.ts';
-import { drawCase } from './tenants/draw-case.ts';
+import { countOf, onlyOf, roundsOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow } from './support/row.ts';
+import { detailsOf, headlineOf, priceLineOf } from './tenants/describe-case.ts';
+import { drawApp, type App } from './tenants/draw-app.ts';
+import { drawCase, type Case } from './tenants/draw-case.ts';
 import { drawTenants, ownTenants } from './tenants/draw-tenant.ts';
-import { isCliff, judgeCase, type Verdict } from './tenants/judge-case.ts';
+import { isCliff, judgeCase, type Graphs, type Verdict } from './tenants/judge-case.ts';
+import { priceCases, type Price } from './tenants/price-cases.ts';
 import { TenantGraph } from './tenants/tenant-graph.ts';
 
 const defaults = { apps: 5, pages: 40, tenants: 4, rounds: 5 };
 const factor = 10;
 /** `requestsOfSingle` warms up a case that runs without the others. Cold code costs the same in both graphs, which would hide the growth. */
 const warmUps = { cases: 60, requestsOfSingle: 1_000 };
+/** How many of the dearest cases are printed, and how many of those with their rules and queries. */
+const printed = { lines: 25, details: 10 };
 
 interface Plan {
+  /** Null: both parts run. */
+  readonly only: 'growth' | 'ranking' | null;
   readonly seeds: readonly number[];
   /** The numbers of the cases of each app. */
   readonly numbers: readonly number[];
   readonly otherTenants: number;
-  /** The cases to run. If it is null, all run, and only cliffs are printed. */
+  /** The cases to run. If it is null, all run, and only cliffs and the dearest are printed. */
   readonly chosen: RegExp | null;
+}
+
+/** What the cases of one app have shown. */
+interface Findings {
+  readonly verdicts: readonly Verdict[];
+  readonly prices: readonly (Price & { readonly app: App })[];
+  /** The number of cases that failed in the ranking. */
+  readonly failures: number;
 }
 
 /** The standard output is kept for the figures, which may be JSON. */
@@ -37,9 +54,49 @@ export async function run(): Promise<readonly BenchRow[]> {
   const plan = planOf();
   print(`cliffs: BENCH_SEED=${plan.seeds[0]}`);
   await warmUp(plan);
-  const verdicts: Verdict[] = [];
-  for (const seed of plan.seeds) verdicts.push(...(await judgeApp(seed, plan)));
-  if (verdicts.length === 0) throw new Error('BENCH_CASES matches no case');
+  const findings: Findings[] = [];
+  for (const seed of plan.seeds) {
+    const found = await measureApp(drawApp(seed), plan);
+    if (found !== null) findings.push(found);
+  }
+  if (findings.length === 0) throw new Error('BENCH_CASES matches no case');
+  return [
+    ...(plan.only === 'ranking' ? [] : growthRows(findings, plan)),
+    ...(plan.only === 'growth' ? [] : rank(findings, plan)),
+  ];
+}
+
+/** Prints the dearest cases and all that ask SQL, and returns the figures. */
+function rank(findings: readonly Findings[], plan: Plan): readonly BenchRow[] {
+  const ranked = findings
+    .flatMap(({ prices }) => prices)
+    .toSorted((one, other) => other.microsecondsEach - one.microsecondsEach);
+  for (const [nth, price] of ranked.entries()) {
+    const hasDetails = nth < printed.details || price.statements > 0;
+    if (hasDetails || nth < printed.lines || plan.chosen !== null) print(priceLineOf(price));
+    if (hasDetails) printDetails(price.app, price.page, plan);
+  }
+  const times = ranked.map(({ microsecondsEach }) => microsecondsEach);
+  const failed = findings.reduce((sum, { failures }) => sum + failures, 0);
+  return [
+    {
+      name: 'CPU time of the dearest case',
+      measured: times[0] ?? Number.NaN,
+      unit: 'µs for an entity',
+      target: atMost({ goal: 50, bound: 500 }),
+      note: `the median of ${ranked.length} cases is ${median(times).toFixed(1)} µs; seed ${plan.seeds[0]}`,
+    },
+    {
+      name: 'cases of the ranking that ask SQL or fail',
+      measured: failed + ranked.filter(({ statements }) => statements > 0).length,
+      unit: '',
+      target: zero,
+    },
+  ];
+}
+
+function growthRows(findings: readonly Findings[], plan: Plan): readonly BenchRow[] {
+  const verdicts = findings.flatMap((found) => found.verdicts);
   const measured = verdicts.filter((verdict) => verdict.kind === 'measured');
   const count = (has: 'grows' | 'asksSql' | 'hasResults'): number => measured.filter((verdict) => verdict[has]).length;
   return [
@@ -57,14 +114,16 @@ export async function run(): Promise<readonly BenchRow[]> {
 
 function planOf(): Plan {
   const { BENCH_CASE: single, BENCH_CASES: pattern } = process.env;
+  const only = onlyOf(['growth', 'ranking']);
   const otherTenants = countOf('BENCH_TENANTS', defaults.tenants);
   if (single !== undefined) {
     const [, seed, number] = /^(\d+)\.(\d+)$/.exec(single) ?? [];
     if (seed === undefined) throw new Error(`BENCH_CASE must be a seed and a number, such as 4711.3, got '${single}'`);
-    return { seeds: [Number(seed)], numbers: [Number(number)], otherTenants, chosen: /./ };
+    return { only, seeds: [Number(seed)], numbers: [Number(number)], otherTenants, chosen: /./ };
   }
   const first = countOf('BENCH_SEED', randomInt(1, 1_000_000));
   return {
+    only,
     seeds: upTo(countOf('BENCH_APPS', defaults.apps)).map((nth) => first + nth),
     numbers: upTo(countOf('BENCH_PAGES', defaults.pages)),
     otherTenants,
@@ -88,24 +147,43 @@ async function warmUp({ seeds: [seed = 0], numbers }: Plan): Promise<void> {
   for (const request of requests) await graph.prepare(request)();
 }
 
-async function judgeApp(seed: number, { numbers, otherTenants, chosen }: Plan): Promise<readonly Verdict[]> {
-  const app = drawApp(seed);
+/** Resolves to null if none of its cases is chosen. */
+async function measureApp(app: App, plan: Plan): Promise<Findings | null> {
+  const { only, numbers, otherTenants, chosen } = plan;
   const tenants = drawTenants(app, factor * otherTenants);
   const cases = numbers
     .map((number) => drawCase(app, tenants, number))
     .filter(({ id, name }) => chosen?.test(`${id} ${name}`) ?? true);
-  if (cases.length === 0) return [];
-  await using few = await TenantGraph.start(app, tenants.slice(0, ownTenants + otherTenants));
+  if (cases.length === 0) return null;
+  await using few =
+    only === 'ranking' ? null : await TenantGraph.start(app, tenants.slice(0, ownTenants + otherTenants));
   await using many = await TenantGraph.start(app, tenants);
-  const size = otherTenants === defaults.tenants ? '' : `BENCH_TENANTS=${otherTenants} `;
+  const verdicts = few === null ? [] : await judgeCases(cases, { few, many }, { app, plan });
+  const { prices, failures } = await priceCases(only === 'growth' ? [] : cases, many, roundsOf(defaults.rounds));
+  for (const [page, message] of failures) {
+    print(headlineOf(page, { kind: 'failed', message }));
+    printDetails(app, page, plan);
+  }
+  return { verdicts, prices: prices.map((price) => ({ ...price, app })), failures: failures.size };
+}
+
+async function judgeCases(
+  cases: readonly Case[],
+  graphs: Graphs,
+  { app, plan }: { app: App; plan: Plan },
+): Promise<readonly Verdict[]> {
   const verdicts: Verdict[] = [];
   for (const page of cases) {
-    const verdict = await judgeCase(page, { few, many }, roundsOf(defaults.rounds));
+    const verdict = await judgeCase(page, graphs, roundsOf(defaults.rounds));
     verdicts.push(verdict);
-    if (isCliff(verdict) || chosen !== null) print(headlineOf(page, verdict));
-    if (isCliff(verdict) || cases.length === 1)
-      for (const line of [...detailsOf(app, page), `${size}BENCH_CASE=${page.id} npm run bench -- cliffs`])
-        print(`    ${line}`);
+    if (isCliff(verdict) || plan.chosen !== null) print(headlineOf(page, verdict));
+    if (isCliff(verdict) || cases.length === 1) printDetails(app, page, plan);
   }
   return verdicts;
+}
+
+function printDetails(app: App, page: Case, { otherTenants }: Plan): void {
+  const size = otherTenants === defaults.tenants ? '' : `BENCH_TENANTS=${otherTenants} `;
+  for (const line of [...detailsOf(app, page), `${size}BENCH_CASE=${page.id} npm run bench -- cliffs`])
+    print(`    ${line}`);
 }

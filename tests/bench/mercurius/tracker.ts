@@ -3,14 +3,7 @@
 import type { IResolvers } from 'mercurius';
 import type { ResultSetHeader, RowDataPacket } from 'mysql2/promise';
 import type { FilterBar } from '../tracker/filter-bar.ts';
-import { pool, rowsOf, serve } from './serve.ts';
-
-declare module 'mercurius' {
-  interface MercuriusContext {
-    /** The id of the person who asks. */
-    readonly me: number;
-  }
-}
+import { change, contextOf, pool, rowsOf, serve } from './serve.ts';
 
 const schema = `
   type Query {
@@ -140,11 +133,6 @@ async function first(sql: string, values: readonly (number | string)[]): Promise
   return (await rowsOf<object>(sql, values))[0] ?? null;
 }
 
-async function change(sql: string, values: (number | string)[]): Promise<void> {
-  const [{ affectedRows }] = await pool.execute<ResultSetHeader>(sql, values);
-  if (affectedRows === 0) throw new Error('the rules do not allow this');
-}
-
 /** The row has the columns of the joined tables too. */
 const joined = (row: object): object => row;
 
@@ -263,9 +251,4 @@ const resolvers: IResolvers = {
   Note: { author: joined },
 };
 
-// Neither server checks a signature: the token names the person.
-await serve(tables, {
-  schema,
-  resolvers,
-  context: ({ headers }) => ({ me: Number(/\d+$/.exec(headers.authorization ?? '')?.[0] ?? -1) }),
-});
+await serve(tables, { schema, resolvers, context: contextOf });

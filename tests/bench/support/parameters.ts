@@ -20,6 +20,15 @@ export function countOf(variable: string, standard: number): number {
   return value;
 }
 
+/** The one part of a benchmark that runs: BENCH_ONLY. Null if all parts run. */
+export function onlyOf<const Part extends string>(parts: readonly Part[]): Part | null {
+  const text = process.env['BENCH_ONLY'];
+  if (text === undefined) return null;
+  const part = parts.find((each) => each === text);
+  if (part === undefined) throw new Error(`BENCH_ONLY must be ${parts.join(' or ')}, got '${text}'`);
+  return part;
+}
+
 function positive(variable: string, standard: number): number {
   const text = process.env[variable];
   if (text === undefined) return standard;

@@ -2,6 +2,7 @@
 import { ancestorsOf, type App } from './draw-app.ts';
 import type { Case } from './draw-case.ts';
 import type { Verdict } from './judge-case.ts';
+import type { Price } from './price-cases.ts';
 
 export function headlineOf({ id, name }: Case, verdict: Verdict): string {
   if (verdict.kind === 'failed') return `${id} FAILS: ${name}: ${verdict.message}`;
@@ -11,6 +12,12 @@ export function headlineOf({ id, name }: Case, verdict: Verdict): string {
   const times = `${few.microseconds.toFixed(0)} → ${many.microseconds.toFixed(0)} µs (× ${factor})`;
   const statements = asksSql ? `, ${few.statements.toFixed(2)} → ${many.statements.toFixed(2)} statements` : '';
   return `${id} ${marks}: ${name}: ${times}${statements}`;
+}
+
+export function priceLineOf({ page, microsecondsEach, microseconds, entities, statements }: Price): string {
+  const sql = statements > 0 ? `, ASKS SQL: ${statements.toFixed(2)} statements` : '';
+  const request = `${microseconds.toFixed(0)} µs for ${entities.toFixed(0)} entities${sql}`;
+  return `${page.id} costs ${microsecondsEach.toFixed(1)} µs an entity (${request}): ${page.name}`;
 }
 
 /** The rules that bear on a case, and one of its requests. */

@@ -1,9 +1,12 @@
-// A case is one page of an app: a list, what is wanted of it, and a filter. Its requests differ in their people and their values.
+// A case is one page of an app: a list, what is wanted of it, a filter, and the lists in its rows.
+// Its requests differ in their people and their values.
 import { Chance, inTurn } from './chance.ts';
 import type { App, Level } from './draw-app.ts';
 import { drawFilter, whereOf, type Filter } from './draw-filter.ts';
 import { drawList, type List, type Visit } from './draw-list.ts';
+import { drawRow, type RowField } from './draw-row.ts';
 import { ownTenants, type Tenant } from './draw-tenant.ts';
+import { literalOf, nested, withArguments } from './query-text.ts';
 import type { Request } from './tenant-graph.ts';
 
 export interface Case {
@@ -29,24 +32,39 @@ const wishes = {
 } as const;
 const wishesWithoutLevel = ['page', 'page and count'] as const;
 type Wish = (typeof wishes)[List['kind']][number];
+/** The share of the cases whose rows have lists of their own. */
+const nestedShare = 0.4;
+
+interface Drawn {
+  readonly visit: Visit;
+  readonly list: List;
+  readonly wish: Wish;
+  readonly filter: Filter;
+  readonly row: readonly RowField[];
+}
 
 export function drawCase(app: App, tenants: readonly Tenant[], number: number): Case {
   const draw = (round: number, position: number) => {
     const visit = drawVisit(app, tenants, { number, round, position });
     const form = new Chance(app.seed, 2, number);
     const list = drawList(visit, form);
-    const wish = form.oneOf<Wish>(list.level ? wishes[list.kind] : wishesWithoutLevel);
-    const hasFilterBar = list.level !== null && list.kind !== 'many' && form.happens(0.2);
+    const row = list.kind !== 'many' && form.happens(nestedShare) ? drawRow(visit, list.type, form) : [];
+    const wish = row.length > 0 ? 'page' : form.oneOf<Wish>(list.level ? wishes[list.kind] : wishesWithoutLevel);
+    const hasFilterBar = list.level !== null && list.kind !== 'many' && row.length === 0 && form.happens(0.2);
     const filterForm = hasFilterBar ? new Chance(app.seed, 3, number, position) : form;
     const filter = list.level ? drawFilter(visit, list.level, filterForm) : { names: [], conditions: [], order: [] };
     const isSorted = list.kind !== 'search' && wish.includes('page');
-    return { visit, list, wish, hasFilterBar, filter: isSorted ? filter : { ...filter, order: [] } };
+    return { visit, list, wish, row, hasFilterBar, filter: isSorted ? filter : { ...filter, order: [] } };
   };
-  const { list, wish, hasFilterBar, filter } = draw(0, 0);
+  const { list, wish, row, hasFilterBar, filter } = draw(0, 0);
   const order = filter.order.slice(0, 1).map((by) => `by ${Object.keys(by).join()}`);
   return {
     id: `${app.seed}.${number}`,
-    name: [`${wish} of ${list.name}`, ...(hasFilterBar ? ['a filter bar'] : [...filter.names, ...order])].join(', '),
+    name: [
+      `${wish} of ${list.name}`,
+      ...(hasFilterBar ? ['a filter bar'] : [...filter.names, ...order]),
+      ...row.map(({ name }) => `in each row ${name}`),
+    ].join(', '),
     level: list.level,
     isLaterPage: wish === 'later page',
     requestsOf: (round) =>
@@ -68,7 +86,7 @@ function drawVisit(
   return { app, tenant, focus, person, values: new Chance(app.seed, 5, number, round, position) };
 }
 
-function requestOf({ visit, list, wish, filter }: { visit: Visit; list: List; wish: Wish; filter: Filter }): Request {
+function requestOf({ visit, list, wish, filter, row }: Drawn): Request {
   const { type, path = [], strings = {} } = list;
   const conditions = [...(list.where ? [list.where] : []), ...filter.conditions];
   const [orderBy, ...thenBy] = filter.order;
@@ -77,9 +95,12 @@ function requestOf({ visit, list, wish, filter }: { visit: Visit; list: List; wi
     ...(conditions.length === 0 ? [] : [{ name: 'where', type: `${type}Filter`, value: whereOf(conditions) }]),
     ...(wish === 'later page' ? [{ name: 'after', type: 'String', value: null }] : []),
   ];
-  const variables =
-    strings.ref === undefined ? given : [{ name: 'ref', type: 'String!', value: strings.ref }, ...given];
-  const field = fieldOf(list, wish, [
+  const variables = [
+    ...(strings.ref === undefined ? [] : [{ name: 'ref', type: 'String!', value: strings.ref }]),
+    ...given,
+    ...row.flatMap((each) => each.variables),
+  ];
+  const field = fieldOf(list, { wish, row }, [
     ...given.map(({ name }) => `${name}: $${name}`),
     ...(orderBy ? [`orderBy: ${literalOf(orderBy)}`] : []),
     ...(thenBy.length > 0 ? [`thenBy: [${thenBy.map(literalOf).join(', ')}]`] : []),
@@ -90,19 +111,19 @@ function requestOf({ visit, list, wish, filter }: { visit: Visit; list: List; wi
   );
   return {
     person: visit.person,
-    document: [head, ...path].reduceRight((inner, outer) => `${outer} { ${inner} }`, field),
+    document: nested([head, ...path], field),
     variables: Object.fromEntries(variables.map(({ name, value }) => [name, value])),
   };
 }
 
 /** Only a later page selects a cursor. Nothing else in an answer may differ between two graphs. */
-function fieldOf({ field, level }: List, wish: Wish, given: readonly string[]): string {
+function fieldOf({ field, level }: List, { wish, row }: Pick<Drawn, 'wish' | 'row'>, given: readonly string[]): string {
   const list = (...more: readonly string[]): string => withArguments(field, [...given, ...more]);
   const aggregate = withArguments(`${field}Aggregate`, given);
   const tags = level?.kind === 'item' ? ' tags { nodes { ref } } watchers { totalCount }' : '';
   switch (wish) {
     case 'page':
-      return `${list('first: 20')} { nodes { ref } }`;
+      return `${list('first: 20')} { nodes { ${['ref', ...row.map(({ selection }) => selection)].join(' ')} } }`;
     case 'short page':
       return `${list('first: 3')} { nodes { ref } }`;
     case 'page of cards':
@@ -120,13 +141,4 @@ function fieldOf({ field, level }: List, wish: Wish, given: readonly string[]): 
     case 'groups':
       return `${aggregate} { groups(by: [status]) { keys { status } count sum { priority } } }`;
   }
-}
-
-function withArguments(name: string, given: readonly string[]): string {
-  return given.length === 0 ? name : `${name}(${given.join(', ')})`;
-}
-
-/** An order as GraphQL writes it. */
-function literalOf(order: object): string {
-  return JSON.stringify(order).replaceAll('"', '');
 }

@@ -1,6 +1,15 @@
 // The lists that pages of a drawn app show, before a filter and an order.
 import { inTurn, type Chance } from './chance.ts';
-import { ancestorsOf, membershipOf, plural, singular, stepsFromPerson, type App, type Level } from './draw-app.ts';
+import {
+  ancestorsOf,
+  hasMembers,
+  membershipOf,
+  plural,
+  singular,
+  stepsFromPerson,
+  type App,
+  type Level,
+} from './draw-app.ts';
 import { drawWord, type Tenant, type Thing } from './draw-tenant.ts';
 
 /** Who asks, and where they are in the app. */
@@ -41,7 +50,20 @@ export const isMe = { id: { isMe: true } };
 export function drawList(visit: Visit, form: Chance): List {
   const { item, levels, othersPublish } = visit.app;
   const level = form.oneOf([item, item, ...levels]);
-  const families = [ofOwner, ofOwner, ofType, ofType, ofCaller, alongPaths, searches, searches, ofPeople, forEach];
+  const families = [
+    ofOwner,
+    ofOwner,
+    ofType,
+    ofType,
+    ofCaller,
+    alongPaths,
+    searches,
+    searches,
+    ofPeople,
+    ofMembers,
+    ofMembers,
+    forEach,
+  ];
   const lists = form.oneOf(families)(visit, level);
   return form.oneOf(lists.filter(({ isUnconfined }) => !(isUnconfined && othersPublish)));
 }
@@ -65,7 +87,8 @@ function searches(visit: Visit, level: Level): readonly List[] {
   const { values } = visit;
   const text = values.happens(0.7) ? drawWord(values) : `${drawWord(values)} ${drawWord(values)}`;
   const search = { ...listOf(level), field: `search${level.type}s`, kind: 'search', strings: { text } } as const;
-  return scopesOf(visit, level).map((scope) => ({
+  const mine = { name: ' that I own', where: { owner: isMe } };
+  return [...scopesOf(visit, level), mine].map((scope) => ({
     ...search,
     ...scope,
     name: `a search of ${plural(level)}${scope.name}`,
@@ -83,8 +106,11 @@ function scopesOf(visit: Visit, level: Level): readonly Pick<List, 'name' | 'whe
     name: ` in one ${singular(app.tenant)} by its slug`,
     where: upTo(app.tenant, { slug: { eq: tenant.slug } }),
   };
-  const mine = { name: ` in my ${plural(app.tenant)}`, where: upTo(app.tenant, hasMember(app, isMe)) };
-  const stepsToMe = above.length + stepsFromPerson(app.membership, app.tenant).length;
+  const stepsToMe = stepsFromPerson(app.membership, app.tenant).length;
+  const mine = above
+    .slice(0, whereStepsMax - stepsToMe)
+    .filter(hasMembers)
+    .map((ancestor) => ({ name: ` in my ${plural(ancestor)}`, where: upTo(ancestor, hasMember(app, isMe)) }));
   return [
     unnamed,
     unnamed,
@@ -93,7 +119,7 @@ function scopesOf(visit: Visit, level: Level): readonly Pick<List, 'name' | 'whe
       where: upTo(ancestor, { id: { eq: idOf(inFocus(visit, ancestor)) } }),
     })),
     ...(above.length <= whereStepsMax ? [bySlug] : []),
-    ...(stepsToMe <= whereStepsMax ? [mine] : []),
+    ...mine,
   ];
 }
 
@@ -140,6 +166,37 @@ function ofPeople({ app, tenant, values }: Visit): readonly List[] {
     },
     ofTypeNamed(app.tenant),
     ofTypeNamed(app.membership === 'list' ? { type: 'Tag' } : membershipOf(app.tenant)),
+  ];
+}
+
+/** Who belongs to a tenant or a group, and where the caller belongs. */
+function ofMembers(visit: Visit): readonly List[] {
+  const { app } = visit;
+  const level = app.item.parent ?? app.tenant;
+  const all = { ...listOf(level), level: level === app.tenant ? null : level };
+  const joined = [{ ...all, name: `all ${plural(level)}` }, ...ofOwner(visit, level)].map((list) => ({
+    ...list,
+    name: `${list.name} that I belong to`,
+    where: hasMember(app, isMe),
+  }));
+  const ofOne = (field: string, type: string): List => ({
+    name: `the ${field} of one ${singular(level)}`,
+    field,
+    type,
+    level: null,
+    kind: 'plain',
+    path: [`${singular(level)}(ref: $ref)`],
+    strings: { ref: inFocus(visit, level).ref },
+  });
+  if (app.membership === 'list')
+    return [...joined, ofOne('members', 'Person'), { ...all, ...atCaller(visit), name: `my ${plural(level)}` }];
+  const { type } = membershipOf(level);
+  const memberships = { field: plural({ type }), type, level: null, kind: 'plain' } as const;
+  return [
+    ...joined,
+    ofOne('memberships', type),
+    { ...memberships, ...atCaller(visit), name: `my ${memberships.field}` },
+    { ...memberships, name: `all ${memberships.field} that are mine`, where: { person: isMe } },
   ];
 }
 

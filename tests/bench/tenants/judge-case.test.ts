@@ -6,6 +6,7 @@ import { drawApp } from './draw-app.ts';
 import { drawCase } from './draw-case.ts';
 import { drawTenants } from './draw-tenant.ts';
 import { isCliff, judgeCase, type Graphs } from './judge-case.ts';
+import { entitiesIn, priceCases } from './price-cases.ts';
 import { TenantGraph } from './tenant-graph.ts';
 
 const rounds = 3;
@@ -48,6 +49,29 @@ test.each<[string, Behaviour, object, boolean]>([
   const verdict = await judgeCase(page, { few: graphWith({}), many: graphWith(behaviour) }, rounds);
   expect(verdict).toMatchObject(expected);
   expect(isCliff(verdict)).toBe(isNamed);
+});
+
+test.each<[string, object, number]>([
+  ['shown entities', { nodes: [{ ref: 'a', assignee: { name: 'b' } }, { ref: 'c' }] }, 3],
+  ['an entity that is shown and counted once', { totalCount: 5, nodes: [{ ref: 'a' }] }, 5],
+  ['the entities in groups', { groups: [{ count: 2 }, { count: 4 }] }, 6],
+  ['one look-up for an empty list', { ref: 'a', list: { totalCount: 0, nodes: [] } }, 2],
+])('an answer needs %s', (_name, data, entities) => {
+  expect(entitiesIn(data)).toBe(entities);
+});
+
+test('a price is the time for an entity and shows SQL, and a case that fails has none', async () => {
+  const app = drawApp(1);
+  const page = drawCase(app, drawTenants(app, 0), 0);
+  const { prices } = await priceCases([page], graphWith({ statements: 2, result: { data: { count: 100 } } }), rounds);
+  expect(prices).toMatchObject([
+    { entities: 100, statements: 2, microsecondsEach: (prices[0]?.microseconds ?? 0) / 100 },
+  ]);
+  const failing = graphWith({ result: { data: {}, errors: [{ message: 'no', extensions: { code: 'BUSY' } }] } });
+  expect(await priceCases([page], failing, rounds)).toEqual({
+    prices: [],
+    failures: new Map([[page, expect.stringContaining('BUSY')]]),
+  });
 });
 
 test.each(upTo(8))('the product answers the cases of app %i', { timeout: 60_000 }, async (seed) => {

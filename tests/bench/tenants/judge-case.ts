@@ -3,7 +3,7 @@
 // The machine may be busy, so the cost is the CPU time of this process, and the cheapest round counts. The graphs take turns, and get the same
 // requests. Each round has new people and values, since a repeated request would find even the results of SQL in the cache.
 import type { Case } from './draw-case.ts';
-import type { Request, TenantGraph } from './tenant-graph.ts';
+import { sendRound, usedMicroseconds, WrongAnswer, type Cost, type Measurable, type Round } from './send-round.ts';
 
 /** A cost that grows by this factor is a cliff. */
 const growthMax = 2;
@@ -15,15 +15,7 @@ const warmUpRounds = 1;
  */
 const early = { rounds: 2, factor: 1.25, ms: 400 };
 
-type Measurable = Pick<TenantGraph, 'prepare' | 'statements'>;
 export type Graphs = Readonly<Record<'few' | 'many', Measurable>>;
-
-interface Cost {
-  /** For a request. */
-  readonly microseconds: number;
-  /** For a request. */
-  readonly statements: number;
-}
 
 export type Verdict =
   | { readonly kind: 'failed'; readonly message: string }
@@ -54,8 +46,6 @@ export async function judgeCase(page: Case, graphs: Graphs, rounds: number): Pro
 }
 
 type Measured = Extract<Verdict, { kind: 'measured' }>;
-
-class WrongAnswer extends Error {}
 
 async function measure(
   page: Case,
@@ -89,15 +79,10 @@ function verdictOf(played: readonly Readonly<Record<keyof Graphs, Round>>[]): Me
   };
 }
 
-interface Round extends Cost {
-  /** As JSON, without cursors. */
-  readonly answers: readonly string[];
-}
-
 /** The graph that goes first alternates, since it warms the CPU's caches for the other. */
 async function playRound(page: Case, graphs: Graphs, round: number): Promise<Record<keyof Graphs, Round>> {
   const requests = page.requestsOf(round);
-  const play = (size: keyof Graphs): Promise<Round> => send(graphs[size], requests, page);
+  const play = (size: keyof Graphs): Promise<Round> => sendRound(graphs[size], requests, page);
   const { few, many } =
     round % 2 === 0
       ? { few: await play('few'), many: await play('many') }
@@ -108,34 +93,4 @@ async function playRound(page: Case, graphs: Graphs, round: number): Promise<Rec
   throw new WrongAnswer(
     `other tenants change the answer for ${asked}: ${few.answers[nth]} became ${many.answers[nth]}`,
   );
-}
-
-const cursorPattern = /"endCursor":"([^"]+)"/;
-
-async function send(graph: Measurable, requests: readonly Request[], { isLaterPage }: Case): Promise<Round> {
-  const prepared = [];
-  for (const request of requests)
-    prepared.push(graph.prepare(isLaterPage ? await nextPageOf(graph, request) : request));
-  const results = [];
-  const statementsBefore = await graph.statements();
-  const before = usedMicroseconds();
-  for (const sendOne of prepared) results.push(await sendOne());
-  const microseconds = (usedMicroseconds() - before) / requests.length;
-  const statements = ((await graph.statements()) - statementsBefore) / requests.length;
-  const answers = results.map(({ data, errors }) => {
-    if (errors !== undefined) throw new WrongAnswer(JSON.stringify(errors[0]));
-    return JSON.stringify(data).replace(cursorPattern, '');
-  });
-  return { microseconds, statements, answers };
-}
-
-async function nextPageOf(graph: Measurable, request: Request): Promise<Request> {
-  const { data } = await graph.prepare(request)();
-  const after = cursorPattern.exec(JSON.stringify(data ?? null))?.[1] ?? null;
-  return { ...request, variables: { ...request.variables, after } };
-}
-
-function usedMicroseconds(): number {
-  const { user, system } = process.cpuUsage();
-  return user + system;
 }

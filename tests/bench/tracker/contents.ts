@@ -1,7 +1,7 @@
 // What the tracker holds at the beginning. Things refer to each other by their positions.
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { upTo } from '../support/app-graph.ts';
-import { ZipfRanks } from '../support/zipf-ranks.ts';
+import { at, oneOf, popularOf, textOf } from '../support/draws.ts';
 
 const sizes = {
   people: 2_000,
@@ -13,27 +13,6 @@ const sizes = {
   stars: 10_000,
 };
 
-export type Random = () => number;
-
-export function at<Item>(items: readonly Item[], position: number): Item {
-  const item = items[position];
-  if (item === undefined) throw new Error(`there is no item at ${position}`);
-  return item;
-}
-
-export const oneOf = <Item>(items: readonly Item[], random: Random): Item =>
-  at(items, Math.floor(random() * items.length));
-
-/** Draws by Zipf's law. A prime spreads the popular items over the whole list. */
-function popularOf<Item>(items: readonly Item[], exponent: number): (random: Random) => Item {
-  const ranks = new ZipfRanks(items.length, exponent);
-  return (random) => at(items, (ranks.draw(random) * 7_919) % items.length);
-}
-
-const syllables = 'bal cor dun fex gim hop jat kel mur nov pis rag sot tev wuz'.split(' ');
-export const words = syllables.flatMap((first) => syllables.map((second) => first + second));
-export const textOf = (length: number, random: Random): string =>
-  Array.from({ length }, () => oneOf(words, random)).join(' ');
 export const stages = ['OPEN', 'STARTED', 'DONE'] as const;
 
 const seeded = seededRandom(1);

@@ -1,5 +1,6 @@
 // The filter bar of a project's tickets: what a person chooses there, and the arguments that a node gets for it.
-import { at, labelsOf, membersOf, oneOf, stages, type Project, type Random } from './contents.ts';
+import { at, oneOf, type Random } from '../support/draws.ts';
+import { labelsOf, membersOf, stages, type Project } from './contents.ts';
 import type { Ids } from './write-contents.ts';
 
 const orders = {

@@ -1,29 +1,14 @@
 // What people ask of the tracker. Each request has a document for a node and one for mercurius, with the same answer.
-import { at, membersOf, oneOf, people, popularProject, popularTicket, stages, textOf, words } from './contents.ts';
-import type { Person, Project, Random } from './contents.ts';
+import { anyOf, documentsOf, forBoth, type DrawRequest, type ForEach } from '../support/compared-app.ts';
+import { at, oneOf, textOf, words, type Random } from '../support/draws.ts';
+import { membersOf, people, popularProject, popularTicket, stages, type Person, type Project } from './contents.ts';
 import { argumentsOf, drawFilterBar } from './filter-bar.ts';
 import type { Ids } from './write-contents.ts';
 
-/** What each server gets. */
-type ForEach<Value> = Readonly<Record<'node' | 'mercurius', Value>>;
-
-export interface Request {
-  readonly documents: ForEach<string>;
-  readonly person: Person;
-  readonly variables: ForEach<object>;
-}
-
-export type Draw = (random: Random, ids: Ids) => Request;
+type Draw = DrawRequest<Ids>;
 
 const card = 'number title stage priority dueDay stars assignee { login name } project { slug }';
 const cards = `nodes { ${card} }`;
-
-const forBoth = <Value>(value: Value): ForEach<Value> => ({ node: value, mercurius: value });
-
-/** The document is that for a node. Mercurius has the conditions and orders in its statements, so it gets no arguments that begin with `first`. */
-function documentsOf(node: string): ForEach<string> {
-  return { node, mercurius: node.replaceAll(/\(first:[^)]*\)/g, '') };
-}
 
 function page(node: string, variablesOf: (random: Random, person: Person) => object): Draw {
   const documents = documentsOf(node);
@@ -125,7 +110,7 @@ export const pages = {
 };
 
 /** A member of its project changes a ticket. */
-function change(documents: Request['documents'], variablesOf: (random: Random, colleague: string) => object): Draw {
+function change(documents: ForEach<string>, variablesOf: (random: Random, colleague: string) => object): Draw {
   return (random, ids) => {
     const { nth, project } = popularTicket(random);
     const person = oneOf(at(membersOf, project), random);
@@ -178,16 +163,7 @@ const changes = [
   ),
 ];
 
-const anyOf =
-  (draws: readonly Draw[]): Draw =>
-  (random, ids) =>
-    oneOf(draws, random)(random, ids);
-
 const { board, filtered, ticket } = pages;
 /** Of 16 pages, boards, filtered lists and tickets are three each, and the other pages one each. */
 export const anyPage = anyOf([...Object.values(pages), board, board, filtered, filtered, ticket, ticket]);
 export const anyWrite = anyOf(changes);
-
-export function withWrites(read: Draw, share: number): Draw {
-  return (random, ids) => (random() < share ? anyWrite : read)(random, ids);
-}

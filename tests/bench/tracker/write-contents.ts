@@ -1,8 +1,7 @@
 import type { Connection } from 'mysql2/promise';
 import { association, entity, writeAll } from '../support/app-graph.ts';
+import { fillTables } from '../support/compared-app.ts';
 import { labelsOf, notes, people, projects, stars, tickets } from './contents.ts';
-
-const rowsPerStatement = 1_000;
 
 /** The ids that one server has given, by position. */
 export interface Ids {
@@ -73,11 +72,7 @@ export async function writeToTables(database: Connection): Promise<Ids> {
     note: notes.map(({ ticket, author, properties }) => [null, ticket, author, ...Object.values(properties)]),
     star: stars.map(({ ticket, person }) => [ticket, person]),
   };
-  for (const [table, rows] of Object.entries(tables)) {
-    for (let from = 0; from < rows.length; from += rowsPerStatement)
-      await database.query(`insert ignore into ${table} values ?`, [rows.slice(from, from + rowsPerStatement)]);
-  }
-  await database.query(`analyze table ${Object.keys(tables).join()}`);
+  await fillTables(database, tables);
   const idsOf = (all: readonly { readonly nth: number }[]): readonly string[] => all.map(({ nth }) => String(nth));
   return { people: idsOf(people), projects: idsOf(projects), labels: idsOf(labelsOf.flat()), tickets: idsOf(tickets) };
 }

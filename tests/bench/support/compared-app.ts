@@ -1,0 +1,58 @@
+// An app that `app.ts` runs on a node and on mercurius. `Ids` is what a client knows of one server's contents.
+import type { Connection } from 'mysql2/promise';
+import { oneOf, type Random } from './draws.ts';
+
+const rowsPerStatement = 1_000;
+
+/** What each server gets. */
+export type ForEach<Value> = Readonly<Record<'node' | 'mercurius', Value>>;
+
+export type DrawRequest<Ids> = (
+  random: Random,
+  ids: Ids,
+) => {
+  readonly documents: ForEach<string>;
+  readonly person: { readonly login: string };
+  readonly variables: ForEach<object>;
+};
+
+/** A row of the results. Its goal and its bound are for the CPU time of mercurius, divided by that of a node. */
+interface Kind<Ids> {
+  readonly name: string;
+  readonly draw: DrawRequest<Ids>;
+  readonly goal: number;
+  readonly bound: number;
+}
+
+export interface ComparedApp<Ids> {
+  /** Its schema is `NAME/NAME.graphql`, and its peer is `mercurius/NAME.ts`. */
+  readonly name: 'tracker' | 'chat';
+  readonly kinds: readonly Kind<Ids>[];
+  readonly anyPage: DrawRequest<Ids>;
+  readonly anyWrite: DrawRequest<Ids>;
+  readonly writeToNode: (url: string) => Promise<Ids>;
+  readonly writeToTables: (database: Connection) => Promise<Ids>;
+}
+
+export const forBoth = <Value>(value: Value): ForEach<Value> => ({ node: value, mercurius: value });
+
+/**
+ * The document is that for a node. Mercurius has the conditions and orders in its statements, so it gets no arguments
+ * that begin with `first`.
+ */
+export function documentsOf(node: string): ForEach<string> {
+  return { node, mercurius: node.replaceAll(/\(first:[^)]*\)/g, '') };
+}
+
+export function anyOf<Ids>(draws: readonly DrawRequest<Ids>[]): DrawRequest<Ids> {
+  return (random, ids) => oneOf(draws, random)(random, ids);
+}
+
+/** `tables` has the rows of each table. */
+export async function fillTables(database: Connection, tables: Readonly<Record<string, unknown[][]>>): Promise<void> {
+  for (const [table, rows] of Object.entries(tables)) {
+    for (let from = 0; from < rows.length; from += rowsPerStatement)
+      await database.query(`insert ignore into ${table} values ?`, [rows.slice(from, from + rowsPerStatement)]);
+  }
+  await database.query(`analyze table ${Object.keys(tables).join()}`);
+}
