@@ -132,7 +132,7 @@ ${clientTypes(this.#typedClient, this.#callerClient)}
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
 export interface Functions {
 ${calls}  // Called at each change of such an entity: \`now\` is null if it is deleted, \`before\` if it is new. Throw an Error to refuse the change, and write through \`graph.operator\`.
-${triggers}}
+${triggers}${this.#triggerTable()}}
 
 /** An entity, or its id. */
 export type Reference = string | { readonly id: string };
@@ -158,6 +158,19 @@ interface Selection$<Item, Filter, Order> {
 }
 
 ${[...this.#inputs.values()].join('\n')}`;
+  }
+
+  /** The type of the export `triggers`. A function of the app keeps that name. */
+  #triggerTable(): string {
+    if (this.#known.has('triggers') || this.#calls.some(({ name }) => name.value === 'triggers')) return '';
+    const entries = this.#operations.map(({ type }) => {
+      const entity = this.#known.object(type);
+      const fields = entity === undefined ? [] : declaredFields(entity, this.#known);
+      const names = fields.map(({ node }) => `'${node.name.value}'`).join(' | ') || 'never';
+      return `    ${type}?: { create?: boolean; update?: boolean | readonly (${names})[]; delete?: boolean };\n`;
+    });
+    return `  /** The changes for which each trigger runs. One that is not listed runs for all. */
+  triggers?: {\n${entries.join('')}  };\n`;
   }
 
   #entity(type: string): string {

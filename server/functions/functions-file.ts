@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import { types } from 'node:util';
 import * as is from '#consensus/collections/checks.ts';
-import type { LoadedFile } from './messages.ts';
+import type { LoadedFile, NamedChanges } from './messages.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 
@@ -15,21 +15,33 @@ export async function loadFile(file: string): Promise<{ readonly app: Exports; r
   try {
     const app = await importFile(file);
     const names = functionsIn(app);
+    const tables = {
+      routes: tableIn(app, 'routes'),
+      migrations: tableIn(app, 'migrations'),
+      triggers: triggersIn(app),
+    };
     const loaded = {
       functions: names.filter((name) => !isJob(app[name])),
       jobs: names.filter((name) => isJob(app[name])),
       unexported: functionsIn(app['default']).filter((name) => !names.includes(name)),
       schedule: scheduleIn(app['schedule']),
-      routes: tableIn(app, 'routes').map(routeOf),
-      migrations: new Map(tableIn(app, 'migrations').map(([name, type]) => [name, String(type)])),
-      ignored: ['routes', 'migrations'].filter(
-        (name) => Object.keys(app[name] ?? {}).length > tableIn(app, name).length,
+      routes: tables.routes.map(routeOf),
+      migrations: new Map(tables.migrations.map(([name, type]) => [name, String(type)])),
+      triggers: new Map(tables.triggers.map(([name, changes]) => [name, changesOf(name, changes)])),
+      ignored: Object.entries(tables).flatMap(([name, { length }]) =>
+        Object.keys(app[name] ?? {}).length > length ? name : [],
       ),
       error: null,
     };
     return { app, loaded };
   } catch (error) {
-    const tables = { schedule: {}, routes: [], migrations: new Map<string, string>(), ignored: [] };
+    const tables = {
+      schedule: {},
+      routes: [],
+      migrations: new Map<string, never>(),
+      triggers: new Map<string, never>(),
+      ignored: [],
+    };
     return { app: {}, loaded: { functions: [], jobs: [], unexported: [], ...tables, error: reasonOf(error) } };
   }
 }
@@ -59,6 +71,34 @@ function tableIn(app: Exports, table: string): readonly (readonly [name: string,
   const [other] = entries.find(([name]) => !isJob(app[name])) ?? [];
   if (other !== undefined) throw new Error(`${table} names ${other}, which is not an exported async function`);
   return entries;
+}
+
+const changeKinds = ['create', 'update', 'delete'];
+
+/** For clients of 0.6.0: an export `triggers` that names neither a trigger nor a change is the app's own. */
+function triggersIn(app: Exports): readonly (readonly [name: string, value: unknown])[] {
+  const entries = Object.entries(app['triggers'] ?? {});
+  const isTrigger = (name: string): boolean => typeof app[name] === 'function' && !isJob(app[name]);
+  const namesChange = (value: unknown): boolean =>
+    Object.entries(value ?? {}).some(([kind, each]) => changeKinds.includes(kind) && (each === true || isNames(each)));
+  const isTable = entries.some(
+    ([name, value]) => typeof value !== 'function' && (isTrigger(name) || namesChange(value)),
+  );
+  return isTable ? entries : [];
+}
+
+function changesOf(name: string, changes: unknown): NamedChanges {
+  const given: Exports = Object.fromEntries(Object.entries(changes ?? {}));
+  const { create = false, update = false, delete: deletion = false, ...others } = given;
+  const isUpdate = typeof update === 'boolean' || isNames(update);
+  if (typeof create === 'boolean' && typeof deletion === 'boolean' && isUpdate)
+    if (Object.keys(others).length === 0 && (create || deletion || update !== false))
+      return { create, update, delete: deletion };
+  throw new Error(`triggers.${name} must name some changes, as in { create: true, update: ['title'], delete: true }`);
+}
+
+function isNames(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string');
 }
 
 const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];

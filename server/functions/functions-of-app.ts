@@ -23,6 +23,7 @@ import type {
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
+import type { WantedChanges } from '#server/graph/evaluation/wanted-changes.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
@@ -36,6 +37,7 @@ import type { Outline } from './outline.ts';
 import { ReadAhead, type Step } from './read-ahead.ts';
 import type { Writes } from './request-access.ts';
 import { functionMsMax, TimeLimit } from './time-limit.ts';
+import { triggersOf } from './trigger-table.ts';
 
 const loadMsMax = 20_000;
 /** The pause after the file could not be loaded again. */
@@ -53,7 +55,7 @@ const threadFile = new URL(`function-thread${extname(import.meta.url)}`, import.
 export interface FunctionsOptions {
   readonly file: string;
   readonly outline: Outline;
-  readonly declarations: Pick<Declarations, 'entities'>;
+  readonly declarations: Pick<Declarations, 'entities' | 'associations'>;
   readonly writes: Writes;
   /** Throws WrongResult if the JSON does not fit the type of the mutation. */
   readonly checkValue: (name: string, json: string) => void;
@@ -78,6 +80,7 @@ export class FunctionsOfApp implements AppFunctions {
   loading: Promise<void> | null = null;
   readonly #options: FunctionsOptions;
   readonly #names: ReadonlySet<string>;
+  readonly #triggers: ReadonlyMap<EntityType, WantedChanges>;
   readonly #lateRuns = new LateRuns();
   /** What each function has read in its last runs. */
   readonly #steps = new LRUCache<string, Step[]>({ max: rememberedFunctionsMax, memoMethod: () => [] });
@@ -95,6 +98,7 @@ export class FunctionsOfApp implements AppFunctions {
     this.#thread = thread;
     this.loaded = loaded;
     this.#names = new Set(loaded.functions);
+    this.#triggers = triggersOf(loaded, options);
   }
 
   /** Loads the file. Rejects with SchemaError if it has an error. */
@@ -107,8 +111,8 @@ export class FunctionsOfApp implements AppFunctions {
     return this.#names.has(name);
   }
 
-  hasTrigger(type: EntityType): boolean {
-    return this.#names.has(entityTypeName(this.#options.declarations, type));
+  triggerOf(type: EntityType): WantedChanges | undefined {
+    return this.#triggers.get(type);
   }
 
   async close(): Promise<void> {

@@ -165,6 +165,13 @@ export type FromFunction =
       readonly details?: RefusalDetails;
     };
 
+export interface NamedChanges {
+  readonly create: boolean;
+  /** A list has the names of fields. */
+  readonly update: boolean | readonly string[];
+  readonly delete: boolean;
+}
+
 /** What the thread has found in the file of the functions. */
 export interface LoadedFile {
   /** The functions that do not wait, and those that do. */
@@ -177,7 +184,9 @@ export interface LoadedFile {
   readonly routes: readonly FunctionRoute[];
   /** The entity type of each data migration. */
   readonly migrations: ReadonlyMap<string, string>;
-  /** Exports that have the name of such a table, but list no async function. */
+  /** The changes that triggers have named, by the names of their types. */
+  readonly triggers: ReadonlyMap<string, NamedChanges>;
+  /** Exports that have the name of such a table, but list no function of its kind. */
   readonly ignored: readonly string[];
   /** Why it cannot be loaded. `location`: file and line, as far as known. */
   readonly error: { readonly location: string | null; readonly message: string } | null;

@@ -17,6 +17,7 @@ import { FunctionInputs } from './function-inputs.ts';
 import { FunctionsOfApp } from './functions-of-app.ts';
 import type { LoadedFile } from './messages.ts';
 import { outlineOf } from './outline.ts';
+import { mistakesInTriggers } from './trigger-table.ts';
 
 interface OpenOptions {
   readonly file: string;
@@ -58,7 +59,10 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
         'this mutation gives no result: no function can return a connection or a built-in payload',
       );
   for (const name of functions.loaded.ignored)
-    log.warn({ function: name }, `the export ${name} has no effect: it names no exported async function`);
+    log.warn(
+      { function: name },
+      `the export ${name} has no effect: it names no exported ${name === 'triggers' ? 'trigger with its changes' : 'async function'}`,
+    );
   const app = {
     file: basename(file),
     mutations: declared,
@@ -69,6 +73,7 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
   checkExports(functions.loaded, app, errors);
   checkSchedule(functions.loaded, app, errors);
   checkCalls(functions, app, errors);
+  for (const mistake of mistakesInTriggers(functions.loaded, { declarations, outline })) errors.add(app.file, mistake);
   try {
     errors.end();
     return functions;

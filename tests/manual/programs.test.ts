@@ -146,7 +146,7 @@ describePage('docs/functions.md', (page) => {
     const here = { 'https://mail.example': 'http://127.0.0.1:8025', '0 3 * * *': '* * * * * *' };
     machine.write(
       'instaface.functions.ts',
-      `${page.take('export const borrow', here)}\n${page.take('export const Tool')}`,
+      `${page.take('export const borrow', here)}\n${page.take('export const Tool')}\n${page.take('export const triggers')}`,
     );
     const borrow = 'mutation ($tool: ID!, $days: Int!) { borrow(tool: $tool, days: $days) { borrower { handle } } }';
     const borrowing = `const ada = graph.as('ada');

@@ -361,7 +361,7 @@ function withCheck(functions: AppFunctions, check: () => void): AppFunctions {
   return {
     loading: functions.loading,
     has: (name) => functions.has(name),
-    hasTrigger: (type) => functions.hasTrigger(type),
+    triggerOf: (type) => functions.triggerOf(type),
     call: (mutation, context) => functions.call(mutation, context),
     runTriggers: (changes, context) => {
       check();

@@ -26,6 +26,7 @@ import type { StoreReads } from './store-reads.ts';
 import { Deduplicator } from './deduplicator.ts';
 import { KeyMemory } from './key-memory.ts';
 import { LeaderQueue } from './leader-queue.ts';
+import { allChanges } from '#server/graph/evaluation/wanted-changes.ts';
 
 class Bench {
   readonly clock = new ManualClock();
@@ -442,7 +443,7 @@ describe('an error before the append', () => {
   const appWith = (call: AppFunctions['call']): AppFunctions => ({
     loading: null,
     has: () => true,
-    hasTrigger: () => false,
+    triggerOf: () => undefined,
     runTriggers: () => undefined,
     call,
   });
@@ -529,7 +530,7 @@ test('only the commands that need functions wait while these are loaded again', 
   const functions = {
     loading: loaded.promise as Promise<void> | null,
     has: () => true,
-    hasTrigger: () => false,
+    triggerOf: () => undefined,
     runTriggers: () => undefined,
     call: (): readonly EntityId[] => {
       if (functions.loading !== null) throw new KeysMissing([]);
@@ -555,7 +556,7 @@ test('one client cannot take all places of the checks that go on after their dea
     loading: null,
     has: () => false,
     call: () => [],
-    hasTrigger: () => true,
+    triggerOf: () => allChanges,
     runTriggers: (_, { now: { progress } }) => {
       progress.done += 1;
       return progress.pause({ kind: 'deletions' });

@@ -72,7 +72,13 @@ class Library {
   /** Commits what a function does. */
   call(act: (context: FunctionContext) => void): void {
     const call: AppFunctions['call'] = (_, context) => (act(context), []);
-    const functions = { loading: null, has: () => true, hasTrigger: () => false, runTriggers: () => undefined, call };
+    const functions = {
+      loading: null,
+      has: () => true,
+      triggerOf: () => undefined,
+      runTriggers: () => undefined,
+      call,
+    };
     this.mutate([{ kind: 'call', name: 'act', input: {} }], functions);
   }
 

@@ -20,6 +20,7 @@ import { backlogsOf, type Backlog } from './deferred-triggers.ts';
 import { KeptItems } from './kept-items.ts';
 import { deletionStep, takesFromTriggers, type Descent } from './large-deletion.ts';
 import { RemainingGraph } from './remaining-graph.ts';
+import { allChanges } from '../evaluation/wanted-changes.ts';
 
 const ends = { fromType: 'Post', toType: 'Post', single: false };
 const both = (type: string, inverse: string, own: Partial<AssociationDeclaration>) => [
@@ -59,7 +60,7 @@ const functions: AppFunctions = {
   loading: null,
   has: () => false,
   call: () => [],
-  hasTrigger: (type) => type === 'Post',
+  triggerOf: (type) => (type === 'Post' ? allChanges : undefined),
   runTriggers: (changes, context) => {
     for (const { before, now } of changes) {
       const input = `${before && described(context.before, before)} -> ${now && described(context.now, now)}`;

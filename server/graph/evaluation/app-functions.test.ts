@@ -44,7 +44,7 @@ function outcomeOf(graph: SocialGraph, changes: readonly Operation[], sender: Pa
   };
   const { outcome } = evaluate({
     command: { operations: [{ kind: 'call', name: 'act', input: {} }], actor: null, ...sender },
-    functions: { loading: null, has: () => true, hasTrigger: () => false, runTriggers: () => undefined, call },
+    functions: { loading: null, has: () => true, triggerOf: () => undefined, runTriggers: () => undefined, call },
     view: graph.replayed,
     declarations,
     progress,

@@ -19,6 +19,7 @@ import { Refusal } from './refusal.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
+import type { WantedChanges } from './wanted-changes.ts';
 
 /** What the function of a mutation has returned: entities, or any other value as JSON. */
 export type Returned = readonly EntityId[] | string;
@@ -28,8 +29,8 @@ export interface AppFunctions {
   readonly loading: Promise<void> | null;
   /** Whether the file has a function for this mutation. */
   has(name: string): boolean;
-  /** Whether the file has a trigger for these entities: a function with the name of their type. */
-  hasTrigger(type: EntityType): boolean;
+  /** The changes that the trigger of these entities wants. Undefined: no function has the name of their type. */
+  triggerOf(type: EntityType): WantedChanges | undefined;
   /**
    * Runs the function of a mutation, and returns its result. Like `runTriggers`, it is synchronous and bounded in time. Both throw
    * Refusal, KeysMissing if the command must be evaluated again, and FunctionFailed.
@@ -87,6 +88,8 @@ export interface EntityChange {
   readonly isIncomplete: boolean;
   /** How many runs for the same entity have led to this one. */
   readonly repeats?: number;
+  /** Whether it is one of these changes. Throws KeysMissing. */
+  readonly isAmong: (wanted: WantedChanges) => boolean;
 }
 
 /** A function of the app has a bug, or took too long. Nothing is written to the log, so a later try can succeed. */

@@ -3,17 +3,15 @@
  * checked before the first operation. New and changed entities are checked again at the end, so that a client cannot create an entity in
  * another's name, or lose the right to one. These rights must not rest on the change itself (`founding.ts`). All consequences of an allowed deletion are allowed.
  */
-import { instantOf, isDateTime } from '../date-time.ts';
 import { declaredAssociation, declaredInverse, owningEnds, type PropertyDeclaration } from '../declarations.ts';
 import { clausesOf, explained, isOpen, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
 import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
 import { excludesSomebody } from '../rules/compiled-rules.ts';
-import type { Entity, JsonValue } from '../entity.ts';
+import type { Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
-import { associationName, entityTypeName, propertyName, valueIn } from '../schema-names.ts';
-import { jsonEqual } from '../json.ts';
+import { associationName, entityTypeName, propertyName } from '../schema-names.ts';
 import type { DeletionScope } from '../deletion/doomed.ts';
 import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
@@ -24,6 +22,7 @@ import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { unfoundedOf, type Claim } from './founding.ts';
 import type { PendingEdge } from './pending-changes.ts';
 import { nameOf, Refusal } from './refusal.ts';
+import { hasSameValue } from './same-value.ts';
 import { refuseUncovering, refuseUndeclared } from './strict-writes.ts';
 
 /** An association, from the end whose field has the rules. */
@@ -129,7 +128,7 @@ export class CommandAuthorization {
     const edges = this.#edges.map((named) => this.#authorizeLater(named, results));
     for (const { before, property, rule } of this.#kept) {
       const after = this.#view.entity(before.id);
-      if (after && !jsonEqual(valueOf(property, before), valueOf(property, after)))
+      if (after && !hasSameValue(property, before, after))
         this.#refuse(`change the ${propertyName(property)} of ${this.#nameOf(before)}`, rule);
     }
     // An explanation names every right that is missing.
@@ -399,7 +398,7 @@ export class CommandAuthorization {
         (remark) => `create such a ${name}${remark}`,
       );
     for (const { property, write: rule } of this.#rulesOfProperties(entity)) {
-      if (jsonEqual(valueOf(property, entity), valueOf(property, { properties: {} }))) continue;
+      if (hasSameValue(property, entity, { properties: {} })) continue;
       const field = propertyName(property);
       this.#claimAt(id, { right: 'write', rule, field }, (remark) => `set the ${field} of a new ${name}${remark}`);
     }
@@ -486,13 +485,4 @@ function changedEdge({ from, type, to }: Omit<ChangedEdge, 'act'>, act: ChangedE
 /** No entity has the id 0. */
 function existing(reference: EntityReference): EntityId {
   return typeof reference === 'number' ? reference : (0 as EntityId);
-}
-
-/** The value of a property, in a form that can be compared. A time can be written in several ways. */
-function valueOf(property: PropertyDeclaration, { properties }: Pick<Entity, 'properties'>): JsonValue {
-  const value = valueIn(property, properties) ?? property.defaultValue ?? null;
-  if (property.kind !== 'DateTime' || value === null) return value;
-  const instant = (time: JsonValue): JsonValue =>
-    typeof time === 'string' && isDateTime(time) ? instantOf(time) : time;
-  return Array.isArray(value) ? value.map(instant) : instant(value);
 }

@@ -12,6 +12,7 @@ import type { AppFunctions, FunctionContext } from './app-functions.ts';
 import type { Operation } from './command.ts';
 import { evaluate, type Evaluation } from './evaluate.ts';
 import { KeysMissing } from './graph-view.ts';
+import { allChanges } from './wanted-changes.ts';
 
 const associations: readonly AssociationDeclaration[] = [
   { type: 'posted', inverse: 'postedby', fromType: 'User', toType: 'Status', single: false },
@@ -34,7 +35,7 @@ function annAndBob(count: number, next: (lost: number) => number) {
     loading: null,
     has: () => false,
     call: () => [],
-    hasTrigger: (type) => type === 'Status',
+    triggerOf: (type) => (type === 'Status' ? allChanges : undefined),
     runTriggers: ([first], context) => {
       write(context);
       return first;

@@ -2,7 +2,7 @@
  * Runs the triggers of one command, until none of them changes anything. Changed entities wait in a queue. A trigger gets its
  * entity as it is at its turn, and as `before` what it got in its last run. So it sees each change once.
  */
-import { inverseTypes, typesIn, type Declarations } from '../declarations.ts';
+import { typesIn, type Declarations } from '../declarations.ts';
 import { addBacklog, UnmarkedView, type DeferredTrigger } from '../deletion/deferred-triggers.ts';
 import { walkOf, type DeletionWalk } from '../deletion/deletion-walk.ts';
 import { isDoomed, noteDoomed } from '../deletion/doomed.ts';
@@ -26,6 +26,7 @@ import { GraphDraft, type Deletion } from './graph-draft.ts';
 import { KeysMissing, readEach, type GraphView } from './graph-view.ts';
 import { Refusal } from './refusal.ts';
 import { validateCommand } from './validate.ts';
+import { wantsAssociation, wantsChange, wantsLoss, type WantedChanges } from './wanted-changes.ts';
 
 interface TriggersOptions extends TriggerScope {
   /** Checks a change as at the end of a command, and adds what follows from it. `before`: the graph without it. */
@@ -67,7 +68,10 @@ interface Seen {
   readonly largeDeletions: number;
 }
 
-type Turn = EntityChange & Run;
+interface Turn extends EntityChange, Run {
+  /** If the trigger does not want the change, its turn counts as a run that has done nothing. */
+  readonly isWanted: boolean;
+}
 
 /** What the check of large deletions keeps from one evaluation to the next. */
 interface WalkedTriggers {
@@ -117,8 +121,11 @@ export class Triggers {
     const past = this.#graphBefore(run);
     const [now, before] = [isDeleted ? null : shown.now.entity(id), past.entity(id)];
     // Since the check, another command may have deleted an entity that was to stay, or the app may have changed.
-    if (before === null || !functions.hasTrigger(before.type)) return false;
-    const turn = { now, before, entity: before, cause, depth: (cause?.depth ?? 0) + 1, isIncomplete: false };
+    const wanted = before && functions.triggerOf(before.type);
+    const isAmong = (changes: WantedChanges): boolean => (now === null ? changes.delete : changes.update !== false);
+    if (!wanted || !isAmong(wanted)) return false;
+    const depth = (cause?.depth ?? 0) + 1;
+    const turn = { now, before, entity: before, cause, depth, isIncomplete: false, isAmong, isWanted: true };
     const { moment } = this.#history;
     this.#largeDeletions = largeDeletionsOf(this.#draft);
     functions.runTriggers([turn], { ...this.#contextOf(id, shown), before: past });
@@ -166,7 +173,7 @@ export class Triggers {
     this.#enqueue(this.#draft.effects, null);
     for (const turn of this.#turnsOf([...this.#queue]))
       try {
-        functions.runTriggers([turn], { ...shown, carryOut });
+        if (turn.isWanted) functions.runTriggers([turn], { ...shown, carryOut });
       } catch (error) {
         if (!(error instanceof Refusal) && !(error instanceof GraphError)) throw error;
         onFailure(error);
@@ -182,7 +189,7 @@ export class Triggers {
         const { id, type } = effect.kind === 'entity-put' ? effect.entity : effect;
         const isDeleted = effect.kind === 'entity-removed' ? type !== textType : effect.entity.deletingKey !== null;
         context.progress.hasDeletionTriggers ||= isDeleted;
-        if (functions.hasTrigger(type)) this.#due(id, cause).effects.push(effect);
+        if (functions.triggerOf(type) !== undefined) this.#due(id, cause).effects.push(effect);
       } else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
         const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
         if (triggering.has(type)) this.#due(from, cause).effects.push(effect);
@@ -232,10 +239,11 @@ export class Triggers {
   #runPart(part: readonly (readonly [EntityId, Due])[]): boolean {
     const { functions, shown } = this.#options;
     const turns = this.#turnsOf(part);
-    const [first] = turns;
+    const wanted = turns.filter(({ isWanted }) => isWanted);
+    const [first] = wanted;
     const { moment } = this.#history;
     const context = first && this.#contextOf(first.entity.id, shown);
-    const last = context && functions.runTriggers(turns, context);
+    const last = context && functions.runTriggers(wanted, context);
     const writer = turns.find((turn) => turn === last);
     for (const turn of turns) {
       this.#noteSeen(turn, moment);
@@ -262,9 +270,13 @@ export class Triggers {
   }
 
   #contextOf(id: EntityId, shown: FunctionContext): FunctionContext {
-    const seen = this.#seen.get(id);
-    const before = seen === undefined ? shown.before : this.#history.graphAt(seen.moment);
+    const before = this.#graphOf(this.#seen.get(id));
     return { ...shown, before, carryOut: (operations) => this.#carryOut(operations) };
+  }
+
+  /** The graph at the last run of a trigger, or else before the command. */
+  #graphOf(seen: Seen | undefined): RemainingGraph {
+    return seen === undefined ? this.#options.shown.before : this.#history.graphAt(seen.moment);
   }
 
   #turnsOf(part: readonly (readonly [EntityId, Due])[]): readonly Turn[] {
@@ -276,7 +288,7 @@ export class Triggers {
       // A later commit deletes it, so the check of that deletion runs its trigger.
       if (now !== entity && seen === undefined) return [];
       if (seen?.largeDeletions === this.#largeDeletions && this.#isAsSeen(now, seen, effects)) return [];
-      return this.#turnOf(id, now, cause) ?? [];
+      return this.#turnOf(id, now, { cause, effects }) ?? [];
     }).flat();
   }
 
@@ -299,17 +311,21 @@ export class Triggers {
   }
 
   /** The next run of a trigger for the entity. Null if no trigger sees it. */
-  #turnOf(id: EntityId, now: Entity | null, cause: Run | null): Turn | null {
+  #turnOf(id: EntityId, now: Entity | null, { cause, effects }: Due): Turn | null {
     const { functions, shown } = this.#options;
     const seen = this.#seen.get(id);
     const before = seen !== undefined ? seen.now : this.#draft.isNew(id) ? null : shown.before.entity(id);
     const entity = now ?? before;
-    if (entity === null || !functions.hasTrigger(entity.type)) return null;
+    const wanted = entity && functions.triggerOf(entity.type);
+    if (!wanted) return null;
+    const graphs = () => ({ now: shown.now, before: this.#graphOf(seen) });
+    const isAmong = (changes: WantedChanges): boolean => wantsChange(changes, { now, before, effects, graphs });
     const isIncomplete = this.#incomplete.has(id) || cause?.isIncomplete === true;
     let repeats = 0;
     for (let run = cause; run !== null; run = run.cause) if (run.entity.id === id) repeats += 1;
-    const turn = { now, before, entity, cause, depth: (cause?.depth ?? 0) + 1, isIncomplete, repeats };
-    if (turn.depth > triggerDepthMax) throw tooDeep(turn, this.#draft.declarations);
+    const depth = (cause?.depth ?? 0) + 1;
+    const turn = { now, before, entity, cause, depth, isIncomplete, repeats, isAmong, isWanted: isAmong(wanted) };
+    if (turn.isWanted && depth > triggerDepthMax) throw tooDeep(turn, this.#draft.declarations);
     return turn;
   }
 
@@ -345,8 +361,11 @@ export class Triggers {
       name: progress.defersTriggers ? 'deferred triggers' : 'triggers',
       roots: this.#roots,
       visitsRoots: progress.defersTriggers,
-      isWanted: (each) =>
-        inverseTypes(each).length > 0 && typesIn(each.toType).some((type) => functions.hasTrigger(type)),
+      isWanted: (association) =>
+        typesIn(association.toType).some((type) => {
+          const wanted = functions.triggerOf(type);
+          return wanted !== undefined && wantsLoss(wanted, { association, type }, draft.declarations);
+        }),
     });
     noteDoomed(draft, walk.doomed);
     const cause = this.#deleter;
@@ -373,7 +392,8 @@ export class Triggers {
     }
     const draft = this.#draft;
     const entity = draft.isNew(id) ? null : this.#walkedEntity(id);
-    const turn = entity && this.#turnOf(id, isDoomed(draft, id) ? null : present(entity), cause);
+    const next = entity && this.#turnOf(id, isDoomed(draft, id) ? null : present(entity), { cause, effects: [] });
+    const turn = next?.isWanted ? next : null;
     if (turn !== null && this.#options.context.progress.defersTriggers) {
       repeated.delete(id);
       return kept.set(id, this.#deferred(turn));
@@ -468,11 +488,13 @@ function stopRepeating(walk: DeletionWalk, id: EntityId): void {
   if (repeated.delete(id)) for (const other of idle) walk.visitAgain(other);
 }
 
-/** The association types that can begin at an entity with a trigger. */
+/** The association types whose changes a trigger wants. */
 const triggeringAssociations = oncePer((functions: AppFunctions) =>
   oncePer(({ associations }: Declarations) => {
-    const all = [...associations].filter(([, { fromType }]) =>
-      typesIn(fromType).some((each) => functions.hasTrigger(each)),
+    const all = [...associations].filter(([type, { fromType }]) =>
+      typesIn(fromType)
+        .flatMap((each) => functions.triggerOf(each) ?? [])
+        .some((wanted) => wantsAssociation(wanted, type)),
     );
     return new Set(all.map(([type]) => type));
   }),

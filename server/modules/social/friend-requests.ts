@@ -5,6 +5,7 @@ import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import { allChanges, type WantedChanges } from '#server/graph/evaluation/wanted-changes.ts';
 
 /** Whether friendships are asked for and accepted (`people.graphql`). */
 export function asksForFriendships({ associations, rules }: Declarations): boolean {
@@ -30,8 +31,8 @@ export class PeopleFunctions implements AppFunctions {
     return name === 'befriend' || this.#app?.has(name) === true;
   }
 
-  hasTrigger(type: EntityType): boolean {
-    return type === 'Status' || this.#app?.hasTrigger(type) === true;
+  triggerOf(type: EntityType): WantedChanges | undefined {
+    return type === 'Status' ? allChanges : this.#app?.triggerOf(type);
   }
 
   call(mutation: Parameters<AppFunctions['call']>[0], context: FunctionContext): ReturnType<AppFunctions['call']> {
@@ -44,7 +45,10 @@ export class PeopleFunctions implements AppFunctions {
 
   runTriggers(changes: readonly EntityChange[], context: FunctionContext): EntityChange | undefined {
     if (context.actor !== undefined) for (const change of changes) refuseBlocked(change, context);
-    const others = changes.filter(({ before, now }) => this.#app?.hasTrigger((now ?? before)?.type ?? '') === true);
+    const others = changes.filter(({ before, now, isAmong }) => {
+      const wanted = this.#app?.triggerOf((now ?? before)?.type ?? '');
+      return wanted !== undefined && isAmong(wanted);
+    });
     return others.length > 0 ? this.#app?.runTriggers(others, context) : undefined;
   }
 }

@@ -11,8 +11,14 @@ export function writeApp(folder: string, app: App): void {
   writeFileSync(join(folder, 'instaface.graphql'), schemaOf(app));
   copyFileSync(join(import.meta.dirname, 'functions.mjs'), join(folder, 'functions.mjs'));
   const migrations = `export const migrations = { visit: '${app.types[0]?.name}' };`;
-  const functions = ["export * from './functions.mjs';", migrations, ...app.types.flatMap(guardOf)];
+  const triggers = `export const triggers = ${JSON.stringify({ Mark: { create: true, update: watchedOfMarks(app), delete: true } })};`;
+  const functions = ["export * from './functions.mjs';", migrations, triggers, ...app.types.flatMap(guardOf)];
   writeFileSync(join(folder, 'instaface.functions.mjs'), withNewNames(app, functions.join('\n')));
+}
+
+/** The fields that the trigger of marks names. They follow from the drawn app, so that no draw shifts. */
+export function watchedOfMarks({ types }: App): readonly string[] {
+  return types.length % 2 === 0 ? ['text'] : ['text', 'next'];
 }
 
 export function schemaOf(app: App): string {

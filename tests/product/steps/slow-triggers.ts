@@ -2,6 +2,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { waitFor } from '#tests/support/wait.ts';
 import { codesOf, itOf } from '../run.ts';
+import { watchedOfMarks } from '../site/app-files.ts';
 import { waitMsMax } from '../site/site.ts';
 import type { Steps } from './step.ts';
 
@@ -23,7 +24,10 @@ export const slowTriggerSteps = {
       }));
       const created = await batch([{ createMark: { text: '0' } }, { createMark: { text: 'stamp' } }, ...counted]);
       const [counter = '', stamped = '', ...ids] = (itOf(created) as { readonly ids: readonly string[] }).ids;
-      ok(/^stamp \d+ 0/.test(await textOf(stamped)));
+      const stamp = await textOf(stamped);
+      ok(/^stamp \d+ 0/.test(stamp));
+      deepStrictEqual(codesOf(await batch([{ addAssociation: { from: stamped, type: 'marks', to: counter } }])), []);
+      deepStrictEqual((await textOf(stamped)) !== stamp, watchedOfMarks(run.app).includes('next'));
 
       const other = run.drawClient(draws);
       const createOne = async () =>

@@ -5,7 +5,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 export const simulatedFunctions: AppFunctions = {
   loading: null,
   has: (name) => name === 'rename',
-  hasTrigger: () => false,
+  triggerOf: () => undefined,
   runTriggers: () => undefined,
   call: ({ input }, { carryOut, draft }) => {
     const id = Number(input['user']) as EntityId;
