@@ -11,7 +11,6 @@ import { noRule, type Rule } from '../rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '../rules/actions.ts';
 import { isNever, never } from '../rules/logic.ts';
 import { rightsOf, type ReadRights } from '../rules/read-rights.ts';
-import { readEach } from './graph-view.ts';
 import { graphForRules, RuleCheck } from './rule-check.ts';
 import type { CheckedGraph } from './checked-graph.ts';
 
@@ -53,7 +52,7 @@ export class CallerGraph {
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null {
     const edge = this.#whole.association(from, type, to);
-    return edge && (this.#meeting([edge], this.#ofEntries(from, type))[0] ?? null);
+    return edge !== null && this.#seesEdge(edge) ? edge : null;
   }
 
   /** Whether the rules leave nothing to decide for the entries of a list. Otherwise `SelectedList` reads it. */
@@ -63,8 +62,8 @@ export class CallerGraph {
 
   /** The end of a single association, unless it is hidden. If it was a list before, only its newest entry counts. */
   singleEnd(from: EntityId, type: AssociationType): readonly EntityId[] {
-    const where = this.#ofEntries(from, type);
-    return this.#meeting(this.#whole.list(from, type, 1).edges.slice(0, 1), where).map(({ to }) => to);
+    const [edge] = this.#whole.list(from, type, 1).edges;
+    return edge !== undefined && this.#seesEdge(edge) ? [edge.to] : [];
   }
 
   /** Met by the visible entries that meet the conditions in the graph that the caller sees. `guards`: the rules of the properties that are asked about. */
@@ -81,31 +80,28 @@ export class CallerGraph {
 
   /** Met by the entries of a list that the caller may read. */
   #ofEntries(from: EntityId, type: AssociationType): Conditions {
-    const { isFromOpen, hasOpenEntries } = this.#rights.listOf(type);
-    if (!isFromOpen) {
-      const owner = this.#whole.draft.entity(from);
-      if (owner === null || !this.sees(owner)) return never;
-    }
-    return hasOpenEntries ? [] : this.#decide((check) => check.ofEntries(from, type));
+    if (!this.#seesOwner(from, type)) return never;
+    return this.#rights.listOf(type).hasOpenEntries ? [] : this.#decide((check) => check.ofEntries(from, type));
   }
 
-  #meeting(edges: readonly Association[], where: Conditions): readonly Association[] {
-    if (where.length === 0) return edges;
-    return this.#decide((_, graph) =>
-      // An association without an inverse outlives its end.
-      readEach(edges, (edge) =>
-        graph.entity(edge.to) !== null && graph.scan.holdsFor(edge.to, where) ? edge : [],
-      ).flat(),
-    );
+  #seesEdge(edge: Association): boolean {
+    if (!this.#seesOwner(edge.from, edge.type)) return false;
+    return this.#rights.listOf(edge.type).hasOpenEntries || this.#decide((check) => check.seesEntry(edge));
+  }
+
+  #seesOwner(from: EntityId, type: AssociationType): boolean {
+    if (this.#rights.listOf(type).isFromOpen) return true;
+    const owner = this.#whole.draft.entity(from);
+    return owner !== null && this.sees(owner);
   }
 
   /** Returns the result only if no value was missing for it. */
-  #decide<Result>(decide: (check: RuleCheck, graph: CheckedGraph) => Result): Result {
+  #decide<Result>(decide: (check: RuleCheck) => Result): Result {
     const graph = this.#checking?.graph ?? graphForRules(this.#whole);
     const check = this.#checking?.check ?? new RuleCheck(graph, this.#actor);
     // A check that has missed values would report them again at each read.
     this.#checking = null;
-    const result = decide(check, graph);
+    const result = decide(check);
     graph.needAll();
     this.#checking = { graph, check };
     return result;

@@ -1,7 +1,8 @@
-import type { Declarations } from '../declarations.ts';
+import { typesIn, type Declarations } from '../declarations.ts';
 import type { DeletionScope } from '../deletion/doomed.ts';
 import { remainingView } from '../deletion/remaining-graph.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
+import { oncePer } from '../once-per.ts';
 import { clientParameter } from '../query/id-parameters.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { Scan, some, type ScannedGraph, type Truth } from '../query/scan.ts';
@@ -15,6 +16,7 @@ import type { RuleConditions } from '../rules/rule-conditions.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CheckedGraph, type Budget } from './checked-graph.ts';
 import { GraphDraft } from './graph-draft.ts';
+import type { EdgeName } from './graph-overlay.ts';
 import { Refusal } from './refusal.ts';
 
 /** As many look-ups as a query may make. */
@@ -101,6 +103,19 @@ export class RuleCheck {
 
   /** Met by the entries of a list that the client may read. It must be allowed to read the owner. The result means nothing if values are missing. */
   ofEntries(owner: EntityId, type: AssociationType): Conditions {
+    return this.#partsOfEntries(owner, type, (rule) => this.#conditions.ofRule(rule)).flat();
+  }
+
+  /** Whether one entry meets `ofEntries`. It is decided by the compiled rules. */
+  seesEntry({ from, type, to }: EdgeName): boolean {
+    const parts = this.#partsOfEntries(from, type, (rule) => this.compiled(rule));
+    // An association without an inverse outlives its end.
+    return parts.every(
+      (where) => where.length === 0 || (this.#graph.entity(to) !== null && this.#scan.holdsFor(to, where)),
+    );
+  }
+
+  #partsOfEntries(owner: EntityId, type: AssociationType, ofRule: (rule: Rule) => Conditions): readonly Conditions[] {
     const { declarations } = this.#graph;
     const list = wholeList(rightsOf(declarations), owner, type);
     const asking = new ListRestrictions(declarations, historyOf(declarations)).of(list);
@@ -108,32 +123,33 @@ export class RuleCheck {
       typeof at === 'number' ? this.allows(rule, at) === true : holdsUnread(this.compiled(rule), at);
     let step = asking.next([]);
     while (step.done !== true) step = asking.next(step.value.at.map(holds.bind(null, step.value.rule)));
-    if (step.value === null) return never;
-    const [{ ofEdges, ofEntries }, conditions] = [step.value, this.#conditions];
-    return [
-      ...conditions.ofRule(ofEdges),
-      ...(ofEntries ? conditions.ofRule(ofEntries) : conditions.ofTypes(list.type)),
-    ];
+    if (step.value === null) return [never];
+    const { ofEdges, ofEntries } = step.value;
+    const own = ofEntries ?? (typesIn(list.type).length === 1 ? rightsOf(declarations).ruleOf(list.type) : null);
+    return [ofRule(ofEdges), own === null ? this.#conditions.ofTypes(list.type) : ofRule(own)];
   }
 
   /** All conditions that `allowsEdge` may decide, each with its end. */
   askedOfEnds(rule: Rule, from: EntityId, to: EntityId): readonly (readonly [EntityId, Conditions])[] {
     const { grants, denials } = rule;
     return [...(grants ?? []), ...denials].flatMap((clause) => [
-      [from, this.#conditions.ofClause(inParts(clause).from)] as const,
-      [to, this.#conditions.ofClause(inParts(clause).to)] as const,
+      [from, this.compiled(grantedBy(inParts(clause).from))] as const,
+      [to, this.compiled(grantedBy(inParts(clause).to))] as const,
     ]);
   }
 
   /** `from`: the end of the association that states the rule. The association need not exist. */
-  allowsEdge(rule: Rule, from: EntityId, to: EntityId, scan: Pick<Scan, 'holdsFor'> = this.#graph.scan): Truth {
+  allowsEdge(rule: Rule, from: EntityId, to: EntityId, scan: Pick<Scan, 'holdsFor'> = this.#scan): Truth {
     const { grants, denials } = rule;
-    const holdsAt = (id: EntityId, part: Clause): Truth => scan.holdsFor(id, this.#conditions.ofClause(part));
+    const holdsAt = (id: EntityId, part: Clause): Truth => scan.holdsFor(id, this.compiled(grantedBy(part)));
     const holds = (clause: Clause): Truth => holdsAt(from, inParts(clause).from) && holdsAt(to, inParts(clause).to);
     const [isGranted, isDenied] = [grants === null || some(grants, holds), some(denials, holds)];
     return isDenied === undefined ? undefined : !isDenied && isGranted;
   }
 }
+
+/** A rule that holds where the clause does. It is always the same object, so it is compiled once. */
+const grantedBy = oncePer((clause: Clause): Rule => ({ grants: [clause], denials: [] }));
 
 /** The leader's declarations say what earlier schemas have left. They do not tell whether the owners of a list had another type. */
 function historyOf({ associations }: Declarations): ListHistory {
