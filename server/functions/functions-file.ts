@@ -73,14 +73,14 @@ function tableIn(app: Exports, table: string): readonly (readonly [name: string,
   return entries;
 }
 
-const changeKinds = ['create', 'update', 'delete'];
+const changeKinds = new Set(['create', 'update', 'delete']);
 
 /** For clients of 0.6.0: an export `triggers` that names neither a trigger nor a change is the app's own. */
 function triggersIn(app: Exports): readonly (readonly [name: string, value: unknown])[] {
   const entries = Object.entries(app['triggers'] ?? {});
   const isTrigger = (name: string): boolean => typeof app[name] === 'function' && !isJob(app[name]);
   const namesChange = (value: unknown): boolean =>
-    Object.entries(value ?? {}).some(([kind, each]) => changeKinds.includes(kind) && (each === true || isNames(each)));
+    Object.entries(value ?? {}).some(([kind, each]) => changeKinds.has(kind) && (each === true || isNames(each)));
   const isTable = entries.some(
     ([name, value]) => typeof value !== 'function' && (isTrigger(name) || namesChange(value)),
   );
