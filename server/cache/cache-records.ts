@@ -11,6 +11,7 @@ import {
 } from '#server/graph/identifiers.ts';
 import { textBytes } from '#server/graph/heap-bytes.ts';
 import { interned } from '#server/graph/interned.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { EdgeLists } from './edge-lists.ts';
 import { PackedEntities } from './packed-entities.ts';
@@ -180,6 +181,11 @@ export class CacheRecords {
   /** An edge of a list, or null if the prefix does not hold it. */
   edgeAt(record: number, to: EntityId): Association | null {
     return this.#lists.edge(this.#ownerOf(record), this.#second(record), to);
+  }
+
+  /** See `EdgeLists.page`. */
+  pageAt(record: number, query: PageQuery): ListPrefix | undefined {
+    return this.#lists.page(this.#second(record), query, this.isComplete(record));
   }
 
   has(record: number, mark: number): boolean {

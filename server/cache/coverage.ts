@@ -110,7 +110,12 @@ export class Coverage {
   }
 
   coversEdges(from: EntityId, type: AssociationType): boolean {
-    return this.#hasMark(from, type, marks.yes) || this.isEmpty(from, type);
+    return this.hasEdgeRecords(from, type) || this.isEmpty(from, type);
+  }
+
+  /** Whether each edge of the list has a record of its own. */
+  hasEdgeRecords(from: EntityId, type: AssociationType): boolean {
+    return this.#hasMark(from, type, marks.yes);
   }
 
   isEmpty(from: EntityId, type: AssociationType): boolean {

@@ -1,7 +1,9 @@
-import type { Association, ListPosition } from '#server/graph/entity.ts';
+import type { ListPrefix } from '#server/graph/cache-key.ts';
+import type { Association } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { noProperties, withProperties } from '#server/graph/payload/large-properties.ts';
+import { spanOfPage, type Between, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { EdgeFinder, finderBytesFor } from './edge-finder.ts';
 import { notShared, OwnProperties, SharedProperties } from './edge-properties.ts';
 import type { PageReader, PageWriter } from './record-page.ts';
@@ -108,6 +110,21 @@ export class EdgeLists {
     for (let nth = 0; nth < edges.length; nth++)
       edges[nth] = this.#unpack(owner, list, packed, packed.length - (nth + 1) * numbersPerEdge);
     return edges;
+  }
+
+  /** Finds a page by bisection, and unpacks only its edges. Undefined: edges beyond the prefix may belong to it. */
+  page(list: number, query: PageQuery, isComplete: boolean): ListPrefix | undefined {
+    const [packed, { older, newer }] = [this.#get(list), spanOfPage(query)];
+    const start = older === null ? 0 : offsetFor(packed, { time: older.time, to: older.to + 1 });
+    const end = newer === null ? packed.length : offsetFor(packed, newer);
+    const count = (end - start) / numbersPerEdge;
+    const complete = count <= query.length;
+    if (!isComplete && start === 0 && (complete || query.isOldestFirst)) return undefined;
+    const [first, step] = query.isOldestFirst ? [start, numbersPerEdge] : [end - numbersPerEdge, -numbersPerEdge];
+    const edges: Association[] = [];
+    for (let nth = 0; nth < Math.min(count, query.length); nth++)
+      edges.push(this.#unpack(query, list, packed, first + nth * step));
+    return { edges, complete };
   }
 
   edge(owner: Owner, list: number, to: EntityId): Association | null {
@@ -285,7 +302,7 @@ function movesOthers(edges: PackedEdges, edge: Association, present: number): bo
 }
 
 /** Where an edge at this position is or would go. */
-function offsetFor(edges: PackedEdges, position: ListPosition): number {
+function offsetFor(edges: PackedEdges, position: Between): number {
   let low = 0;
   let high = edgesIn(edges);
   while (low < high) {

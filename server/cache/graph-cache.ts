@@ -10,6 +10,7 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/gr
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { indexShare } from '#server/graph/limits.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { changedNames } from '#server/graph/query/property-indexes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
@@ -155,6 +156,13 @@ export class GraphCache implements GraphView {
     const found = this.#list(from, type, length);
     const isRecalled = found === undefined && this.#recall({ kind: 'list', from, type, length });
     return this.#counted(isRecalled ? this.#list(from, type, length) : found);
+  }
+
+  /** A page of a list; undefined if the cached prefix does not reach it. */
+  page(query: PageQuery): ListPrefix | undefined {
+    const record = this.#records.listRecord(query.from, query.type);
+    const page = this.#reached(record) ? this.#records.pageAt(record, query) : undefined;
+    return page && this.#counted(page);
   }
 
   /**

@@ -3,7 +3,7 @@ import type { Dependency, OnDependency } from '#server/graph/dependencies.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
 import type { Cell } from './column-table.ts';
-import { positionOfColumn } from './index-shapes.ts';
+import { edgesShape, positionOfColumn } from './index-shapes.ts';
 import { Memberships } from './memberships.ts';
 import { listName, OrderedIndex, type IndexDefinition } from './ordered-index.ts';
 import { postingBytesMax } from './posting-lists.ts';
@@ -210,7 +210,7 @@ export class CachedIndexes {
     this.#rowBytes -= index.bytes;
     this.#dropped.add(index.dependency);
     this.#setCost(definition.name, cost);
-    if (definition.scope.kind === 'list')
+    if (hasMembers(definition))
       for (const id of [...index.ids(), ...index.rowless]) this.#members.set(id, index, false);
   }
 
@@ -241,7 +241,7 @@ export class CachedIndexes {
   }
 
   #setListed(index: OrderedIndex, id: EntityId, isListed: boolean, hasRows: boolean): void {
-    if (index.definition.scope.kind !== 'list') return;
+    if (!hasMembers(index.definition)) return;
     this.#members.set(id, index, isListed);
     if (isListed && !hasRows) index.rowless.add(id);
     else index.rowless.delete(id);
@@ -251,6 +251,11 @@ export class CachedIndexes {
     if (this.#costs.size >= costsMax) this.#costs.clear();
     this.#costs.set(name, rows);
   }
+}
+
+/** Whether the index must be found by each entity of its list, to follow the changes of that entity. */
+function hasMembers({ scope, shape }: IndexDefinition): boolean {
+  return scope.kind === 'list' && shape !== edgesShape;
 }
 
 function ownerOf({ scope, shape }: IndexDefinition): string {

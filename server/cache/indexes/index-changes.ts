@@ -8,7 +8,7 @@ import { textIn } from '#server/graph/long-texts.ts';
 import type { EffectHead } from '#server/graph/payload/log-payload.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
-import type { IndexedValues } from './index-shapes.ts';
+import { edgesShape, keyOfTime, type IndexedValues } from './index-shapes.ts';
 import { charactersPerStep, type InvertedIndex } from './inverted-index.ts';
 import { stepsFor, type OrderedIndex } from './ordered-index.ts';
 
@@ -59,7 +59,8 @@ export class IndexChanges {
       const { from, type, to } = effect.kind === 'association-put' ? effect.association : effect;
       for (const index of this.#indexes.ofList({ from, association: type })) {
         const change = this.#changeOf(index, to, this.#indexes.isListed(index, to), valueOf);
-        change.replaced ??= { edge: change.former && this.#edgeIn(index, to, valueOf) };
+        const mayHaveRows = index.definition.shape === edgesShape || change.former;
+ change.replaced ??= { edge: mayHaveRows && this.#edgeIn(index, to, valueOf) };
         change.isListed = effect.kind === 'association-put';
       }
       for (const index of this.#indexes.following(from, type))
@@ -96,6 +97,8 @@ export class IndexChanges {
     { former, replaced, wasListed, isListed, isRelinked }: Change,
     { valueOf, touch }: { readonly valueOf: ValueOf; readonly touch: OnDependency },
   ): boolean {
+    if (index.definition.shape === edgesShape)
+ return this.#moveEdge(index, id, [replaced?.edge, this.#edgeIn(index, id, valueOf)], touch);
     const entity = isListed ? this.#entityIn(index, id, valueOf) : null;
     // Most changes are about other properties. They need no edge, which is slow to find in a long list and may have been evicted.
     const isOnlyEntity = replaced === null && !isRelinked && index.trueSince !== null;
@@ -125,6 +128,15 @@ export class IndexChanges {
     this.#indexes.resizing(index, () => (entity ? this.#putWords(words, entity, valueOf) : words.remove(id)));
     touch(index.dependencyOnWords);
     return !words.isMostlyDead;
+  }
+
+  /** `edges`: before and after the entry. Returns false if one of them is not known. */
+  #moveEdge(index: OrderedIndex, to: EntityId, edges: readonly (Association | null | undefined)[], touch: OnDependency): boolean {
+    if (edges.includes(undefined)) return false;
+    const [before = [], after = []] = edges.map((edge) => (edge ? [keyOfTime(edge.time)] : []));
+    if (index.trueSince === null) index.changed.add(to);
+    this.#indexes.change(index, to, { before, after, isListed: after.length > 0 }, touch);
+    return true;
   }
 
   #putWords(words: InvertedIndex, entity: Entity, valueOf: ValueOf): void {

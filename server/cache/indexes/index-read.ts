@@ -5,6 +5,7 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { Conditions, IndexedList, UniquePair } from '#server/graph/query/indexed-query.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
 import { thresholds, type Thresholds } from '#server/graph/query/thresholds.ts';
@@ -49,11 +50,19 @@ export const reasons = {
 
 export type Reason = (typeof reasons)[keyof typeof reasons];
 
+interface CachedEdges {
+  /** Undefined if the cached prefix does not reach the page. */
+  page(query: PageQuery): ListPrefix | undefined;
+  hasEdgeRecords(from: EntityId, type: AssociationType): boolean;
+}
+
 /** What queries are answered from. */
 export interface IndexedGraph {
   readonly declarations: IndexDeclarations;
   readonly indexes: CachedIndexes;
   readonly view: GraphView;
+  /** Seeks in the lists of `view`. Without it, a list is only read from its head. */
+  readonly edges?: CachedEdges | undefined;
   /** Whether the cache has all entities of the type. */
   readonly isWhole: (type: EntityType) => boolean;
   /** How many entities of the type the cache has. */
@@ -182,10 +191,10 @@ export class IndexRead implements ScannedGraph {
     return this.#read({ kind: 'entity', id }, entity, this.#weight * stepsFor(entity));
   }
 
-  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
+  association(from: EntityId, type: AssociationType, to: EntityId, weight = this.#weight): Association | null | undefined {
     if (this.reason !== null) return undefined;
     const edge = this.graph.view.association(from, type, to);
-    return this.#read({ kind: 'association', from, type, to }, edge, this.#weight * stepsFor(edge));
+    return this.#read({ kind: 'association', from, type, to }, edge, weight * stepsFor(edge));
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
@@ -193,6 +202,13 @@ export class IndexRead implements ScannedGraph {
     const prefix = this.graph.view.list(from, type, length);
     const edges = Math.min(length, prefix?.edges.length ?? 0);
     return this.#read({ kind: 'list', from, type, length }, prefix, 1 + edges / edgesPerStep);
+  }
+
+  /** A page, if the cached prefix of its list reaches it. Otherwise nothing counts as missing. */
+  seek(query: PageQuery): ListPrefix | undefined {
+    const { from, type, length } = query;
+    const page = this.reason === null ? this.graph.edges?.page(query) : undefined;
+    return page && this.#read({ kind: 'list', from, type, length }, page, 1 + page.edges.length / edgesPerStep);
   }
 
   holdersOf({ space }: UniquePair, key: string): readonly EntityId[] | undefined {

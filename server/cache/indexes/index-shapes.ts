@@ -5,7 +5,7 @@ import type { AssociationType } from '#server/graph/identifiers.ts';
 import { directionMark } from '#server/graph/query/directions.ts';
 import { hasAscendingIds, ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { Conditions, Direction, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
-import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
+import { declaredIndex, edgeTime, indexValue, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import { searchedTexts, searchedValue, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
@@ -29,7 +29,7 @@ type CellReader<Value = Cell> = (
 
 /** What a shape is made from, beside the schema. It can be sent to another node. */
 export type ShapeRecipe = { readonly type: string } & (
-  | { readonly kind: 'words' | 'documents' }
+  | { readonly kind: 'words' | 'documents' | 'edges' }
   | { readonly kind: 'public'; readonly where: Conditions; readonly steps: readonly AssociationType[] }
   | {
       readonly kind: 'sorted';
@@ -179,6 +179,23 @@ export function positionOfColumn({ table }: IndexShape, column: ColumnName): num
 function isSameColumn(one: ColumnName, other: ColumnName): boolean {
   if ('association' in one) return 'association' in other && one.association === other.association;
   return 'property' in other && one.property === other.property && one.isOfAssociation === other.isOfAssociation;
+}
+
+/** A row for each edge of a list, the oldest first. It reads no entity, so the list may have any length. */
+export const edgesShape: IndexShape = {
+  name: 'edges',
+  recipe: { kind: 'edges', type: '' },
+  type: '',
+  groupedBy: 0,
+  sign: 1,
+  needsEdge: true,
+  valuesOf: () => [],
+  keysOf: () => [],
+};
+
+/** The key of an edge in `edgesShape`. */
+export function keyOfTime(time: number): string {
+  return sortKey([indexValue(edgeTime, time)]);
 }
 
 /** A row for each word of an entity, and for each part of a word. */

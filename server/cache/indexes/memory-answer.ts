@@ -1,17 +1,16 @@
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
-import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
 import type { AnyIndexedQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import { operators } from '#server/graph/query/operators.ts';
-import { pageInPrefix, type PageQuery } from '#server/graph/query/page-of-list.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
-import { edgesHeldAfterCut, edgesHeldMax } from '../edge-lists.ts';
 import { countUnderRules } from './count-under-rules.ts';
+import { pageOfEdges } from './edge-pages.ts';
 import { groupsOfList } from './group-query.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
 import { foundInLongTexts } from './long-text-query.ts';
@@ -30,8 +29,6 @@ export interface MemoryAnswer {
 
 /** The steps of a condition for each entity. A whole text must be folded. */
 const weights = { comparison: 1 / 4, wholeText: 4 };
-/** Unpacking so many edges of a list is one step. */
-const edgesPerStep = 16;
 /** A count, an aggregate and a search of an inverted index may take more steps than a page, since the database takes much longer for them. */
 const longStepsFactor = 4;
 
@@ -124,17 +121,10 @@ function countOfList(read: IndexRead, query: IndexedCountQuery, attempt: Attempt
   return countOfMatches(read, planOf(read, list, attempt));
 }
 
-/** A page far from the head of its list. So long a prefix is used if it is cached, but it is not loaded. */
 function answerPage(graph: IndexedGraph, query: PageQuery): MemoryAnswer {
-  const { from, type } = query;
-  const prefix = graph.view.list(from, type, edgesHeldMax) ?? graph.view.list(from, type, edgesHeldAfterCut);
-  if (prefix === undefined) return refused(graph, reasons.beyondHead);
-  const steps = prefix.edges.length / edgesPerStep;
-  const result = pageInPrefix(prefix, query);
-  if (result === undefined) return { ...refused(graph, reasons.beyondHead), steps };
-  const read = new IndexRead(graph, 0);
-  read.ofValues.push(dependencyOnKey({ kind: 'list', from, type, length: prefix.edges.length }));
-  return { result, read, steps };
+  const read = new IndexRead(graph, 1);
+  const page = pageOfEdges(read, query);
+  return { result: page && read.isAnswered ? { kind: 'page', ...page } : undefined, read, steps: read.steps };
 }
 
 function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): MemoryAnswer {

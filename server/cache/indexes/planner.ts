@@ -12,7 +12,8 @@ import {
   type IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
 import type { AnyIndexedQuery, IndexedList, IndexedQuery, WordsCondition } from '#server/graph/query/indexed-query.ts';
-import { edgeTime } from '#server/graph/query/property-indexes.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
+import { edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
 import { ColumnRead, columnsFor } from './column-read.ts';
@@ -105,7 +106,7 @@ function startWithin(read: IndexRead, list: WantedList, within: IndexedList, att
   const { limits } = read;
   const count = read.cachedCount(within) ?? 0;
   if (count <= limits.shortList) return null;
-  const hasTable = attempt === 'few' && read.graph.isWhole(list.type);
+  const hasTable = attempt === 'few' && read.graph.isWhole(list.type) && count <= limits.listRows;
   const mayLookUpMany = attempt === 'many' || (!hasTable && list.length === Infinity);
   const lookedUpMax = Math.min(count / limits.listedPerLookup, mayLookUpMany ? limits.many : limits.shortList);
   const markedMax = hasTable ? Math.min(count * limits.listedPerLookup, limits.marked) : 0;
@@ -138,6 +139,14 @@ function planFrom(read: IndexRead, wanted: WantedList, start: Start | null): Pla
 function sourceOfStart({ met }: Start): SourceName {
   if (met?.kind === 'words') return 'words';
   return met?.kind === 'ids' ? 'named' : 'backwards';
+}
+
+/** The edges with which a list in its own order begins. */
+function firstPageOf({ from, association: type }: IndexedList, wanted: WantedList): PageQuery {
+  const { since = null, until = null } = wanted.where.find((each) => each.kind === 'time') ?? {};
+  const after = wanted.after && { time: numberOf(String(wanted.after.value)), to: wanted.after.id };
+  const page = { kind: 'page', from, type, after, since, until, length: wanted.length } as const;
+  return ordersOf(wanted)[0]?.isDescending === true ? page : { ...page, isOldestFirst: true };
 }
 
 /** Which conditions are decided by the key of an index, by its range, and by a table. */
@@ -257,7 +266,10 @@ class Planner implements SourceContext {
   }
 
   #ofList(list: IndexedList): readonly Source[] {
-    if (this.#isInOwnOrder(list)) return this.#from('edges', [edgesSource(this, list, this.#list.length)]);
+    if (this.#isReadByEdges(list)) {
+      const { keyed, bounds, tested } = this.#split;
+      return this.#from('edges', [edgesSource(this, firstPageOf(list, this.#list), [...keyed, ...bounds, ...tested])]);
+    }
     const edges = this.#start?.isMarked === true ? null : this.#edgesIfShort(list);
     if (edges === null) return this.#ofLongList(list);
     return this.#from('edges', [this.#ofEntries(edges.map((edge) => ({ id: edge.to, edge })))]);
@@ -287,12 +299,14 @@ class Planner implements SourceContext {
     return [];
   }
 
-  /** Whether the edges at the head of the list are enough. Later pages and the other direction take an index. */
-  #isInOwnOrder({ isIntact }: IndexedList): boolean {
+  /** Whether the list is wanted in its own order, and an index would not help or cannot be built. */
+  #isReadByEdges(list: IndexedList): boolean {
+    const [{ read }, { type, where, after }] = [this, this.#list];
     const [order, other] = ordersOf(this.#list);
-    const isNewestFirst = order?.property === edgeTime.name && order.isDescending && other === undefined;
-    const isUnfiltered = this.#start === null && this.rest === this.#list.where;
-    return isNewestFirst && isUnfiltered && isIntact === true && this.#list.after === null;
+    if (order?.property !== edgeTime.name || other !== undefined || this.#start !== null) return false;
+    const maySeek = read.graph.edges !== undefined && read.graph.isWhole(type);
+    if (maySeek && (read.cachedCount(list) ?? 0) > read.limits.listRows) return true;
+    return this.rest === where && list.isIntact === true && (maySeek || (order.isDescending && after === null));
   }
 
   #ofType(): readonly Source[] {

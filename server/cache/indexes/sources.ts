@@ -3,8 +3,10 @@ import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { columnsFor, testOfAll, type ColumnRead, type SlotTest } from './column-read.ts';
 import type { Cell } from './column-table.ts';
+import { pageOfEdges } from './edge-pages.ts';
 import { reasons, type IndexRead } from './index-read.ts';
 import { cellReader, type ColumnName, type Holders } from './index-shapes.ts';
 import { idOf } from './ordered-index.ts';
@@ -40,12 +42,10 @@ const growth = 4;
 
 /** A few entities, each of which is read. `edge`: by which it is in the list of the query. It yields those that meet `where`. */
 export function entriesSource(context: SourceContext, entries: readonly Listed[], where: Conditions): Source {
-  const { read, holders, within } = context;
-  const hasType = (id: EntityId): boolean =>
-    within?.isIntact === true || isOneOf(holders.type, read.entity(id)?.type ?? '');
+  const { read } = context;
   const met = where.length === 0 ? entries : entries.filter(({ id, edge }) => read.meets(id, where, edge) !== false);
   let typed: readonly EntityId[] | undefined;
-  const ids = () => (typed ??= met.map(({ id }) => id).filter(hasType));
+  const ids = () => (typed ??= met.map(({ id }) => id).filter((id) => hasType(context, id)));
   return {
     rows: () => (met.length === 0 ? [] : context.ranges().sorted(met)).values(),
     ids,
@@ -55,22 +55,29 @@ export function entriesSource(context: SourceContext, entries: readonly Listed[]
   };
 }
 
-/** A list in its own order, from the cached edges at its head. It gives up after the most that the planner allows. */
-export function edgesSource(context: SourceContext, list: IndexedList, wanted: number): Source {
-  const rows = () => rowsOfEdges(context.read, list, wanted);
+/** A list in its own order, from this page on. It yields the entities that meet `where`. */
+export function edgesSource(context: SourceContext, first: PageQuery, where: Conditions): Source {
+  const rows = () => rowsOfEdges(context, first, where);
   return sourceOfRows(context, { rows, count: () => rows().toArray().length });
 }
 
-/** It is the only source of its query, so its rows need no key. */
-function* rowsOfEdges(read: IndexRead, { from, association }: IndexedList, wanted: number): Generator<Row, void> {
-  const lengthMax = read.limits.edges;
-  for (let [passed, length] = [0, Math.min(wanted + 1, lengthMax)]; passed < length;) {
-    const prefix = read.list(from, association, length);
-    for (const { to } of prefix?.edges.slice(passed, length) ?? []) yield { key: '', id: to };
-    if (prefix === undefined || (prefix.complete && prefix.edges.length <= length)) return;
-    [passed, length] = [length, Math.min(growth * length, lengthMax)];
+/** It is the only source of its query, so its rows need no key. It gives up after `limits.edges`. */
+function* rowsOfEdges(context: SourceContext, first: PageQuery, where: Conditions): Generator<Row, void> {
+  const { read } = context;
+  let { after, length } = first;
+  for (let left = read.limits.edges; left > 0; left -= length, length *= growth) {
+    const page = pageOfEdges(read, { ...first, after, length: Math.min(length, left) });
+    for (const edge of page?.edges ?? []) {
+      if (hasType(context, edge.to) && read.meets(edge.to, where, edge) !== false) yield { key: '', id: edge.to };
+      after = edge;
+    }
+    if (page?.complete !== false) return;
   }
   read.giveUp(reasons.tooMany);
+}
+
+function hasType({ read, holders, within }: SourceContext, id: EntityId): boolean {
+  return within?.isIntact === true || isOneOf(holders.type, read.entity(id)?.type ?? '');
 }
 
 /** A range of an index. With a table, it yields only the entities that pass its tests. */

@@ -4,7 +4,7 @@ import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts'
 import { searchedType } from '#server/graph/query/word-search.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { publicShape } from './count-under-rules.ts';
-import { columnOf, documentsShape, sortedShape, tableShape, wordsShape } from './index-shapes.ts';
+import { columnOf, documentsShape, edgesShape, sortedShape, tableShape, wordsShape } from './index-shapes.ts';
 import type { IndexShape, ShapeRecipe } from './index-shapes.ts';
 import type { IndexScope } from './ordered-index.ts';
 
@@ -36,6 +36,7 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
  */
 export function shapeOf(declarations: IndexDeclarations, recipe: ShapeRecipe): IndexShape | undefined {
   const { type } = recipe;
+  if (recipe.kind === 'edges') return edgesShape;
   if (recipe.kind === 'public') return publicShape(declarations, type, recipe);
   if (recipe.kind === 'sorted') {
     const { association, groups } = recipe;

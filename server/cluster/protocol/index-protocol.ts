@@ -25,6 +25,7 @@ const isUsedIndexes: is.Check<UsedIndexes> = is.fields({
         is.either(is.fields({ property: is.string, isOfAssociation: is.flag }), is.fields({ association: is.string })),
       ),
     },
+    edges: { type: is.string },
     words: { type: is.string },
     documents: { type: is.string },
     public: { type: is.string, where: isWhere, steps: is.listOf(is.string) },

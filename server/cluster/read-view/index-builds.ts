@@ -1,4 +1,4 @@
-import { keysIn } from '#server/cache/indexes/index-shapes.ts';
+import { edgesShape, keyOfTime, keysIn } from '#server/cache/indexes/index-shapes.ts';
 import type { InvertedIndex, LongText } from '#server/cache/indexes/inverted-index.ts';
 import { stepsFor, type IndexDefinition, type OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
@@ -10,6 +10,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import { takingTurns } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { fetchMsMax, loadAndWait, type Fills } from './fills.ts';
@@ -33,8 +34,6 @@ const textBytesPerFill = 256 * 1024;
 const buildsMax = 256;
 /** For so long after a build has begun, queries wait for it. Then the database answers them until it is done. */
 const waitMsMax = 1_000;
-/** Longer lists get no index, since dropping one takes a step for each entity. */
-const listRowsMax = 50_000;
 
 interface Member {
   readonly id: EntityId;
@@ -105,21 +104,22 @@ export class IndexBuilds {
   #loadedRows({ shape, scope }: IndexDefinition): number | null {
     const { coverage } = this.#options.cache;
     if (scope.kind !== 'list') return scope.kind === 'head' ? scope.query.length : 0;
+    const { from, association } = scope.list;
+    if (shape === edgesShape) return coverage.hasEdgeRecords(from, association) ? 0 : null;
     const isWhole = coverage.coversType(shape.type);
     if (scope.count <= edgesHeldMax) return isWhole ? 0 : scope.count;
-    const { from, association } = scope.list;
-    return isWhole && scope.count <= listRowsMax && coverage.coversEdges(from, association) ? 0 : null;
+    return isWhole && scope.count <= thresholds.listRows && coverage.coversEdges(from, association) ? 0 : null;
   }
 
   async #build(index: OrderedIndex): Promise<void> {
     const { cache } = this.#options;
-    const { scope } = index.definition;
+    const { scope, shape } = index.definition;
     const rows = new RowsByKey(index, cache.bytesMax * gathered.share);
     let last: EntityId | undefined;
     await this.#nextSlice(index);
     if (scope.kind === 'head') last = await this.#gatherHead(rows, scope.query);
     else if (scope.kind === 'type') await this.#gatherType(rows);
-    else if (scope.count > edgesHeldMax) await this.#gatherLongList(rows, scope.list);
+    else if (scope.count > edgesHeldMax || shape === edgesShape) await this.#gatherLongList(rows, scope.list);
     else await this.#gatherList(rows, scope.list, scope.count);
     await this.#putGathered(rows);
     cache.indexes.finish(index, cache.appliedIndex, last);
@@ -183,10 +183,17 @@ export class IndexBuilds {
     for (const id of cache.endsOfEdges(from, association)) {
       const edge = id === null ? null : cache.association(from, association, id);
       if (id === null || edge === null) this.#steps += 1;
+      else if (rows.index.definition.shape === edgesShape) this.#gatherEdge(rows, edge);
       else this.#gather(rows, id, cache.entity(id), edge);
       if (this.#mustPause(rows)) await this.#pause(rows);
     }
-    if (!cache.coverage.coversType(rows.index.definition.shape.type)) throw interrupted();
+    if (!cache.coverage.coversEdges(from, association)) throw interrupted();
+  }
+
+  #gatherEdge(rows: RowsByKey, edge: Association | undefined): void {
+    if (edge === undefined) throw interrupted();
+    rows.add(keyOfTime(edge.time), edge.to);
+    this.#steps += 1;
   }
 
   async #gatherList(rows: RowsByKey, { from, association: type }: IndexedList, count: number): Promise<void> {

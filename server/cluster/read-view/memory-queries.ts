@@ -16,7 +16,7 @@ import type { IndexBuilds } from './index-builds.ts';
 import type { PinnedValues } from './pinned-values.ts';
 
 /** What all operations of a read view share. */
-export interface NodeIndexes extends Omit<IndexedGraph, 'view' | 'versionOf'> {
+export interface NodeIndexes extends Omit<IndexedGraph, 'view' | 'edges' | 'versionOf'> {
   readonly builds: Pick<IndexBuilds, 'request'>;
   readonly isOff?: boolean;
 }
@@ -62,7 +62,8 @@ export class MemoryQueries {
       const version = touched.lastTouch(dependencies);
       return version > view.index ? null : version;
     };
-    this.#graph = { countOfType, declarations, indexes, isWhole, limits, wasList, view, versionOf };
+    const edges = isOff ? undefined : view;
+    this.#graph = { countOfType, declarations, indexes, isWhole, limits, wasList, view, edges, versionOf };
     this.#view = view;
     this.#builds = builds;
     this.#touched = touched;
@@ -98,8 +99,10 @@ export class MemoryQueries {
 
   /** Why the database answers the query. Null if it is not left to the database. */
   reasonFor(query: StoreQuery): Reason | null {
+    const reason = this.#reasons.size === 0 ? null : (this.#reasons.get(queryJson(query)) ?? null);
+    // Most pages of edges need no index.
+    if (query.kind === 'page') return reason;
     if (this.#isOff) return reasons.off;
-    const reason = this.#reasons.size === 0 ? null : this.#reasons.get(queryJson(query));
     return reason ?? (this.#hasGivenUp ? reasons.changed : null);
   }
 

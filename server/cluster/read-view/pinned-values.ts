@@ -5,6 +5,7 @@ import { assert, GraphError } from '#server/graph/errors.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
+import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 
 /** What one operation may load. More would take the memory that all others need. */
 export const pinnedBytesMax = 64 * 1024 * 1024;
@@ -105,6 +106,26 @@ export class PinnedValues implements GraphView {
     if (value?.kind !== 'list') return undefined;
     const { prefix } = value;
     return prefix.complete || prefix.edges.length >= length ? prefix : undefined;
+  }
+
+  /** A page from the cached prefix. At an earlier index it is only known if the list has just grown since. */
+  page(query: PageQuery): ListPrefix | undefined {
+    if (!this.#isBehind()) return this.#cache.page(query);
+    const [{ from, type, length }, { tail }] = [query, this.#cache];
+    if (this.index < tail.horizon) return undefined;
+    const added = new Set<EntityId>();
+    for (const effect of tail.touched({ kind: 'list', from, type, length }, this.index)) {
+      if (effect.kind !== 'association-put' || effect.created !== true) return undefined;
+      added.add(effect.association.to);
+    }
+    const page = this.#cache.page({ ...query, length: length + added.size + 1 });
+    const edges = page?.edges.filter(({ to }) => !added.has(to));
+    return edges && { edges: edges.slice(0, length), complete: edges.length <= length };
+  }
+
+  /** See `Coverage`. */
+  hasEdgeRecords(from: EntityId, type: AssociationType): boolean {
+    return this.#cache.coverage.hasEdgeRecords(from, type);
   }
 
   /** The value of a key at the applied index; undefined: not known here. */

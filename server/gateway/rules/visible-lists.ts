@@ -300,7 +300,11 @@ export class VisibleLists {
     const list = { from: query.from, association: query.type };
     const left = yield* waitFor(this.#graph.restrictionOfEdges(list.from, list.association));
     if (left === null) return nothingFor(query);
-    if (isPlain(left)) return yield* waitFor(this.#reader.query(query));
+    if (isPlain(left)) {
+      const page = yield* waitFor(this.#reader.query(query));
+      this.#graph.noteReadable(idsIn(page), this.#rights.listOf(query.type).toType);
+      return page;
+    }
     const read = (length: number): MaybePromise<ListPrefix> =>
       andThen(this.#reader.query({ ...query, length }), (result) => (result.kind === 'page' ? result : emptyPrefix));
     const partOf = (all: readonly Association[]) => pageOfList(all, { ...query, length: all.length }).edges;

@@ -25,6 +25,18 @@ export function rangeOfPage(edges: readonly Association[], bounds: PageBounds) {
   };
 }
 
+/** A position in a list. It need not be that of an edge. */
+export type Between = Readonly<Record<keyof ListPosition, number>>;
+
+/** The edges within the bounds of a page lie between these positions. Null: up to that end of the list. */
+export function spanOfPage({ after, since, until, isOldestFirst }: PageQuery): Record<'older' | 'newer', Between | null> {
+  const older = since === null ? null : { time: since, to: -Infinity };
+  const newer = until === null ? null : { time: until, to: -Infinity };
+  if (after === null) return { older, newer };
+  if (isOldestFirst) return { older: since === null || after.time >= since ? after : older, newer };
+  return { older, newer: until === null || after.time < until ? after : newer };
+}
+
 /** Answers the query for a page as a database would. `edges`: the whole list, newest first. */
 export function pageOfList(edges: readonly Association[], query: PageQuery): ListPrefix & { readonly kind: 'page' } {
   const [{ start, end }, { length, isOldestFirst }] = [rangeOfPage(edges, query), query];

@@ -28,6 +28,8 @@ export const thresholds = {
   keyedIndexes: bound(12, { small: 2 }),
   /** A larger type gets no table. */
   tableRows: bound(200_000, { small: 24 }),
+  /** A longer list gets no index of its entities, since dropping one takes a step for each of them. */
+  listRows: 50_000,
   /** Without a table, the key of an index has up to so many compared properties, and a query reads up to so many of its groups. */
   keyedProperties: 3,
   keyedGroups: 128,
