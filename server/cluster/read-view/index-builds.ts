@@ -11,8 +11,8 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { thresholds } from '#server/graph/query/thresholds.ts';
-import { takingTurns } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
+import { BuildTurns } from './build-turns.ts';
 import { fetchMsMax, loadAndWait, type Fills } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
 
@@ -21,8 +21,6 @@ export interface IndexBuildsOptions extends Pick<NodeCore, 'cache' | 'clock' | '
   readonly log: Pick<NodeCore['log'], 'warn'>;
 }
 
-/** The work of all builds in one macrotask. */
-const stepsPerSlice = bound(1_500, { small: 4 });
 /** What one build gathers before it adds the rows: a share of the cache's bytes, beside the cache, and so many keys. */
 const gathered = { share: 1 / 80, keysMax: bound(65_536, { small: 3 }), keyBytes: 200, rowBytes: 12 };
 /** The most rows that are added together. */
@@ -51,12 +49,13 @@ export class IndexBuilds {
   readonly #options: IndexBuildsOptions;
   /** By the names of their indexes. */
   readonly #builds = new Map<string, Build>();
-  readonly #nextTurn: () => Promise<void>;
-  #steps = 0;
+  /** The names of those that a query has missed. */
+  readonly #missed = new Set<string>();
+  readonly #turns: BuildTurns;
 
   constructor(options: IndexBuildsOptions) {
     this.#options = options;
-    this.#nextTurn = takingTurns(options.clock);
+    this.#turns = new BuildTurns(options.clock, () => this.#missed.size > 0);
   }
 
   /**
@@ -64,6 +63,12 @@ export class IndexBuilds {
    * `missRows`: see `CachedIndexes.admits`.
    */
   request(definition: IndexDefinition, missRows?: number): Promise<void> | null {
+    const waited = this.#begin(definition, missRows);
+    if (this.#builds.has(definition.name)) this.#missed.add(definition.name);
+    return waited;
+  }
+
+  #begin(definition: IndexDefinition, missRows?: number): Promise<void> | null {
     const { cache, clock, log } = this.#options;
     const { name } = definition;
     const known = this.#builds.get(name);
@@ -87,8 +92,10 @@ export class IndexBuilds {
       })
       .finally(() => {
         this.#builds.delete(name);
+        this.#missed.delete(name);
         cancel();
         resolve();
+        this.#turns.passOn();
       });
     this.#builds.set(name, { waited: promise, ended });
     return promise;
@@ -96,7 +103,7 @@ export class IndexBuilds {
 
   /** Builds an index that no query has missed yet. Resolves when it is built, or cannot be. */
   async build(definition: IndexDefinition): Promise<void> {
-    void this.request(definition, Infinity);
+    void this.#begin(definition, Infinity);
     await this.#builds.get(definition.name)?.ended;
   }
 
@@ -154,10 +161,10 @@ export class IndexBuilds {
     const slice = { isLast: false };
     for (;;) {
       this.#options.cache.indexes.resizing(index, () => {
-        while (!slice.isLast && this.#steps < stepsPerSlice) {
+        while (!slice.isLast && !this.#turns.isSliceOver) {
           const next = work.next();
           if (next.done === true) slice.isLast = true;
-          else this.#steps += next.value;
+          else this.#turns.steps += next.value;
         }
       });
       if (slice.isLast) return;
@@ -170,7 +177,7 @@ export class IndexBuilds {
     const { cache } = this.#options;
     const { type } = rows.index.definition.shape;
     for (const id of cache.idsOfType(type)) {
-      if (id === null) this.#steps += 1;
+      if (id === null) this.#turns.steps += 1;
       else this.#gather(rows, id, cache.entity(id), null);
       if (this.#mustPause(rows)) await this.#pause(rows);
     }
@@ -182,7 +189,7 @@ export class IndexBuilds {
     const { cache } = this.#options;
     for (const id of cache.endsOfEdges(from, association)) {
       const edge = id === null ? null : cache.association(from, association, id);
-      if (id === null || edge === null) this.#steps += 1;
+      if (id === null || edge === null) this.#turns.steps += 1;
       else if (rows.index.definition.shape === edgesShape) this.#gatherEdge(rows, edge);
       else this.#gather(rows, id, cache.entity(id), edge);
       if (this.#mustPause(rows)) await this.#pause(rows);
@@ -193,7 +200,7 @@ export class IndexBuilds {
   #gatherEdge(rows: RowsByKey, edge: Association | undefined): void {
     if (edge === undefined) throw interrupted();
     rows.add(keyOfTime(edge.time), edge.to);
-    this.#steps += 1;
+    this.#turns.steps += 1;
   }
 
   async #gatherList(rows: RowsByKey, { from, association: type }: IndexedList, count: number): Promise<void> {
@@ -249,7 +256,7 @@ export class IndexBuilds {
       const entity = pinned.entity(member.id);
       if (entity === undefined) {
         missing.push(member);
-        this.#steps += 1;
+        this.#turns.steps += 1;
       } else this.#gather(rows, member.id, entity, member.edge);
       if (this.#mustPause(rows)) await this.#pause(rows);
     }
@@ -267,11 +274,11 @@ export class IndexBuilds {
     const keys = keysIn(rows.index.definition.shape, entity, edge);
     this.#options.cache.indexes.expect(rows.index, id);
     for (const key of keys) rows.add(key, id);
-    this.#steps += stepsFor(entity) + keys.length;
+    this.#turns.steps += stepsFor(entity) + keys.length;
     this.#gatherCells(rows.index, entity, edge);
     const { words } = rows.index;
     if (words !== null && entity !== null)
-      this.#options.cache.indexes.resizing(rows.index, () => (this.#steps += words.put(entity).steps));
+      this.#options.cache.indexes.resizing(rows.index, () => (this.#turns.steps += words.put(entity).steps));
   }
 
   #gatherCells(index: OrderedIndex, entity: Entity | null, edge: Association | null): void {
@@ -281,11 +288,11 @@ export class IndexBuilds {
     const cells = table.cellsOf(entity, edge, cache);
     if (cells === undefined) throw interrupted();
     cache.indexes.setCells(index, entity.id, { cells, isListed: true });
-    this.#steps += cells.length / 2;
+    this.#turns.steps += cells.length / 2;
   }
 
   #mustPause(rows: RowsByKey): boolean {
-    return this.#steps >= stepsPerSlice || rows.isFull;
+    return this.#turns.isSliceOver || rows.isFull;
   }
 
   #pause(rows: RowsByKey): Promise<void> {
@@ -297,8 +304,8 @@ export class IndexBuilds {
       for (let start = 0; start < ids.length; start += runLengthMax) {
         const run = ids.slice(start, start + runLengthMax);
         this.#options.cache.indexes.put(rows.index, key, run);
-        this.#steps += 1 + run.length / rowsPerStep;
-        if (this.#steps >= stepsPerSlice) await this.#nextSlice(rows.index);
+        this.#turns.steps += 1 + run.length / rowsPerStep;
+        if (this.#turns.isSliceOver) await this.#nextSlice(rows.index);
       }
   }
 
@@ -306,8 +313,7 @@ export class IndexBuilds {
   async #nextSlice(index: OrderedIndex): Promise<void> {
     const { cache } = this.#options;
     cache.makeSpace();
-    await this.#nextTurn();
-    this.#steps = 0;
+    await this.#turns.next();
     if (!cache.indexes.holds(index)) throw interrupted();
   }
 }
