@@ -21,6 +21,7 @@ const caches = [
 /** Each makes the planner take one source wherever it can. */
 const forced = [
   { source: 'edges', limits: { shortList: 100, edges: 100 } },
+  { source: 'edges', limits: { listRows: 0, few: 0, edges: 100 } },
   { source: 'columns', limits: { shortList: 0, few: 0, many: 0, tableRows: 100, largeType: 100, rowsPerSorted: 1e-9 } },
   { source: 'index', limits: { shortList: 0, few: 0, many: 0, tableRows: 100, largeType: 100, rowsPerSorted: 1e9 } },
   { source: 'index', limits: { shortList: 0, tableRows: 100, largeType: 0, keyedShare: 1 } },
@@ -58,7 +59,7 @@ test.each(cases)('$name answers as the database does', { timeout: Math.max(runs,
     const queries = Array.from({ length: 6 }, () => tools.query());
     let held: Awaited<ReturnType<IndexedNode['ask']>>[] = [];
     for (let step = 0; step < 60; step++) {
-      const answer = await node.ask(tools.pick(queries));
+      const answer = await node.ask(step % 6 === 5 ? tools.page() : tools.pick(queries));
       const { query, result, reason } = answer;
       compared.afterChanges += held.filter((each) => !each.isTouched()).length;
       compared.inMemory += Number(reason === null);

@@ -128,6 +128,23 @@ export class RandomTools {
     return kind === 'find' ? { kind, ...search, after: null, length: 2 } : { kind, ...search };
   }
 
+  /** A page of a list in its own order. Its bounds are at edges, or beside them. */
+  page(): StoreQuery {
+    const [from, type] = [this.pick(this.#all('Person')).id, this.pick(['owns', 'rates', 'wants'])];
+    const positions = [...this.graph.list(from, type, Infinity).edges, { time: this.#index - 10, to: from }];
+    const someTime = () => (this.random() < 0.3 ? this.pick(positions).time : null);
+    const { time, to } = this.pick(positions);
+    const bounds = { after: this.random() < 0.7 ? { time, to } : null, since: someTime(), until: someTime() };
+    return {
+      kind: 'page',
+      from,
+      type,
+      ...bounds,
+      length: this.pick([1, 2, 20]),
+      ...(this.random() < 0.5 && { isOldestFirst: true }),
+    };
+  }
+
   /** A count whose conditions are like those of a rule: some grants, and perhaps a denial. */
   countUnderRules(): IndexedCountQuery {
     const within = { from: this.pick(this.#all('Person')).id, association: this.pick(['rates', 'wants']) };
@@ -187,7 +204,9 @@ export class RandomTools {
         ...(isInListOrder ? { isDescending: this.random() < 0.5 } : this.#direction()),
       };
     });
-    const values = sorted.map((each) => sortForm(each).valueOf('drawn' in each ? this.pick(each.drawn) : this.#index));
+    const values = sorted.map((each) =>
+      sortForm(each).valueOf('drawn' in each ? this.pick(each.drawn) : this.#index - this.pick([0, 5, 20])),
+    );
     const position = { value: values.length > 1 ? values : (values[0] ?? null), id: this.pick(this.#all('Tool')).id };
     return {
       kind: 'indexed',

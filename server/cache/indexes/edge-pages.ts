@@ -34,7 +34,10 @@ function pageInIndex(read: IndexRead, query: PageQuery): ListPrefix | undefined 
     to: newer === null ? all.to : { key: keyOfTime(newer.time), id: newer.to },
   };
   const rows = index.within(range, read.note, { step: isOldestFirst ? 1 : -1 });
-  const ends = rows.take(length + 1).map(idOf).toArray();
+  const ends = rows
+    .take(length + 1)
+    .map(idOf)
+    .toArray();
   const edges = ends.slice(0, length).flatMap((to) => read.association(from, type, to, 1 / edgesPerStep) ?? []);
   return { edges, complete: ends.length <= length };
 }

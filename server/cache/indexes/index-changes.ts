@@ -60,7 +60,7 @@ export class IndexChanges {
       for (const index of this.#indexes.ofList({ from, association: type })) {
         const change = this.#changeOf(index, to, this.#indexes.isListed(index, to), valueOf);
         const mayHaveRows = index.definition.shape === edgesShape || change.former;
- change.replaced ??= { edge: mayHaveRows && this.#edgeIn(index, to, valueOf) };
+        change.replaced ??= { edge: mayHaveRows && this.#edgeIn(index, to, valueOf) };
         change.isListed = effect.kind === 'association-put';
       }
       for (const index of this.#indexes.following(from, type))
@@ -98,7 +98,7 @@ export class IndexChanges {
     { valueOf, touch }: { readonly valueOf: ValueOf; readonly touch: OnDependency },
   ): boolean {
     if (index.definition.shape === edgesShape)
- return this.#moveEdge(index, id, [replaced?.edge, this.#edgeIn(index, id, valueOf)], touch);
+      return this.#moveEdge(index, id, [replaced?.edge, this.#edgeIn(index, id, valueOf)], touch);
     const entity = isListed ? this.#entityIn(index, id, valueOf) : null;
     // Most changes are about other properties. They need no edge, which is slow to find in a long list and may have been evicted.
     const isOnlyEntity = replaced === null && !isRelinked && index.trueSince !== null;
@@ -131,7 +131,12 @@ export class IndexChanges {
   }
 
   /** `edges`: before and after the entry. Returns false if one of them is not known. */
-  #moveEdge(index: OrderedIndex, to: EntityId, edges: readonly (Association | null | undefined)[], touch: OnDependency): boolean {
+  #moveEdge(
+    index: OrderedIndex,
+    to: EntityId,
+    edges: readonly (Association | null | undefined)[],
+    touch: OnDependency,
+  ): boolean {
     if (edges.includes(undefined)) return false;
     const [before = [], after = []] = edges.map((edge) => (edge ? [keyOfTime(edge.time)] : []));
     if (index.trueSince === null) index.changed.add(to);

@@ -119,6 +119,24 @@ export class IndexRead implements ScannedGraph {
     return new IndexRead(this.graph, this.#weight, this.#stepsMax / stepsMax);
   }
 
+  /**
+   * Does work that this attempt can do without, in at most so many steps. Returns null if they are not enough. The
+   * answer depends on what the work has read only if it has a result.
+   */
+  trying<Result>(steps: number, work: (read: IndexRead) => Result | null): Result | null {
+    const read = new IndexRead(this.graph, this.#weight, Math.min(steps, this.stepsLeft / 2) / stepsMax);
+    const result = work(read);
+    this.charge(Math.min(read.steps, read.#stepsMax));
+    if (read.reason !== null) return null;
+    this.missingKeys.push(...read.missingKeys);
+    this.missingIndexes.push(...read.missingIndexes);
+    if (result === null) return null;
+    this.ofValues.push(...read.ofValues);
+    this.ofRanges.push(...read.ofRanges);
+    this.trueSince = Math.max(this.trueSince, read.trueSince);
+    return result;
+  }
+
   giveUp(reason: Reason): undefined {
     this.reason ??= reason;
   }
@@ -191,7 +209,12 @@ export class IndexRead implements ScannedGraph {
     return this.#read({ kind: 'entity', id }, entity, this.#weight * stepsFor(entity));
   }
 
-  association(from: EntityId, type: AssociationType, to: EntityId, weight = this.#weight): Association | null | undefined {
+  association(
+    from: EntityId,
+    type: AssociationType,
+    to: EntityId,
+    weight = this.#weight,
+  ): Association | null | undefined {
     if (this.reason !== null) return undefined;
     const edge = this.graph.view.association(from, type, to);
     return this.#read({ kind: 'association', from, type, to }, edge, weight * stepsFor(edge));

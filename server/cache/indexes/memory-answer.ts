@@ -29,7 +29,7 @@ export interface MemoryAnswer {
 
 /** The steps of a condition for each entity. A whole text must be folded. */
 const weights = { comparison: 1 / 4, wholeText: 4 };
-/** A count, an aggregate and a search of an inverted index may take more steps than a page, since the database takes much longer for them. */
+/** A count, an aggregate and a search may take more steps than a page, since the database takes much longer for them. */
 const longStepsFactor = 4;
 
 /** Answers a query of the database from the indexes in memory, with the same result. */
@@ -133,7 +133,7 @@ function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): Memory
   const weight = weightOf(graph, { kind: 'count-indexed', type, within: null, where });
   if (weight === null || searched === undefined) return refused(graph, reasons.undeclared);
   const hasLongTexts = searched.properties.some(isLongProperty);
-  const read = new IndexRead(graph, weight, hasLongTexts || query.kind === 'rank' ? longStepsFactor : 1);
+  const read = new IndexRead(graph, weight, longStepsFactor);
   const find = hasLongTexts ? foundInLongTexts : foundPositions;
   const result: StoreResult =
     query.kind === 'rank'

@@ -24,6 +24,7 @@ import { defineIndex, type IndexScope } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality, SortedRanges, type Listed } from './sorted-ranges.ts';
 import { columnsSource, edgesIn, edgesSource, entriesSource, rangeSource } from './sources.ts';
 import type { Source, SourceContext } from './sources.ts';
+import { estimatedSize } from './start-sizes.ts';
 import { restOf, Starts, type Start } from './starts.ts';
 import { wordMatches } from './word-matches.ts';
 
@@ -66,13 +67,13 @@ export function startsOf(read: IndexRead, lengthMax: number): Starts {
 
 function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): Start | null {
   const { type, within, where } = list;
-  const starts = startsOf(read, read.limits[attempt]);
   if (within !== null && !where.some(({ kind }) => kind === 'ids')) return startWithin(read, list, within, attempt);
   const words = where.find((each) => each.kind === 'words');
   if (words !== undefined && within === null && attempt === 'few') return startOfSearch(read, list, words);
   // The type's own index finds values as well, unless the matches are rare in its order.
   const [order] = ordersOf(list);
-  const start = starts.of(
+  const lengthMax = attempt === 'few' ? fewFor(read, list, read.graph.countOfType(type)) : read.limits.many;
+  const start = startsOf(read, lengthMax).of(
     type,
     where,
     (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)),
@@ -80,11 +81,26 @@ function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): St
   return start ?? (attempt === 'few' && within === null ? startOfRare(read, list) : null);
 }
 
-/** A page passes over `length * count / matches` entities of its type. So it starts from its matches if they are fewer, in however many lists they are. */
+/**
+ * A page passes over `length * count / matches` of `count` entities. So it starts from its matches if they are at most
+ * this many, in however many lists they are.
+ */
+function rareSizeMax({ limits }: IndexRead, length: number, count: number): number {
+  return Math.min(limits.many, count, Math.floor(Math.sqrt(Math.min(length, count) * count)));
+}
+
+/** Through how many entities the first attempt goes back. They are more than `few` if the counts show rare matches. */
+function fewFor(read: IndexRead, { type, where, length }: WantedList, count: number): number {
+  const { few } = read.limits;
+  const sizeMax = length < Infinity && read.graph.isWhole(type) ? rareSizeMax(read, length, count) : 0;
+  return sizeMax > few && estimatedSize(read, where, { lengthMax: sizeMax, sizeMax }) <= sizeMax ? sizeMax : few;
+}
+
+/** The matches may be rare although the counts do not show it, since conditions on the way leave few entities. */
 function startOfRare(read: IndexRead, { type, where, length }: WantedList): Start | null {
   const { graph, limits } = read;
   if (length === Infinity || !graph.isWhole(type)) return null;
-  const sizeMax = Math.min(limits.many, Math.floor(Math.sqrt(length * graph.countOfType(type))));
+  const sizeMax = rareSizeMax(read, length, graph.countOfType(type));
   const starts = startsOf(read, sizeMax);
   const start = sizeMax > limits.few ? starts.of(type, where, hasWayBack) : null;
   return start !== null && starts.sizeOf(start) <= sizeMax ? start : null;
@@ -94,7 +110,8 @@ function startOfRare(read: IndexRead, { type, where, length }: WantedList): Star
 function startOfSearch(read: IndexRead, { type, where }: WantedList, words: WordsCondition): Start {
   const { limits } = read;
   const [starts, matches] = [startsOf(read, limits.few), wordMatches(read, words)];
-  const other = starts.of(type, where, namesIds);
+  // The way back is only worth as many steps as the words have rows.
+  const other = read.trying(matches.rows(), (trial) => startsOf(trial, limits.few).of(type, where, namesIds));
   if (other !== null && starts.sizeOf(other) * limits.rowsPerSplit <= matches.rows()) return other;
   const ids = matches.ids();
   const hasTable = read.graph.isWhole(type) && read.graph.countOfType(type) <= limits.tableRows;
@@ -110,14 +127,17 @@ function startWithin(read: IndexRead, list: WantedList, within: IndexedList, att
   const mayLookUpMany = attempt === 'many' || (!hasTable && list.length === Infinity);
   const lookedUpMax = Math.min(count / limits.listedPerLookup, mayLookUpMany ? limits.many : limits.shortList);
   const markedMax = hasTable ? Math.min(count * limits.listedPerLookup, limits.marked) : 0;
-  const starts = startsOf(read, attempt === 'few' ? limits.few : limits.many);
-  for (const condition of list.where) {
-    if (isAboutEdge(condition) || !(hasWayBack(condition) || (attempt === 'many' && condition.kind === 'associated')))
-      continue;
+  const where = list.where.filter(
+    (each) => !isAboutEdge(each) && (hasWayBack(each) || (attempt === 'many' && each.kind === 'associated')),
+  );
+  const starts = startsOf(read, attempt === 'few' ? fewFor(read, { ...list, where }, count) : limits.many);
+  for (const condition of starts.smallestFirst(list.type, where)) {
     const start = starts.at(list.type, condition, list.where);
     if (start === null) continue;
     const size = starts.sizeOf(start);
-    if (size <= lookedUpMax) return { ...start, lists: [], ids: starts.idsOf(start) };
+    // With a list for each entity, as for my memberships, marking them would take as many look-ups.
+    if (size <= Math.max(lookedUpMax, Math.min(count, start.lists.length)))
+      return { ...start, lists: [], ids: starts.idsOf(start) };
     // A single association needs no marks, since it is a column of the table.
     const isColumn = leafConditions([condition]).every((each) => each.kind === 'associated' && each.newest === 1);
     if (size <= markedMax && !isColumn) return { ...start, lists: [], ids: starts.idsOf(start), isMarked: true };

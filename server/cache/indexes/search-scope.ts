@@ -21,6 +21,14 @@ interface Kept<Members> {
   readonly generation: number;
 }
 
+/** `lengthMax`: see `startsOf`. `sizeMax`: the most candidates. `stepsMax`: the most work for the way back. */
+type Bounds = Readonly<Record<'lengthMax' | 'sizeMax' | 'stepsMax', number>>;
+
+/** The page may be full soon. So before any check has failed, the way back gets only one step for so many matches. */
+const matchesPerStep = 8;
+/** Checking an entity costs as much as gathering so many candidates. */
+const candidatesPerCheck = 32;
+
 /** A `Member` is an entity as the index knows it: an id or a document. */
 export abstract class SearchScope<Member, Members extends SetOf<Member>> {
   /** No others meet the conditions. Null: each entity that has the words must be checked. */
@@ -35,6 +43,8 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
   #test: ((member: Member) => boolean) | undefined;
   /** How many more entities have failed the conditions than have met them. */
   #failures = 0;
+  /** At most so many entities with the words are still to be checked. If they are few, they are the smallest source. */
+  #matches = Infinity;
 
   constructor(read: IndexRead, query: { readonly type: string; readonly where?: Conditions }, kept: Kept<Members>) {
     this.read = read;
@@ -43,9 +53,12 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     this.#kept = kept;
   }
 
-  /** Finds the candidates if a condition leads back to few lists. */
-  narrow(): void {
-    if (!this.hasNarrowed) this.#narrowBy(this.#where, this.read.limits.few, this.read.limits.marked);
+  /** Finds the candidates if a condition leads back to few lists. `matches`: at most so many entities have the words. */
+  narrow(matches = Infinity): void {
+    this.#matches = matches;
+    const { few, marked } = this.read.limits;
+    const stepsMax = Math.max(few, matches / matchesPerStep);
+    if (!this.hasNarrowed) this.#narrowBy(this.#where, { lengthMax: few, sizeMax: marked, stepsMax });
   }
 
   /** It takes no look-up, so it comes before any other work on an entity. */
@@ -57,11 +70,14 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
   meets(member: Member): boolean {
     if (!this.isCandidate(member)) return false;
     const isMet = (this.#test ??= this.testOf(this.#where))(member);
+    this.#matches -= 1;
     this.#failures += isMet ? -1 : 1;
     if (!isMet && this.candidates === null && this.#failures >= this.read.limits.failedChecks) {
       this.#failures = -Infinity;
       // The rules are the last conditions. What they lead back to is the client's own data.
-      this.#narrowBy(this.#where.toReversed(), this.read.limits.many, this.read.stepsLeft);
+      const { limits, stepsLeft } = this.read;
+      const sizeMax = Math.min(stepsLeft, candidatesPerCheck * this.#matches);
+      this.#narrowBy(this.#where.toReversed(), { lengthMax: limits.many, sizeMax, stepsMax: this.#matches });
     }
     return isMet;
   }
@@ -72,12 +88,11 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
 
   protected abstract testOf(where: Conditions): (member: Member) => boolean;
 
-  /** `lengthMax`: see `startsOf`. `sizeMax`: the most candidates. */
-  #narrowBy(where: Conditions, lengthMax: number, sizeMax: number): void {
+  #narrowBy(where: Conditions, { lengthMax, sizeMax, stepsMax }: Bounds): void {
     const { read, type } = this;
     this.hasNarrowed = true;
     const starts = startsOf(read, lengthMax);
-    const start = starts.of(type, where, namesIds);
+    const start = read.trying(stepsMax, (trial) => startsOf(trial, lengthMax).of(type, where, namesIds));
     const shareMax = read.graph.countOfType(type) * read.limits.searchedShare;
     if (start === null || starts.sizeOf(start) > Math.min(sizeMax, shareMax)) return;
     const parts = start.lists.map((list) => this.#ofList(starts, list));

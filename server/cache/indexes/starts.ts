@@ -7,6 +7,7 @@ import { hasWayBack } from '#server/graph/query/way-back.ts';
 import type { IndexRead } from './index-read.ts';
 import { listName } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality } from './sorted-ranges.ts';
+import { estimatedSize } from './start-sizes.ts';
 
 /** All entities that meet some conditions are in these lists, or have one of these ids. */
 export interface Start {
@@ -43,11 +44,26 @@ export class Starts {
     const named = where.find((condition) => condition.kind === 'ids');
     if (named !== undefined) return { lists: [], ids: named.ids, met: named };
     // The way back from a named entity is as long as its own data. A value may be that of everybody's.
-    for (const condition of [...where.filter(hasWayBack), ...where.filter((each) => !hasWayBack(each))]) {
+    for (const condition of [
+      ...this.smallestFirst(type, where.filter(hasWayBack)),
+      ...where.filter((each) => !hasWayBack(each)),
+    ]) {
       const start = isUseful?.(condition) === false ? null : this.at(type, condition, where);
       if (start !== null) return start;
     }
     return null;
+  }
+
+  /** Sorts conditions by how many entities they lead back to. Only a whole cache has the counts for that. */
+  smallestFirst(type: string, where: Conditions): Conditions {
+    if (where.length < 2 || !this.#read.graph.isWhole(type)) return where;
+    let sizeMax = Infinity;
+    const sized = where.map((condition) => {
+      const size = estimatedSize(this.#read, [condition], { lengthMax: Math.min(this.#lengthMax, sizeMax), sizeMax });
+      sizeMax = Math.min(sizeMax, size);
+      return { condition, size: Math.min(size, Number.MAX_VALUE) };
+    });
+    return sized.sort((one, other) => one.size - other.size).map(({ condition }) => condition);
   }
 
   /** `all`: the conditions beside it. */
@@ -98,17 +114,37 @@ export class Starts {
     if (inverse === null) return null;
     const where = condition.where.filter((each) => !isAboutEdge(each));
     const start = this.of(type, where);
-    const owners = start && this.#owners(type, where, start);
+    const owners = start && this.#owners(type, where, this.#byAlternatives(type, where, start));
     if (owners === null) return null;
     const countsAllEdges = newest === undefined || (newest === 1 && this.#read.isSingle(association));
     const lists = owners.map((from) => ({ from, association: inverse }));
     return { lists, ids: [], ...(countsAllEdges && where.length === condition.where.length && { met: condition }) };
   }
 
-  /** The entities of the type that lead to the start. Null if they are too many. */
-  #owners(type: string, where: Conditions, start: Start): readonly EntityId[] | null {
+  /**
+   * A smaller start, if an alternative leaves few of a long list by a value, as "the public channels of my workspace"
+   * does. The table of the list finds these, so that the other alternatives need not be checked for all of it.
+   */
+  #byAlternatives(type: string, where: Conditions, start: Start): Start {
+    const { graph, limits } = this.#read;
+    const any = restOf(where, start)
+      .filter(hasWayBack)
+      .find((each) => each.kind === 'any');
+    if (any === undefined || !graph.isWhole(type) || this.sizeOf(start) <= limits.shortList) return start;
+    if (!any.of.flat().some(({ kind }) => kind === 'value')) return start;
+    const ids: EntityId[] = [];
+    for (const alternative of any.of) {
+      const own = this.of(type, alternative, hasWayBack);
+      const found = own && this.#owners(type, alternative, own, limits.shortList);
+      if (found === null || ids.push(...found) > this.sizeOf(start)) return start;
+    }
+    return { lists: [], ids, met: any };
+  }
+
+  /** The entities of the type that lead to the start. Null if they are too many. `checkedMax`: more take a plan. */
+  #owners(type: string, where: Conditions, start: Start, checkedMax = Infinity): readonly EntityId[] | null {
     const [size, rest] = [this.sizeOf(start), restOf(where, start)];
-    if (size <= this.#lengthMax) return this.meeting(start, rest);
+    if (size <= this.#lengthMax && (size <= checkedMax || rest.length === 0)) return this.meeting(start, rest);
     if (size < Infinity && rest.length === 0) return null;
     const length = this.#lengthMax + 1;
     const owners = this.#firstIds({ type, within: null, where, order: null, after: null, length }, start);

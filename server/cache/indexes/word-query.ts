@@ -31,13 +31,13 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
   const ranges = sources.flatMap((source) => source.ranges);
   if (ranges.length === 0) return [];
   const scope = new IdScope(read, query, { ofLists: index.ofLists, generation: 0 });
-  scope.narrow();
+  const rowCount = ranges.reduce((sum, range) => sum + index.estimate(range), 0);
+  scope.narrow(rowCount);
   const positionOf = (id: EntityId): FindPosition | null => {
     const position = positionOfWords(wordsOf(read, query, searched, id), { ...query, asked, by });
     return position && { ...position, id };
   };
-  const rowCount = (): number => ranges.reduce((sum, range) => sum + index.estimate(range), 0);
-  if (scope.candidates !== null && scope.candidates.size * read.limits.rowsPerSplit <= rowCount()) {
+  if (scope.candidates !== null && scope.candidates.size * read.limits.rowsPerSplit <= rowCount) {
     const compare = comparingPositions(query);
     const all = [...scope.candidates].flatMap((id) => positionOf(id) ?? []);
     return firstSorted(all, length, compare, (each) => (!after || compare(each, after) > 0) && scope.meets(each.id));

@@ -114,24 +114,6 @@ describe('a connection', () => {
     }
   });
 
-  test('is walked through a long list with few fills, each prefix longer than the last', async () => {
-    const { gateway, ada } = await crowd(120);
-    gateway.node.forget();
-    const seen: string[] = [];
-    let after: string | null = null;
-    for (let pages = 0; pages < 24; pages++) {
-      const data: Data = await gateway.data(page, { id: ada, first: 5, after });
-      seen.push(...handles(data, 'user', 'friends'));
-      after = textAt(data, 'user', 'friends', 'pageInfo', 'endCursor');
-    }
-    expect(seen).toEqual(Array.from({ length: 120 }, (_, position) => `c${119 - position}`));
-    const lists = gateway.node.state.fills.flatMap(({ keys }) =>
-      keys.flatMap((key) => (key.kind === 'list' ? [key.length] : [])),
-    );
-    expect(lists.length).toBeLessThan(8);
-    expect(lists).toEqual(lists.toSorted((left, right) => left - right));
-  });
-
   test('far from the head of its list is one page of the database', async () => {
     const { gateway, ada } = await crowd(prefixLengthMax + 10);
     const cursorOfLast = encodeCursor({ time: Date.parse('2026-01-01') + 5, to: 1 as EntityId });

@@ -29,7 +29,12 @@ export function rangeOfPage(edges: readonly Association[], bounds: PageBounds) {
 export type Between = Readonly<Record<keyof ListPosition, number>>;
 
 /** The edges within the bounds of a page lie between these positions. Null: up to that end of the list. */
-export function spanOfPage({ after, since, until, isOldestFirst }: PageQuery): Record<'older' | 'newer', Between | null> {
+export function spanOfPage({
+  after,
+  since,
+  until,
+  isOldestFirst,
+}: PageQuery): Record<'older' | 'newer', Between | null> {
   const older = since === null ? null : { time: since, to: -Infinity };
   const newer = until === null ? null : { time: until, to: -Infinity };
   if (after === null) return { older, newer };
