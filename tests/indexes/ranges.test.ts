@@ -152,6 +152,15 @@ test('a query waits for an index no longer than its deadline', async () => {
   expect(await fetched).toMatchObject([{ reason: { code: 'DEADLINE_EXCEEDED' } }]);
 });
 
+test('a query that a busy node has delayed beyond its deadline still gets its index', async () => {
+  const clock = new ManualClock();
+  const session = new IndexedNode({ bytesMax: 2 ** 20, isWhole: true }).session({ clock, deadline: 50 });
+  const query = { kind: 'count-of-type', type: 'Tool' } as const;
+  await clock.advance(100);
+  await Promise.all([session.fetch([], [query]), clock.advance(10)]);
+  expect([session.query(query), session.reasonFor(query)]).toEqual([{ kind: 'number', value: 0 }, null]);
+});
+
 test('a list that is longer than a prefix gets its index without a look at the other entities', async () => {
   const node = new IndexedNode({ bytesMax: 50_000_000, isWhole: true });
   const [from, other, type, count] = [1 as EntityId, 2 as EntityId, 'owns', edgesHeldMax + 10];

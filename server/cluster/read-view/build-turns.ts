@@ -1,7 +1,7 @@
 import { bound } from '#server/graph/bound.ts';
 import type { Clock } from '../clock.ts';
 
-/** The work of all builds in one macrotask. While queries wait for one, it takes about as long as a slice of queries. */
+/** The work of all builds in one macrotask. If queries miss one, it takes about as long as a slice of queries. */
 const stepsPerSlice = { usual: bound(1_500, { small: 4 }), urgent: bound(6_000, { small: 4 }) };
 /** The work of a turn, beside its rows. */
 const stepsPerTurn = bound(50, { small: 1 });

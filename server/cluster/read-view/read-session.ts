@@ -330,7 +330,9 @@ export class NodeReadSession implements ReadSession {
           await this.#fetch([...unsent.splice(0), ...more], []);
           await untilApplied(this.#latestAsOfIndex, this.#deadline, this.#options);
         });
-        await withDeadline(prepared, { clock, deadline: this.#deadline, error: notPrepared });
+        // A busy node may take long to get here. That fails no query whose index is built, so only waits count.
+        const deadline = Math.max(this.#deadline, started + this.#readMs - this.#fetchMs - this.#waitMs);
+        await withDeadline(prepared, { clock, deadline, error: notPrepared });
       }
       await this.#fetch(unsent, queries.filter(isForDatabase));
     } finally {
