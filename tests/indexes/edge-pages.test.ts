@@ -105,5 +105,7 @@ test('a list that is not cached is walked with few fills, each prefix longer tha
     seen.push(...(await readAtOneIndex(node.session(), async (reader) => readPage(reader, request))).edges);
   }
   expect(seen).toEqual(sorted());
+  // No page was far enough from the head of the list to be a query of the database.
+  expect(sql.mock.calls.flatMap(([{ queries = [] }]) => queries)).toEqual([]);
   expect(sql.mock.calls.map(([{ keys }]) => keys?.at(-1))).toMatchObject([6, 32, 128].map((length) => ({ length })));
 });

@@ -69,8 +69,6 @@ describe('a connection', () => {
     }
     expect(seen).toEqual(['f6', 'f5', 'f4', 'f3', 'f2', 'f1', 'f0']);
     expect(next).toEqual([true, true, false]);
-    // No page was far enough from the head of the list to need the database.
-    expect(gateway.node.state.fills.every(({ queries }) => queries.length === 0)).toBe(true);
   });
 
   test('knows exactly whether something follows', async () => {

@@ -17,7 +17,7 @@ export interface Page<Item> {
   readonly firstChecked?: Item | undefined;
 }
 
-/** The longest prefix, from the head of a list, that is loaded to answer a page. */
+/** The longest prefix, from the head of a list, that a path reads at once. Beyond it, the path reads pages. */
 export const prefixLengthMax = 2_000;
 
 export interface PageRequest {
