@@ -52,6 +52,9 @@ const missingMax = 10_000;
 const rememberedFunctionsMax = 1_000;
 const threadFile = new URL(`function-thread${extname(import.meta.url)}`, import.meta.url);
 
+/** A deletion with so many triggers defers them after its first late run. Each repetition would block the leader again. */
+const manyTriggers = 50;
+
 export interface FunctionsOptions {
   readonly file: string;
   readonly outline: Outline;
@@ -160,6 +163,7 @@ export class FunctionsOfApp implements AppFunctions {
   #run(name: string, call: FunctionCall, context: FunctionContext): Extract<RunEnd, { kind: 'done' }> {
     this.#checkReady();
     const limit = this.#limits.get(context.budget) ?? this.#beginLimit(name, context);
+    if (call.kind === 'trigger') limit.triggers += call.changes.length;
     const end = this.#untilEnd({ name, call, context, limit });
     if (end.kind === 'thrown') throw this.#thrown(name, end);
     for (const jobs of messageChunks(end.jobs)) {
@@ -239,9 +243,11 @@ export class FunctionsOfApp implements AppFunctions {
     return new FunctionFailed(`the function ${name} has failed: the log of the leader has the error`);
   }
 
-  #late({ beganMs, name, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {
+  #late({ beganMs, name, triggers, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {
     const run = { name, key, sender: progress.sender, isPart: progress.defersTriggers };
-    if (this.#lateRuns.add({ ...run, wasStarved, beganMs, endMs: performance.now() }) === 'again') {
+    const next = this.#lateRuns.add({ ...run, wasStarved, beganMs, endMs: performance.now() });
+    if ((next === 'failed' || triggers >= manyTriggers) && progress.deferTriggers()) return KeysMissing.pause();
+    if (next === 'again') {
       this.#options.log.warn({ function: name }, 'a function of the app ran out of time, and is called again');
       return KeysMissing.pause();
     }

@@ -5,6 +5,8 @@ const busyMsMax = 300;
 
 /** The time that all functions of one command have together. It begins with the first of them. */
 export class TimeLimit {
+  /** How many triggers were sent to the thread within this time. */
+  triggers = 0;
   /** The name of that first function. */
   readonly name: string;
   /** Whether the process has had less CPU time than the functions may take. */

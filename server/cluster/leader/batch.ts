@@ -8,7 +8,7 @@ import { PayloadEncoder } from '#server/graph/payload/encode-payload.ts';
 import type { Effect, EffectHead, CommandRecord } from '#server/graph/payload/log-payload.ts';
 import { GraphOverlay } from '#server/graph/evaluation/graph-overlay.ts';
 import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
-import { FunctionTimeout, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
+import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { evaluate, type Evaluation } from '#server/graph/evaluation/evaluate.ts';
 import { idsPerEntryMax, type EntityId, type TimeMs, type LogIndex } from '#server/graph/identifiers.ts';
 import { isCreation, type Command, type CommandRequest, type Matches } from '#server/graph/evaluation/command.ts';
@@ -97,7 +97,6 @@ export class Batch {
       evaluation = ofClient(this.#evaluate(request, view, { nextId, progress }), client);
     } catch (error) {
       if (error instanceof KeysMissing) return { kind: 'missing', keys: error.keys };
-      if (error instanceof FunctionTimeout && progress?.deferTriggers()) return again;
       if (!(error instanceof EntryFull)) throw error;
       if (!isFirst) return { kind: 'full' };
       evaluation = ofClient(tooLarge(`the functions create more than ${idsPerEntryMax} entities at once`), client);

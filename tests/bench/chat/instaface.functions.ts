@@ -8,6 +8,8 @@ interface Graph {
   readonly operator: { updateChannel(input: { id: string; activeAt: Date; messageCount: number }): unknown };
 }
 
+export const triggers = { Message: { create: true } };
+
 /** A new message moves its channel up and is counted there, unless it is a reply. */
 export function Message(message: Sent | null, before: Sent | null, { operator }: Graph): void {
   if (message === null || before !== null || message.parent !== null) return;
