@@ -399,7 +399,8 @@ export class CacheRecords {
     const first = key.kind === 'entity' ? key.id : key.kind === 'unique' ? 0 : key.from;
     const second = key.kind === 'unique' ? this.#texts.add(key.key) : key.kind === 'association' ? key.to : nowhere;
     const type = key.kind === 'entity' ? null : key.type;
-    if (type !== null && !this.#typeNumbers.has(type)) this.#typeNumbers.set(interned(type), this.#types.push(interned(type)) - 1);
+    if (type !== null && !this.#typeNumbers.has(type))
+      this.#typeNumbers.set(interned(type), this.#types.push(interned(type)) - 1);
     const code = type === null ? recordKinds.entity : this.#codeOf(recordKinds[key.kind], type);
     const record = this.table.add(code, first, second);
     this.eviction.added(record, isExpendable);

@@ -234,7 +234,12 @@ class EntityTexts {
 }
 
 function newLayout(number: number, type: EntityType, names: readonly string[]): Layout {
-  return { number, type: interned(type), names: names.map(interned), template: Object.fromEntries(names.map((name) => [name, null])) };
+  return {
+    number,
+    type: interned(type),
+    names: names.map(interned),
+    template: Object.fromEntries(names.map((name) => [name, null])),
+  };
 }
 
 function areSame(one: readonly string[], other: readonly string[]): boolean {

@@ -1,4 +1,12 @@
-import { GraphQLError, Source, isExecutableDefinitionNode, parse, type DefinitionNode, visit, type DocumentNode } from 'graphql';
+import {
+  GraphQLError,
+  Source,
+  isExecutableDefinitionNode,
+  parse,
+  type DefinitionNode,
+  visit,
+  type DocumentNode,
+} from 'graphql';
 import { interned } from '#server/graph/interned.ts';
 import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';

@@ -50,7 +50,12 @@ export class DueJobs {
       this.#cursor = null;
       this.#nextPassMs = nowMs + passPause.minMs;
     }
-    const { due, next } = await this.#store.duePage({ nowMs: Date.now(), first: pageLength, after: this.#cursor, atLeast });
+    const { due, next } = await this.#store.duePage({
+      nowMs: Date.now(),
+      first: pageLength,
+      after: this.#cursor,
+      atLeast,
+    });
     for (const { id, function: name } of due.nodes) this.#add({ id, client: this.#clients.get(id) ?? `job ${name}` });
     this.#cursor = due.pageInfo.endCursor ?? this.#cursor;
     this.#hasMore = due.pageInfo.hasNextPage;

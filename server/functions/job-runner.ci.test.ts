@@ -131,7 +131,8 @@ test('jobs that are stopped have not failed', async () => {
 
 test("a client that blocks a process does not hold up another's jobs, and cannot end their next process", async () => {
   const { count, release, runner } = runnerWith();
-  const run = (client: string, name: string, input = '') => runner.run({ function: name, input, key: name, client }, null);
+  const run = (client: string, name: string, input = '') =>
+    runner.run({ function: name, input, key: name, client }, null);
   void run('ada', 'faulty', 'client.execute("blocks"); for (;;);');
   await expect.poll(() => count('blocks'), patiently).toBe(1);
   const sound = run('bob', 'sound');

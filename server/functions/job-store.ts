@@ -30,8 +30,11 @@ export class JobStore {
   }
 
   /** Lists the jobs that are due, the oldest first. */
-  duePage({ nowMs, ...page }: {
- readonly nowMs: number;
+  duePage({
+    nowMs,
+    ...page
+  }: {
+    readonly nowMs: number;
     readonly first: number;
     readonly after: string | null;
     readonly atLeast: LogIndex;

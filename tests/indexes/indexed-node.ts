@@ -137,7 +137,12 @@ export class IndexedNode {
     const read = { floor: cache.appliedIndex, isLocal: false, deadline, waitedMs: 0 };
     const schema = { declarations: { ...declarations, digest: '' } };
     return new NodeReadSession({
-client: 'ada', ...parts, ...read, schema, willArrive: () => true });
+      client: 'ada',
+      ...parts,
+      ...read,
+      schema,
+      willArrive: () => true,
+    });
   }
 
   /** `reason`: null if memory has answered. `isTouched`: whether a live query would have been woken since. */

@@ -282,7 +282,10 @@ test('the query of a client is read before most of those that another has sent e
     materialized: () => 1 as LogIndex,
   });
   const count = (client: string, type: string) =>
-    bench.reads.read({ keys: [], queries: [{ kind: 'count-of-type', type }], mutations: [] }, { client, deadline: Infinity });
+    bench.reads.read(
+      { keys: [], queries: [{ kind: 'count-of-type', type }], mutations: [] },
+      { client, deadline: Infinity },
+    );
   const all = Promise.all([...Array.from({ length: 2_000 }, (_, nth) => count('ada', `T${nth}`)), count('bob', 'Own')]);
   while (read.length < 2_001) await bench.clock.advance(1);
   await all;

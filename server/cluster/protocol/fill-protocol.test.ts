@@ -5,7 +5,14 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { readFillAnswer, readFillRequest, sentFillAnswer } from './fill-protocol.ts';
 import type { FillAnswer, FillRequest } from './fill-protocol.ts';
 
-const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, isBackground: false, client: 'ada', waitMs: 5 };
+const nothing: FillRequest = {
+  keys: [],
+  queries: [],
+  min: 0 as LogIndex,
+  isBackground: false,
+  client: 'ada',
+  waitMs: 5,
+};
 const words = { type: 'User', text: 'ada', isNear: false, isFormer: false };
 const where = [{ kind: 'ids', ids: [7 as EntityId] }] as const;
 

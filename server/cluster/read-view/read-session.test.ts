@@ -17,7 +17,7 @@ const schema = { declarations: { entities: new Map(), associations: new Map(), d
 
 function sessionOver(cache: GraphCache, clock: ManualClock, fills: object = {}): NodeReadSession {
   return new NodeReadSession({
-client: 'ada',
+    client: 'ada',
     cache,
     touched: new LastTouched(1_000),
     indexes: {} as NodeIndexes,

@@ -41,6 +41,7 @@ const reads = {
 export class Connection<Item extends ListPosition = Edge> {
   readonly #options: ConnectionOptions<Item>;
   #page: MaybePromise<Page<Item>> | undefined;
+  #count: MaybePromise<number | null> | undefined;
   #isSearch = false;
 
   constructor(options: ConnectionOptions<Item>) {
@@ -62,7 +63,7 @@ export class Connection<Item extends ListPosition = Edge> {
   count(plans: ListPlans | null = null): MaybePromise<number | null> {
     const options = this.#options;
     if (options.count === undefined) return null;
-    return plans === null ? options.count() : plans.read(reads.count, options.count.bind(options));
+    return plans === null ? (this.#count ??= options.count()) : plans.read(reads.count, options.count.bind(options));
   }
 
   countBefore(cursor: string | null, max: number): MaybePromise<number | null> {

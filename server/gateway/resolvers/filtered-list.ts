@@ -49,7 +49,11 @@ export function listOfType(context: OperationContext, name: string, args: ListAr
 }
 
 export function filteredAssociations(context: OperationContext, row: RowList, args: ListArguments): Connection {
-  return twoWayConnection(new FilteredList(context, row.field.plan, row), args);
+  // A cached part must note what it reads, and so must a plan.
+  const made = context.unfiltered.isInPart || context.plans !== null ? null : row.field.connections;
+  const connection = made?.get(row.from) ?? twoWayConnection(new FilteredList(context, row.field.plan, row), args);
+  made?.set(row.from, connection);
+  return connection;
 }
 
 class FilteredList implements TwoWayList<Edge, IndexCursor> {

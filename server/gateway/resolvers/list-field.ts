@@ -27,6 +27,7 @@ import { personOfCaller } from '../rules/id-of-caller.ts';
 import { isIntact } from '../rules/schema-history.ts';
 import { declaredAssociation } from './arguments.ts';
 import { CachedGraph, inMemory, loopEnded } from './cached-graph.ts';
+import type { Connection } from './connections.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { LoopPlan } from './loop-plan.ts';
 import { readPage } from './pages.ts';
@@ -62,6 +63,8 @@ export function listFieldOf(
 
 export class ListField {
   readonly plan: ListPlan;
+  /** The connections that rows have made, by their owners. Many rows may lead to one list, as messages to their channel's members. */
+  readonly connections = new Map<EntityId, Connection>();
   readonly #context: OperationContext;
   readonly #association: AssociationDeclaration;
   readonly #loop: LoopPlan;

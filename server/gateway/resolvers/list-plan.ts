@@ -85,12 +85,17 @@ export function planList(
   const withForm = (formOf: FormOf): ListPlan => {
     let shared = node && sharedPlans.get(node);
     if (
-      shared?.key !== key || shared.association !== list.association ||
+      shared?.key !== key ||
+      shared.association !== list.association ||
       shared.inForce !== context.inForce ||
       shared.stored !== context.storedSchema() ||
       shared.formOf !== formOf
     ) {
-      shared = { key, association: list.association, ...newPlan(context, filterableOf(context, info, list), list, args, formOf) };
+      shared = {
+        key,
+        association: list.association,
+        ...newPlan(context, filterableOf(context, info, list), list, args, formOf),
+      };
       if (node && key.length <= keyLengthMax) sharedPlans.set(node, shared);
     }
     if (shared.isPartial) context.markPartial('where');

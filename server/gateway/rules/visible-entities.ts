@@ -72,7 +72,9 @@ export class VisibleEntities {
   #withoutHidden(entity: Entity, guarded: readonly GuardedProperty[]): MaybePromise<VisibleEntity> {
     return this.#readable.get(entity.id, () =>
       andThen(allOf(guarded.map(({ rule }) => this.#authorizer.allows(rule, entity.id))), (isAllowed) =>
-        isAllowed.includes(false) ? without(entity, isAllowed.includes(true) ? guarded.filter((_, nth) => !isAllowed[nth]) : guarded) : entity,
+        isAllowed.includes(false)
+          ? without(entity, isAllowed.includes(true) ? guarded.filter((_, nth) => !isAllowed[nth]) : guarded)
+          : entity,
       ),
     );
   }
