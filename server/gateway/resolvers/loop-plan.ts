@@ -85,7 +85,7 @@ function pathsToClient(declarations: Declarations, type: string, where: Conditio
 }
 
 /** A rule is compiled once for each object, so equal ones are kept. */
-const rulesOf = oncePer((_: AssociationDeclaration) => new LRUCache<string, Rule>({ max: 16 }));
+const rulesOf = oncePer((_list: AssociationDeclaration) => new LRUCache<string, Rule>({ max: 16 }));
 
 function ruleOfPaths(list: AssociationDeclaration, paths: Conditions): Rule {
   const [rules, key] = [rulesOf(list), JSON.stringify(paths)];

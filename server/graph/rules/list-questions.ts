@@ -24,7 +24,7 @@ export type ListQuestion =
 const anyOwner = 0 as EntityId;
 
 /** For each type, a tree for each of the four histories. */
-const treesOf = oncePer((_: Declarations) => new Map<AssociationType, ListQuestion[]>());
+const treesOf = oncePer((_declarations: Declarations) => new Map<AssociationType, ListQuestion[]>());
 
 export function firstQuestion(declarations: Declarations, history: ListHistory, type: AssociationType): ListQuestion {
   const [leadsBack, hasDeclaredOwners] = [history.leadsBack(type), history.hasDeclaredOwners(type)];

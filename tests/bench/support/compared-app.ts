@@ -25,7 +25,7 @@ interface Kind<Ids> {
 }
 
 export interface ComparedApp<Ids> {
-  /** Its schema is `NAME/NAME.graphql`, and its peer is `mercurius/NAME.ts`. */
+  /** Its schema is `NAME/NAME.graphql`, and its peer is its file in `mercurius/`. */
   readonly name: 'tracker' | 'chat';
   readonly kinds: readonly Kind<Ids>[];
   readonly anyPage: DrawRequest<Ids>;
