@@ -80,6 +80,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   deleteStatuses: [`(input: { where: { id: { eq: "${status}" } } }) { commit { index } }`],
   undeleteEntities: [`(rows: ${JSON.stringify('{"entities":[],"associations":[]}')}) { index }`],
   takeDownFile: [`(address: "pictures/${'A'.repeat(43)}") { index }`],
+  keepFileAddresses: [`(addresses: ["pictures/${'A'.repeat(43)}"])`],
   discardFile: [`(address: "pictures/${'A'.repeat(43)}") { index }`],
   setBot: ['(input: { rate: 1 }) { id }'],
   reportBot: [`(input: { ${bot} }) { rate }`],
