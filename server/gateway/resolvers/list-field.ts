@@ -41,6 +41,12 @@ interface Head {
   readonly end: ListPosition | null;
 }
 
+/** Plans name these sources as they do those of the planner. */
+const sources = {
+  named: 'the entities that its conditions name',
+  backwards: 'the lists that its conditions lead back to',
+};
+
 const nobody: readonly EntityId[] = [];
 const noEdges: readonly Association[] = [];
 
@@ -124,6 +130,8 @@ export class ListField {
       if (error === loopEnded) return undefined;
       throw error;
     } finally {
+      const noted = this.#context.plans?.current;
+      if (noted !== undefined) noted.steps += reader.lookups - before;
       reader.endLoop(before);
     }
   }
@@ -154,7 +162,7 @@ export class ListField {
     if (search.pair && end !== undefined && other === undefined)
       return this.#among(from, this.#graph.holdersOf(search.pair, pairKey(search, search.pair, { owner: from, end })));
     const named = start && this.#isWhole ? this.#unplanned(() => this.#namedBy(start, count)) : null;
-    if (named) return this.#among(from, named);
+    if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
     return count > thresholds.shortList ? undefined : this.#meeting(this.#graph.edges(from, type, count));
   }
@@ -187,11 +195,8 @@ export class ListField {
     return foundBackwards(start, { graph, parameters: this.#parameters }, lengthMax);
   }
 
-  #among(from: EntityId, ids: readonly EntityId[]): readonly Association[] {
-    this.#context.plans?.current?.noteSource('query', {
-      from: 'memory',
-      detail: 'the entities that a condition names',
-    });
+  #among(from: EntityId, ids: readonly EntityId[], detail = sources.named): readonly Association[] {
+    this.#context.plans?.current?.noteSource('query', { from: 'memory', detail });
     const edges: Association[] = [];
     for (const to of ids.length > 1 ? new Set(ids) : ids) {
       const edge = this.#graph.association(from, this.#association.type, to);
