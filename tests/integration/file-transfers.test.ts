@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { statfsSync } from 'node:fs';
-import { request, type IncomingMessage, type RequestOptions } from 'node:http';
+import { request, ServerResponse, type IncomingMessage, type RequestOptions } from 'node:http';
 import { connect as dial } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -126,8 +126,12 @@ test('a download may show no progress for many minutes, but not for ever', async
   await buffer(await open(url));
   checkAfter(downloadBehindMsMax / 2);
   expect((await buffer(slow)).length).toBe(25e6);
+  const destroy = vi.spyOn(ServerResponse.prototype, 'destroy');
+  onTestFinished(() => destroy.mockRestore());
   checkAfter(downloadBehindMsMax);
-  await expect(buffer(stalled)).rejects.toThrow('aborted');
+  // The node leaves a moment to read the rest, which is enough over loopback.
+  await expect.poll(() => destroy.mock.calls.length, patiently).toBe(1);
+  await expect(buffer(stalled).then(({ length }) => length)).rejects.toThrow('aborted');
 });
 
 test('a client with too many open downloads is refused alone, until it closes them', async () => {
