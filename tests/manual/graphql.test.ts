@@ -349,6 +349,7 @@ describePage('docs/accounts.md', (page) => {
     await update('blocked: {', bob, ada);
     expect(await machine.ask(ask, {}, ada)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
 
+    await machine.run(page.take('--show', { NAME: 'ada' }));
     await machine.run(page.take('instaface account NAME', { NAME: 'ada' }), 'correct horse battery\n');
     await machine.run(page.take('--operator', { NAME: 'ada' }));
     await machine.run(page.take('--email ADDRESS', { NAME: 'ada', ADDRESS: 'lovelace@example.org' }));
