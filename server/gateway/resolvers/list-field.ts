@@ -152,7 +152,7 @@ export class ListField {
   #matches(from: EntityId, count: number, head: Head | null): readonly Association[] | undefined {
     const { type } = this.#association;
     if (count === 0) return this.#graph.edges(from, type, count);
-    const { isDense, ofClient, search, start } = this.#loop;
+    const { isDense, namesEnds, ofClient, search, start } = this.#loop;
     if (ofClient !== null) {
       const client = inMemory(this.#clientAt(from, count));
       if (client.length === 0 && ofClient.isRequired) return noEdges;
@@ -164,7 +164,8 @@ export class ListField {
     const named = start && this.#isWhole ? this.#unplanned(() => this.#namedBy(start, count)) : null;
     if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
-    return count > thresholds.shortList ? undefined : this.#meeting(this.#graph.edges(from, type, count));
+    if (namesEnds || count > thresholds.shortList) return undefined;
+    return this.#meeting(this.#graph.edges(from, type, count));
   }
 
   /**

@@ -24,6 +24,11 @@ export interface LoopPlan {
   readonly start: Conditions | null;
   /** The conditions only leave entries out, as `parent: null` does. So the head of a long list probably fills a page. */
   readonly isDense: boolean;
+  /**
+   * A condition names where the entries lead, such as their project. The planner decides the rules once at that entity.
+   * A loop would decide them for entries that do not match too, and fewer clients could share the row.
+   */
+  readonly namesEnds: boolean;
   /** How the conditions depend on the client. Null if they do not. */
   readonly ofClient: ClientInList | null;
 }
@@ -53,6 +58,7 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
     search: search(where),
     start: start ? [start] : null,
     isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasWayBack),
+    namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasWayBack(each)),
     ofClient: ofClient || null,
   };
 }
