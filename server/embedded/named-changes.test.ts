@@ -107,7 +107,9 @@ test.each([
   ['{ Room: {} }', 'triggers.Room must name some changes'],
 ])('%s is refused', async (table, message) => {
   const file = `export const triggers = ${table}; export function Room() {}`;
-  await expect(appWith(schema, file, { memory: true, social: false })).rejects.toThrow(message);
+  const starting = appWith(schema, file, { memory: true, social: false });
+  await expect(starting).rejects.toThrow(message);
+  await expect(starting).rejects.toThrow(/^instaface\.functions\.\w+: /);
 });
 
 test('an app may have an export `triggers` for its own use', async () => {

@@ -6,6 +6,9 @@ import type { LoadedFile, NamedChanges } from './messages.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 
+/** A mistake in a table such as `routes`. Its stack has no line of the app. */
+class WrongExport extends Error {}
+
 export function importFile(file: string): Promise<Exports> {
   return import(pathToFileURL(file).href) as Promise<Exports>;
 }
@@ -59,7 +62,7 @@ function isJob(value: unknown): boolean {
 function scheduleIn(schedule: unknown): LoadedFile['schedule'] {
   const entries = Object.entries(schedule ?? {}).map(([name, times]: readonly [string, unknown]) => {
     if (typeof times === 'string') return [name, times] as const;
-    throw new Error(`schedule.${name} must be a string, such as '0 3 * * *'`);
+    throw new WrongExport(`schedule.${name} must be a string, such as '0 3 * * *'`);
   });
   return Object.fromEntries(entries);
 }
@@ -69,7 +72,7 @@ function tableIn(app: Exports, table: string): readonly (readonly [name: string,
   const entries = Object.entries(app[table] ?? {});
   if (!entries.some(([name, value]) => isJob(app[name]) && typeof value !== 'function')) return [];
   const [other] = entries.find(([name]) => !isJob(app[name])) ?? [];
-  if (other !== undefined) throw new Error(`${table} names ${other}, which is not an exported async function`);
+  if (other !== undefined) throw new WrongExport(`${table} names ${other}, which is not an exported async function`);
   return entries;
 }
 
@@ -94,7 +97,9 @@ function changesOf(name: string, changes: unknown): NamedChanges {
   if (typeof create === 'boolean' && typeof deletion === 'boolean' && isUpdate)
     if (Object.keys(others).length === 0 && (create || deletion || update !== false))
       return { create, update, delete: deletion };
-  throw new Error(`triggers.${name} must name some changes, as in { create: true, update: ['title'], delete: true }`);
+  throw new WrongExport(
+    `triggers.${name} must name some changes, as in { create: true, update: ['title'], delete: true }`,
+  );
 }
 
 function isNames(value: unknown): value is readonly string[] {
@@ -105,10 +110,11 @@ const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
 const isRoute = is.fields({ method: is.oneOf(methods), path: is.string });
 
 function routeOf([name, route]: readonly [string, unknown]): LoadedFile['routes'][number] {
-  if (!isRoute(route)) throw new Error(`routes.${name} needs a path, and one of ${methods.join(', ')} as its method`);
+  if (!isRoute(route))
+    throw new WrongExport(`routes.${name} needs a path, and one of ${methods.join(', ')} as its method`);
   const { method, path } = route;
   if (!/^\/api\/([\w.~-]+\/)*([\w.~-]+|\*)$/.test(path))
-    throw new Error(`routes.${name}: the path must be like /api/payments or /api/files/*`);
+    throw new WrongExport(`routes.${name}: the path must be like /api/payments or /api/files/*`);
   return { function: name, method, path, visitors: 'visitors' in route && route.visitors === true };
 }
 
@@ -119,6 +125,7 @@ const moduleAdvice =
   'Node reads the file as CommonJS: set "type": "module" in package.json, or give the file the ending .mts';
 
 function reasonOf(error: unknown): LoadedFile['error'] {
+  if (error instanceof WrongExport) return { location: null, message: error.message };
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
   // The first location outside of Node: `/app/instaface.functions.ts:34`, also after `file://` and with a column.
   const location = /[\\/]([^\\/\s]+\.[cm]?[jt]s:\d+)/.exec(stack)?.[1] ?? null;
