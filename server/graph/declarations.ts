@@ -1,4 +1,4 @@
-import type { UniquePair } from './query/indexed-query.ts';
+import type { KeyedCombination } from './query/indexed-query.ts';
 import type { AccessRules } from './rules/access-rules.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import { stringCharactersMax } from './limits.ts';
@@ -165,8 +165,8 @@ export interface Declarations {
   readonly progresses?: Progresses;
   /** From the record too: the entity types that the schema lacks, with only their keys. That is enough to delete their entities. */
   readonly removed?: ReadonlyMap<EntityType, EntityDeclaration>;
-  /** From the record too: the combinations by whose keys rules can find entities. */
-  readonly pairs?: readonly UniquePair[];
+  /** From the record too: the combinations by whose keys conditions can find entities. */
+  readonly keyed?: readonly KeyedCombination[];
   /** SHA-256 of the canonical form, hex. Backfills wait until all nodes report the same. */
   readonly digest: string;
 }

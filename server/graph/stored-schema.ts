@@ -8,7 +8,7 @@
  */
 import { combinationsOf, isCombinationSpace, recordedCombination } from './combinations.ts';
 import { computationsOf } from './computed/progress.ts';
-import { allKeySpaces, propertyOfSpace, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
+import { allKeySpaces, propertyOfSpace, spaceOf, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
 import type {
   AssociationDeclaration,
   Combination,
@@ -24,7 +24,7 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from './identifi
 import { formerGuards, guardsOf, withFormerRules, type Guard } from './former-rules.ts';
 import { jsonEqual } from './json.ts';
 import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-inverses.ts';
-import type { UniquePair } from './query/indexed-query.ts';
+import type { KeyedCombination, KeyedProperty } from './query/indexed-query.ts';
 
 /** No entry creates this id, clients cannot name it, and no type that begins with `__` can be declared. */
 export const schemaEntityId = 0 as EntityId;
@@ -80,6 +80,8 @@ export interface StoredSchema {
   readonly guards: readonly Guard[];
   /** The last declared `@default` of each property, by `defaultName`. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
+  /** The kind of each property of a combination that has had no other since its type was declared, by `spaceOf`. */
+  readonly kinds?: Readonly<Record<string, string>>;
   /** For clients of 0.4.0: the log index at which a later release first led. It tells their cursors from newer ones. */
   readonly upgradeIndex?: LogIndex;
 }
@@ -95,7 +97,7 @@ export const emptyStoredSchema: StoredSchema = {
 /** Reads the record from its entity. Null: nothing has been recorded yet. */
 export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): StoredSchema {
   if (entity === null) return emptyStoredSchema;
-  const { associations, keys, computed = {}, defaults = {}, guards = [], upgradeIndex } = entity.properties;
+  const { associations, keys, computed = {}, defaults = {}, guards = [], kinds, upgradeIndex } = entity.properties;
   return {
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
@@ -103,6 +105,7 @@ export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): Store
     computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
     guards: Object.values(membersOf<Guard>(guards)),
     defaults: new Map(Object.entries(membersOf<JsonValue>(defaults))),
+    ...(kinds !== undefined && { kinds: membersOf<string>(kinds) }),
     ...(typeof upgradeIndex === 'number' && { upgradeIndex: upgradeIndex as LogIndex }),
   };
 }
@@ -120,6 +123,7 @@ export function schemaProperties({
   computed,
   defaults,
   guards,
+  kinds,
   upgradeIndex,
 }: StoredSchema): Entity['properties'] {
   return {
@@ -129,6 +133,7 @@ export function schemaProperties({
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),
+    ...(kinds !== undefined && { kinds }),
     ...(upgradeIndex !== undefined && { upgradeIndex }),
   };
 }
@@ -168,9 +173,30 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
   const computed = new Map([...stored.computed].filter(([key]) => isKept(key)));
   const guards = [...guardsOf(own), ...formerGuards(stored.guards, own)];
   const isChanged = isNews || keys.size > stored.keys.size || computed.size < stored.computed.size;
+  const recorded = withKinds(stored, own);
   return withMarkedCombinations(
-    isChanged || !jsonEqual(guards, stored.guards) ? { ...stored, associations, keys, computed, guards } : stored,
+    isChanged || !jsonEqual(guards, stored.guards) ? { ...recorded, associations, keys, computed, guards } : recorded,
   );
+}
+
+/** Notes the kinds in new types, and forgets for good those that the schema does not confirm. */
+function withKinds(stored: StoredSchema, own: Declarations): StoredSchema {
+  const kinds: Record<string, string> = {};
+  for (const combination of combinationsOf(own).values())
+    for (const { name, kind, hasOneKind } of keyedProperties(own, stored, combination))
+      if (hasOneKind || !stored.keys.has(combination.type)) kinds[spaceOf(combination.type, name)] = kind;
+  return jsonEqual(kinds, stored.kinds ?? {}) ? stored : { ...stored, kinds };
+}
+
+function keyedProperties(
+  own: Declarations,
+  { kinds }: StoredSchema,
+  { type, properties }: Combination,
+): readonly KeyedProperty[] {
+  return properties.map(({ name }) => {
+    const kind = own.entities.get(type)?.properties.get(name)?.kind ?? 'JSON';
+    return { name, kind, hasOneKind: kinds?.[spaceOf(type, name)] === kind };
+  });
 }
 
 /**
@@ -207,7 +233,7 @@ export type Restrictions = {
   readonly guards: readonly Guard[];
   /** The inverses that rules need and that are not backfilled yet. */
   readonly inverses: readonly AssociationType[];
-  readonly pairs: readonly UniquePair[];
+  readonly keyed: readonly KeyedCombination[];
 };
 
 export function restrictionsOf(own: Declarations, stored: StoredSchema): Restrictions {
@@ -217,7 +243,7 @@ export function restrictionsOf(own: Declarations, stored: StoredSchema): Restric
   return {
     guards: formerGuards(stored.guards, own),
     inverses: unfinished.map(({ inverse }) => inverse),
-    pairs: completePairs(own, stored),
+    keyed: keyedCombinations(own, stored),
   };
 }
 
@@ -228,26 +254,26 @@ export function hasKeysOf({ keys }: StoredSchema, { type, space, property }: Com
 }
 
 /** A key proves that there is no such entity only if all keys are built, and no two entities share one. */
-function completePairs(own: Declarations, stored: StoredSchema): readonly UniquePair[] {
-  if (own.rules === undefined) return [];
-  return [...combinationsOf(own).values()].flatMap(({ type, space, property, properties, associations }) => {
+function keyedCombinations(own: Declarations, stored: StoredSchema): readonly KeyedCombination[] {
+  return [...combinationsOf(own).values()].flatMap((combination) => {
+    const { type, space, property, associations } = combination;
     const key = stored.keys.get(space);
     const isBuilt = key?.property === property && key.change === null && key.checked && key.conflicts.length === 0;
     const isUnchanged = associations
       .map((each) => stored.associations.get(each))
       .every((each) => each?.single === true && each.fromType === type);
-    const isPair = associations.length === 2 && properties.length === 0;
-    return isPair && isBuilt && isUnchanged ? { type, space, associations } : [];
+    const properties = keyedProperties(own, stored, combination);
+    return isBuilt && isUnchanged ? { type, space, properties, associations } : [];
   });
 }
 
 export function withRestrictions(
   own: Declarations,
-  { guards, inverses, pairs }: Restrictions,
+  { guards, inverses, keyed }: Restrictions,
   stored: StoredSchema,
 ): Declarations {
   const restricted = withFormerRules(withoutInverses(own, inverses), guards, associationsInForce(own, stored));
-  return pairs.length === 0 ? restricted : { ...restricted, pairs };
+  return keyed.length === 0 ? restricted : { ...restricted, keyed };
 }
 
 /** An entity type or an association type, by its stored name. */

@@ -4,7 +4,7 @@ import { dependencyOnKey, type Dependency, type OnDependency } from '#server/gra
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
-import type { Conditions, IndexedList, UniquePair } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, IndexedList, KeyedCombination } from '#server/graph/query/indexed-query.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
@@ -234,7 +234,7 @@ export class IndexRead implements ScannedGraph {
     return page && this.#read({ kind: 'list', from, type, length }, page, 1 + page.edges.length / edgesPerStep);
   }
 
-  holdersOf({ space }: UniquePair, key: string): readonly EntityId[] | undefined {
+  holdersOf({ space }: KeyedCombination, key: string): readonly EntityId[] | undefined {
     if (this.reason !== null) return undefined;
     const id = this.#read({ kind: 'unique', type: space, key }, this.graph.view.unique(space, key), 2);
     if (id === undefined) return undefined;

@@ -17,7 +17,7 @@ interface RulesInForceOptions {
 export class RulesInForce {
   readonly #options: RulesInForceOptions;
   #stored: StoredSchema | null = null;
-  #restrictions: Restrictions = { guards: [], inverses: [], pairs: [] };
+  #restrictions: Restrictions = { guards: [], inverses: [], keyed: [] };
   #declarations: Declarations;
 
   constructor(options: RulesInForceOptions) {

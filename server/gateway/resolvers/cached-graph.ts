@@ -1,7 +1,7 @@
 import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import type { UniquePair } from '#server/graph/query/indexed-query.ts';
+import type { KeyedCombination } from '#server/graph/query/indexed-query.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import { thresholds } from '#server/graph/query/thresholds.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
@@ -59,7 +59,7 @@ export class CachedGraph implements ScannedGraph {
     return this.#known(this.#context.reader.association(from, type, to));
   }
 
-  holdersOf({ space }: UniquePair, key: string): readonly EntityId[] {
+  holdersOf({ space }: KeyedCombination, key: string): readonly EntityId[] {
     const id = this.#known(this.#context.unfiltered.unique(space, key));
     return id === null ? [] : [id];
   }

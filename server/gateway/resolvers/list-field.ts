@@ -2,7 +2,7 @@
  * A field that filters, sorts or groups a list of associations, prepared once for all rows of a run. For each row it
  * loops over a few cached entries:
  *
- * - the one that a unique pair names,
+ * - the one that a unique combination names,
  * - all entries of a short list,
  * - those of a long list that a condition names, or that lead to the client, or
  * - the head of a long list, if most entries match.
@@ -14,9 +14,9 @@ import type { Association, Entity, ListPosition } from '#server/graph/entity.ts'
 import { assert } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { boundConditions, boundIds, clientParameter } from '#server/graph/query/id-parameters.ts';
+import { boundConditions, clientParameter } from '#server/graph/query/id-parameters.ts';
 import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
-import { namedEnd, pairKey } from '#server/graph/query/pair-keys.ts';
+import { namedKey, type NamedKey } from '#server/graph/query/named-keys.ts';
 import { Scan } from '#server/graph/query/scan.ts';
 import { loopThresholds, thresholds } from '#server/graph/query/thresholds.ts';
 import { foundBackwards } from '#server/graph/query/way-back.ts';
@@ -79,14 +79,13 @@ export class ListField {
   readonly #graph: CachedGraph;
   readonly #parameters = new Map<EntityId, readonly EntityId[]>();
   readonly #scan: Scan;
-  /** The entities at the far end of the pair that finds the only match, if there is such a pair. */
-  readonly #pairEnds: readonly EntityId[] | undefined;
+  /** The key that finds the only match, if the conditions name one. */
+  readonly #key: NamedKey | undefined;
   #person: MaybePromise<readonly EntityId[]> | undefined;
 
   constructor(context: OperationContext, association: AssociationDeclaration, plan: ListPlan) {
     const { loop } = plan;
     assert(loop !== null, 'a list of associations has a loop');
-    const { pair } = loop.search;
     this.plan = plan;
     this.#context = context;
     this.#association = association;
@@ -95,7 +94,7 @@ export class ListField {
     this.#isWhole = context.unfiltered.holdsAll(plan.type);
     this.#graph = new CachedGraph(context);
     this.#scan = new Scan(context.inForce, this.#graph, { parameters: this.#parameters });
-    this.#pairEnds = pair && !context.wasList(association.inverse ?? '') ? namedEnd(loop.search, pair) : undefined;
+    this.#key = context.wasList(association.inverse ?? '') ? undefined : namedKey(loop.search);
   }
 
   /** The list of an entity, as queries name it. */
@@ -152,15 +151,14 @@ export class ListField {
   #matches(from: EntityId, count: number, head: Head | null): readonly Association[] | undefined {
     const { type } = this.#association;
     if (count === 0) return this.#graph.edges(from, type, count);
-    const { isDense, namesEnds, ofClient, search, start } = this.#loop;
+    const { isDense, namesEnds, ofClient, start } = this.#loop;
     if (ofClient !== null) {
       const client = inMemory(this.#clientAt(from, count));
       if (client.length === 0 && ofClient.isRequired) return noEdges;
       this.#parameters.set(clientParameter, client);
     }
-    const [end, other] = this.#pairEnds ? boundIds(this.#pairEnds, this.#parameters) : nobody;
-    if (search.pair && end !== undefined && other === undefined)
-      return this.#among(from, this.#graph.holdersOf(search.pair, pairKey(search, search.pair, { owner: from, end })));
+    const key = this.#key?.at(from, this.#parameters);
+    if (this.#key && key !== undefined) return this.#among(from, this.#graph.holdersOf(this.#key.combination, key));
     const named = start && this.#isWhole ? this.#unplanned(() => this.#namedBy(start, count)) : null;
     if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);

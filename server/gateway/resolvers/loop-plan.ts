@@ -5,7 +5,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery, AssociatedCondition, Condition, Conditions } from '#server/graph/query/indexed-query.ts';
 import { operators } from '#server/graph/query/operators.ts';
-import { withPair } from '#server/graph/query/pair-keys.ts';
+import { withCombination } from '#server/graph/query/named-keys.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { associated } from '#server/graph/query/where.ts';
@@ -16,9 +16,9 @@ import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 
 export interface LoopPlan {
-  /** The conditions, with the unique pairs by which lists within them are searched. */
+  /** The conditions, with the unique combinations by which lists within them are searched. */
   readonly where: Conditions;
-  /** The list and its conditions as one condition at its owner. It has a pair if one key finds the only match. */
+  /** The list and its conditions as one condition at its owner. It has a combination if one key finds the only match. */
   readonly search: AssociatedCondition;
   /** A condition from which a long list starts: it names the entries, or leads to the client through another list. */
   readonly start: Conditions | null;
@@ -43,15 +43,15 @@ interface ClientInList {
 }
 
 export function planLoop(declarations: Declarations, list: AssociationDeclaration, stated: Conditions): LoopPlan {
-  const where = rewritten(stated, (each) => [each.kind === 'associated' ? withPair(declarations, each) : each]);
-  const search = (each: Conditions) => withPair(declarations, associated(list, list.inverse, each));
+  const where = rewritten(stated, (each) => [each.kind === 'associated' ? withCombination(declarations, each) : each]);
+  const search = (each: Conditions) => withCombination(declarations, associated(list, list.inverse, each));
   const isThroughList = (each: Condition): boolean => leadsToClient(each) && hasWayBack(each) && followsList(each);
   const start = where.find(({ kind }) => kind === 'ids') ?? where.find(isThroughList);
   const paths = pathsToClient(declarations, list.toType, stated);
   const ofClient = paths.length > 0 && {
     isRequired: stated.some(leadsToClient),
     concerns: paths.some(followsList) ? null : ruleOfPaths(list, paths),
-    isKeyed: paths.every((path) => namesClient(path) || search([path]).pair !== undefined),
+    isKeyed: paths.every((path) => namesClient(path) || search([path]).combination !== undefined),
   };
   return {
     where,

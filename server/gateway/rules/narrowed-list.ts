@@ -1,11 +1,10 @@
 /**
  * Simplifies the conditions on the entries of one list. Take the memberships of a group under the rule `person` or `group.owner`. The second part is the
- * same for all entries, so it is decided once. The key of the unique pair then names the only entry that can meet the first.
+ * same for all entries, so it is decided once. The key of the unique combination then names the only entry that can meet the first.
  */
-import type { EntityId } from '#server/graph/identifiers.ts';
 import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 import type { AssociatedCondition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
-import { namedEnd, pairKey } from '#server/graph/query/pair-keys.ts';
+import { namedKey, withCombination } from '#server/graph/query/named-keys.ts';
 import { associated } from '#server/graph/query/where.ts';
 import { anyOf, followsAssociation, isNever, never, not } from '#server/graph/rules/logic.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
@@ -28,15 +27,15 @@ export function narrowedInList(
       return andThen(new ScannedReader(reader, declarations).holdsFor(from, condition.where), (holds) =>
         holds ? [] : never,
       );
-    const search = associated(list, back.type, [condition]);
-    for (const pair of declarations.pairs ?? []) {
-      const [end, other] = namedEnd(search, pair) ?? [];
-      if (end === undefined || other !== undefined) continue;
-      const onlyAt = (id: EntityId | null): Conditions =>
-        id === null ? never : [{ kind: 'ids', ids: [id] }, condition];
-      return andThen(reader.unique(pair.space, pairKey(search, pair, { owner: from, end })), onlyAt);
-    }
     return [condition];
+  };
+  const withHolder = (all: Conditions): MaybePromise<Conditions> => {
+    if (all.some(({ kind }) => kind === 'ids')) return all;
+    const named = namedKey(withCombination(declarations, associated(list, back.type, all)));
+    const key = named?.at(from);
+    if (named === undefined || key === undefined) return all;
+    const holder = reader.unique(named.combination.space, key);
+    return andThen(holder, (id): Conditions => (id === null ? never : [{ kind: 'ids', ids: [id] }, ...all]));
   };
   const narrowed = (all: Conditions): MaybePromise<Conditions> => {
     const parts = all.map((each): MaybePromise<Conditions> => {
@@ -46,7 +45,7 @@ export function narrowedInList(
     });
     return andThen(allOf(parts), (known) => {
       if (known.some(isNever)) return never;
-      return known.every((each, nth) => each.length === 1 && each[0] === all[nth]) ? all : known.flat();
+      return withHolder(known.every((each, nth) => each.length === 1 && each[0] === all[nth]) ? all : known.flat());
     });
   };
   return narrowed(where);

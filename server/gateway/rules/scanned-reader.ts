@@ -3,7 +3,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import type { AssociatedCondition, Conditions, UniquePair } from '#server/graph/query/indexed-query.ts';
+import type { AssociatedCondition, Conditions, KeyedCombination } from '#server/graph/query/indexed-query.ts';
 import { Scan, tooManyAssociated, type ScannedGraph, type ScanOptions, type Truth } from '#server/graph/query/scan.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
@@ -102,7 +102,7 @@ export class ScannedReader implements ScannedGraph {
     return this.#lookedUp(this.#reader.unique(type, key));
   }
 
-  holdersOf({ space }: UniquePair, key: string): readonly EntityId[] | null | undefined {
+  holdersOf({ space }: KeyedCombination, key: string): readonly EntityId[] | null | undefined {
     const id = this.unique(space, key);
     if (id === null) return [];
     if (id === unknownHolder) return null;

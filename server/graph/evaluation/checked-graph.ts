@@ -2,7 +2,7 @@ import { bound } from '../bound.ts';
 import type { CacheKey } from '../cache-key.ts';
 import type { Declarations } from '../declarations.ts';
 import type { EntityId } from '../identifiers.ts';
-import type { AssociatedCondition, UniquePair } from '../query/indexed-query.ts';
+import type { AssociatedCondition, KeyedCombination } from '../query/indexed-query.ts';
 import { Scan, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '../rules/callers.ts';
 import { RuleConditions } from '../rules/rule-conditions.ts';
@@ -87,13 +87,13 @@ export class CheckedGraph implements GraphView, ScannedGraph {
     return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
   };
 
-  /** The keys of combinations change only at the end of a command. So each entity that it has changed may have the pair too. */
-  holdersOf(pair: UniquePair, key: string): readonly EntityId[] | null | undefined {
+  /** The keys of combinations change only at the end of a command. So each entity that it has changed may have the combination too. */
+  holdersOf(combination: KeyedCombination, key: string): readonly EntityId[] | null | undefined {
     const effects = this.#draft?.effectsOfCommand(searchedEffectsMax);
     if (!effects) return null;
-    const holder = this.unique(pair.space, key);
+    const holder = this.unique(combination.space, key);
     if (holder === undefined) return undefined;
-    const changed = effects.map((effect) => changedBy(effect, pair));
+    const changed = effects.map((effect) => changedBy(effect, combination));
     return [...new Set([holder, ...changed])].filter((id) => id !== null);
   }
 

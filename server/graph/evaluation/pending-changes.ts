@@ -2,7 +2,7 @@ import { withChanges, type ListPrefix } from '../cache-key.ts';
 import { declaredAssociation, inverseTypes } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import type { AssociatedCondition, UniquePair } from '../query/indexed-query.ts';
+import type { AssociatedCondition, KeyedCombination } from '../query/indexed-query.ts';
 import type { ScannedGraph, Truth } from '../query/scan.ts';
 import { SearchResults, type CheckedGraph } from './checked-graph.ts';
 import type { GraphDraft } from './graph-draft.ts';
@@ -79,8 +79,8 @@ export class GraphWithout implements ScannedGraph {
   }
 
   /** These include all entities that the command has changed, so also those that are left out. */
-  holdersOf(pair: UniquePair, key: string): readonly EntityId[] | null | undefined {
-    return this.#after.holdersOf(pair, key);
+  holdersOf(combination: KeyedCombination, key: string): readonly EntityId[] | null | undefined {
+    return this.#after.holdersOf(combination, key);
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {

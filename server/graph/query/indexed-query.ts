@@ -64,16 +64,24 @@ export interface AssociatedCondition {
   readonly newest?: number;
   /** Entities of several types have this association, so the edges back also lead to other types than the one that is asked for. */
   readonly isShared?: boolean;
-  /** Its keys find the entries that may match (`pair-keys.ts`). */
-  readonly pair?: UniquePair;
+  /** Its keys find the entries that may match (`named-keys.ts`). */
+  readonly combination?: KeyedCombination;
 }
 
-/** A unique combination of two single associations. Every entity that has both holds its key. */
-export type UniquePair = {
+/** A unique combination whose keys are complete: every entity that has all parts holds its key. */
+export type KeyedCombination = {
   readonly type: EntityType;
   readonly space: string;
-  /** In the order of the key. */
+  /** Both are in the order of the key. */
+  readonly properties: readonly KeyedProperty[];
   readonly associations: readonly AssociationType[];
+};
+
+export type KeyedProperty = {
+  readonly name: string;
+  readonly kind: string;
+  /** No entity has a value of a former kind. */
+  readonly hasOneKind: boolean;
 };
 
 export interface Direction {

@@ -210,6 +210,15 @@ export function indexValue({ kind, defaultValue }: PropertyDeclaration, value: J
   }
 }
 
+/** The opposite of `indexValue`, with a time in milliseconds. Undefined if the value is missing, or the index may hold only a part of it. */
+export function valueOfIndexed(kind: PropertyDeclaration['kind'], value: string): JsonValue | undefined {
+  if (!value.startsWith(present)) return undefined;
+  if (kind === 'Boolean') return value === trueValue;
+  if (kind === 'Int' || kind === 'Float' || kind === 'DateTime') return numberOf(value);
+  const text = value.slice(present.length);
+  return (kind === 'String' || kind === 'ID') && text.length <= sortedCharactersMax ? text : undefined;
+}
+
 /** The end of a single association as the value of a group, which sorts as the ids do. Null: there is none. */
 export function endValue(id: EntityId | null): string {
   return id === null ? absentValue : numberValue(id);

@@ -15,10 +15,10 @@ import type {
   Conditions,
   IndexCondition,
   TimeCondition,
-  UniquePair,
+  KeyedCombination,
 } from './indexed-query.ts';
 import { operators } from './operators.ts';
-import { namedEnd, pairKey } from './pair-keys.ts';
+import { namedKey, type NamedKey } from './named-keys.ts';
 import { foundBackwards, hasWayBack } from './way-back.ts';
 import { declaredIndex, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
@@ -34,7 +34,7 @@ export interface ScannedGraph {
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   /** At least the entities that have the values of this key. Null: the keys cannot tell that now. */
-  holdersOf?(pair: UniquePair, key: string): readonly EntityId[] | null | undefined;
+  holdersOf?(combination: KeyedCombination, key: string): readonly EntityId[] | null | undefined;
   /** Runs the search of a list, or of a part of one, unless its result is known. Many entities lead to the same list, as tasks to their team's members. */
   once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
@@ -276,17 +276,17 @@ function checkOfValue(condition: IndexCondition): Check {
 
 /**
  * Finds out whether an association leads to an entity that meets conditions. If these name somebody, as in "Ada has a membership in this group", it looks
- * up the key of a unique pair. Without one it walks from the shorter side: through the group's memberships, or through Ada's.
+ * up the key of a unique combination. Without one it walks from the shorter side: through the group's memberships, or through Ada's.
  */
 class ListSearch {
   readonly #condition: AssociatedCondition;
   readonly #checkEnd: Check;
-  readonly #pairEnds: readonly EntityId[];
+  readonly #key: NamedKey | undefined;
 
   constructor(condition: AssociatedCondition) {
     this.#condition = condition;
     this.#checkEnd = checkOfAll(condition.where);
-    this.#pairEnds = (condition.pair && namedEnd(condition, condition.pair)) ?? [];
+    this.#key = namedKey(condition);
   }
 
   check(): Check {
@@ -306,7 +306,7 @@ class ListSearch {
       // The list may be long, so the edges themselves are looked up.
       if (ids !== undefined && ids.length <= headLength) return this.#leadsToOneOf(id, ids, source);
       return this.#once(id, source, () => {
-        const holders = this.#holdersOfPair(id, source);
+        const holders = this.#holdersOfKey(id, source);
         if (holders !== null) return holders && this.#hasOneOf(id, holders, source);
         return isTwoWay ? this.#searchShorterSide(id, source) : this.#search(id, newest ?? headLength, source);
       });
@@ -314,11 +314,10 @@ class ListSearch {
   }
 
   /** At least the entries that match. Null: no key finds them. */
-  #holdersOfPair(owner: EntityId, { graph, parameters }: Source): readonly EntityId[] | null | undefined {
-    const { pair } = this.#condition;
-    const [end, other] = boundIds(this.#pairEnds, parameters);
-    if (!pair || !graph.holdersOf || end === undefined || other !== undefined) return null;
-    return graph.holdersOf(pair, pairKey(this.#condition, pair, { owner, end }));
+  #holdersOfKey(owner: EntityId, { graph, parameters }: Source): readonly EntityId[] | null | undefined {
+    if (!this.#key || !graph.holdersOf) return null;
+    const key = this.#key.at(owner, parameters);
+    return key === undefined ? null : graph.holdersOf(this.#key.combination, key);
   }
 
   #searchShorterSide(from: EntityId, source: Source): Truth {

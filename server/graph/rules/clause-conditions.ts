@@ -3,7 +3,7 @@ import { declaredAssociation, type AssociationDeclaration, type Declarations } f
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
-import { withPair } from '../query/pair-keys.ts';
+import { withCombination } from '../query/named-keys.ts';
 import { precompiled } from '../query/scan.ts';
 import { associated } from '../query/where.ts';
 import type { MetCallers } from './callers.ts';
@@ -44,7 +44,7 @@ const sharedIn = oncePer((declarations: Declarations) =>
 
 function searched(declarations: Declarations, stated: AssociatedCondition, isPaired: boolean): Condition {
   const condition = { ...stepOf(declaredAssociation(declarations, stated.association)), where: stated.where };
-  return isPaired ? withPair(declarations, condition) : { ...condition, inverse: null };
+  return isPaired ? withCombination(declarations, condition) : { ...condition, inverse: null };
 }
 
 const stepOf = oncePer((declaration: AssociationDeclaration) => associated(declaration, declaration.inverse, []));

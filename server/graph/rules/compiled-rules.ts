@@ -154,6 +154,6 @@ function parameterOf({ associations }: Declarations, type: AssociationType): Ent
 function lookupsFor(where: Conditions): number {
   return leafConditions(where).reduce((sum, condition) => {
     if (condition.kind !== 'associated') return sum + (condition.kind === 'ids' ? 0 : 1);
-    return sum + 1 + (condition.newest === 1 || condition.pair ? 1 : 10) * lookupsFor(condition.where);
+    return sum + 1 + (condition.newest === 1 || condition.combination ? 1 : 10) * lookupsFor(condition.where);
   }, 0);
 }
