@@ -114,8 +114,8 @@ export interface ReadSession {
    * applied already.
    */
   advance(index: LogIndex): Promise<void> | null;
-  /** After a miss, the run must fetch the value and look it up again, or call `leaveIndex`. `retriesIndexes`: see `RunPolicy`. */
-  beginRun(policy?: { readonly retriesIndexes: boolean }): void;
+  /** After a miss, the run must fetch the value and look it up again, or call `leaveIndex`. See `RunPolicy`. */
+  beginRun(policy?: { readonly retriesIndexes: boolean; readonly retriesInMemory: boolean }): void;
   /** For a run that cannot read a fetched value at its index. Its look-ups go on at the applied index, to find what else is missing. */
   leaveIndex(): void;
   hasLeftIndex(): boolean;

@@ -3,6 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { ManualClock } from '#server/cluster/testing/manual-clock.ts';
 import { reasons } from '#server/cache/indexes/index-read.ts';
+import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
@@ -120,6 +121,31 @@ test('a run that has paused does not see a later state of an index', async () =>
   expect(session.query(cheapest)).toEqual(result);
   set(900, { price: -1 });
   expect(session.query(cheapest)).toBeUndefined();
+});
+
+test.each([1, 3])('a list that changes in every run needs no SQL, if it is the same from run %i on', async (last) => {
+  const { node, set } = toolsIn({ isWhole: true });
+  const [session, sql] = [node.session(), vi.spyOn(node, 'sql')];
+  const { result, dependencies } = await readAtOneIndex(session, async (reader) => {
+    reader.noteDependencies();
+    session.willYield();
+    set(900 + reader.run, { price: -reader.run });
+    const query = { ...cheapest, length: Math.min(reader.run, last) };
+    return { result: await reader.query(query), dependencies: [...(reader.dependencies ?? [])] };
+  });
+  expect(sql).not.toHaveBeenCalled();
+  // The answer is that of the beginning of the next run, whose change has outdated it.
+  expect([session.index(), idsIn(result)[0]]).toEqual([1 + last, idOf(900 + last)]);
+  expect(node.touched.isTouched(dependencies, session.index())).toBe(true);
+});
+
+test('queries that widen one table at the same time need no SQL', async () => {
+  const { node } = toolsIn({ isWhole: true });
+  const counts = ['price', entityTimes.createdAt.name, entityTimes.updatedAt.name].map((property) => {
+    const where = [{ kind: 'not', where: [{ kind: 'value', property, operator: '=', values: ['0'] }] }] as const;
+    return node.ask({ kind: 'count-indexed', type: 'Tool', within: null, where });
+  });
+  for (const count of await Promise.all(counts)) expect(count).toMatchObject({ reason: null, source: 'columns' });
 });
 
 test('an index is built in slices, and one that does not fit is not tried again at once', async () => {

@@ -7,6 +7,7 @@ import {
 } from '#server/cache/indexes/index-read.ts';
 import { answerByPublicTotal, answerInMemory, type MemoryAnswer } from '#server/cache/indexes/memory-answer.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
+import { bound } from '#server/graph/bound.ts';
 import type { CacheKey, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -29,6 +30,8 @@ export interface CurrentIndexes extends NodeIndexes, Pick<IndexedGraph, 'version
 
 /** The work of one run, and of one round of loading. */
 const stepsMax = 40_000;
+/** A repeated run answers queries ahead until it has done this work. It cannot pause meanwhile. */
+const ahead = { stepsMax: bound(16_000, { small: 60 }), queriesMax: bound(500, { small: 3 }) };
 /** The values that one operation loads for its lists. Beyond them, it is cheaper to let the database choose. */
 const loadedKeysMax = 500;
 /** Of loading: for example the lists of the owners, the owners, their lists, and the entities of these. */
@@ -49,6 +52,10 @@ export class MemoryQueries {
   readonly #touched: LastTouched;
   /** By the text of their queries. Null: the query has missed something, which was then loaded. */
   readonly #reasons = new Map<string, Reason | null>();
+  /** The queries of this run that have read or missed an index. */
+  readonly #indexed: StoreQuery[] = [];
+  /** What `answerAhead` has found for this run, by the text of the queries. */
+  #ahead: { readonly index: LogIndex; readonly answers: ReadonlyMap<string, MemoryAnswer> } | null = null;
   #steps = 0;
   #loadedKeys = 0;
   #retriesIndexes = true;
@@ -72,15 +79,42 @@ export class MemoryQueries {
   beginRun(retriesIndexes: boolean): void {
     this.#retriesIndexes = retriesIndexes;
     this.#steps = 0;
+    this.#ahead = null;
+    if (retriesIndexes) for (const [text, reason] of this.#reasons) if (reason === null) this.#reasons.delete(text);
+  }
+
+  /**
+   * Answers the queries of the last run again, for a run that begins at P. An index keeps no earlier versions, so a
+   * run that pauses before it reaches a busy list would otherwise find it changed each time.
+   */
+  answerAhead(): void {
+    const answers = new Map<string, MemoryAnswer>();
+    let steps = 0;
+    // The later a run asks, the likelier it has paused before.
+    for (const query of this.#indexed.splice(0).reverse()) {
+      if (steps >= ahead.stepsMax) break;
+      const text = queryJson(query);
+      if (answers.has(text) || this.reasonFor(query) !== null) continue;
+      const answer = answerInMemory(this.#graph, query);
+      steps += answer.steps;
+      if (answer.result !== undefined) answers.set(text, answer);
+    }
+    if (answers.size > 0) this.#ahead = { index: this.#view.index, answers };
   }
 
   /** `past`: the index of the run, if that is before P. `isLoading`: the run loads what is missing at that index. */
   answer(query: StoreQuery, past: LogIndex | null, note?: OnDependencies, isLoading = false): StoreResult | undefined {
     this.lastSource = null;
-    const answer = this.#attempt(query);
+    const known = this.#ahead?.index === this.#view.index ? this.#ahead.answers.get(queryJson(query)) : undefined;
+    const answer = known ?? this.#attempt(query);
+    if (answer === null) return undefined;
+    this.#steps += known?.steps ?? 0;
+    const { ofRanges, missingIndexes } = answer.read;
+    if (ofRanges.length + missingIndexes.length > 0 && this.#indexed.length < ahead.queriesMax)
+      this.#indexed.push(query);
     // What is missing at an earlier index may be known at P, so loading it after the run would not help.
-    if (answer !== null && past !== null && answer.result === undefined && !isLoading) this.#noteOutdated();
-    return answer === null ? undefined : this.#resultOf(query, answer, past, note);
+    if (past !== null && answer.result === undefined && !isLoading) this.#noteOutdated();
+    return this.#resultOf(query, answer, known ? null : past, note);
   }
 
   /** As `answer`, for a caller that can do without. Missing indexes are built for later operations. */
@@ -119,11 +153,10 @@ export class MemoryQueries {
         const read = this.#attempt(query)?.read;
         if (read === undefined || read.isAnswered) return false;
         if (round > roundsMax || this.#loadedKeys + read.missingKeys.length > loadedKeysMax)
-          return this.#leave(query, reasons.notWhole);
+          return this.#leave(query, read.missingKeys.length > 0 ? reasons.notWhole : reasons.notBuilt);
         const own = read.missingIndexes.map((definition) => {
-          // A build that has failed or takes long is not waited for again. A table that was built for another query may still lack a column.
-          const isBuilt = typeof this.#graph.indexes.named(definition)?.trueSince === 'number';
-          const isWidened = isBuilt && definition.shape.table !== undefined;
+          // A build that has failed or takes long is not waited for again. But a table may still lack a column, or another query may be widening it.
+          const isWidened = definition.shape.table !== undefined && this.#graph.indexes.named(definition) !== undefined;
           if (!isWidened && (requested.get(definition.name) ?? round) < round) return null;
           requested.set(definition.name, round);
           return this.#builds.request(definition);

@@ -403,11 +403,13 @@ export class NodeReadSession implements ReadSession {
     return index <= this.#options.progress.applied ? null : this.#waitFor(index);
   }
 
-  beginRun({ retriesIndexes = false } = {}): void {
+  beginRun({ retriesIndexes = false, retriesInMemory = false } = {}): void {
     this.#runIndex = this.#indexForRun();
     this.#state = this.#runIndex === this.#options.cache.appliedIndex ? 'at-start' : 'at-results';
     this.#pinned.readAt(this.#runIndex);
-    this.#memoryQueries?.beginRun(retriesIndexes);
+    const hasFetched = this.#pinned.size + (this.#results?.size ?? 0) > 0;
+    this.#memoryQueries?.beginRun(hasFetched ? retriesIndexes : retriesInMemory);
+    if (this.#state === 'at-start') this.#memoryQueries?.answerAhead();
   }
 
   leaveIndex(): void {

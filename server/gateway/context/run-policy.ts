@@ -19,6 +19,8 @@ function newPolicy(nth: number) {
     repeatsForParts: nth <= 1,
     /** If an index in memory changes under it, the next run still uses indexes. Otherwise the database answers, which can read the past. */
     retriesIndexes: nth <= 1,
+    /** The same for an operation that has fetched nothing. Another run costs it far less than the database would. */
+    retriesInMemory: nth <= 3,
     /** It may loop over a list although the cache lacks a part of the graph. Each loop may miss another value. */
     triesLoops: nth <= 1,
     /** It may make an answer for other people too. That reads more values, each of which may be missing. */
