@@ -175,6 +175,11 @@ export class OperationContext {
     return this.reader instanceof VisibleGraph ? this.reader.asSeen(where) : where;
   }
 
+  /** Returns those of a list's edges that the client may read. */
+  visibleAmong(from: EntityId, type: string, edges: readonly Association[]): MaybePromise<readonly Association[]> {
+    return this.reader instanceof VisibleGraph ? this.reader.among(from, type, edges) : edges;
+  }
+
   /** The edge of a single association. If that has been a list, an older edge does not take the place of a hidden one. */
   onlyEdge(from: EntityId, type: string, reader = this.reader): MaybePromise<Association | null> {
     if (reader instanceof VisibleGraph) return reader.newestEdge(from, type);

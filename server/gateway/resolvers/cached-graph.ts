@@ -30,7 +30,7 @@ export class CachedGraph implements ScannedGraph {
     this.#context = context;
   }
 
-  /** The id must be the end of a visible association. The entity still has its hidden properties. */
+  /** It decides no rule: the entity may be hidden, and still has its hidden properties. */
   entity(id: EntityId): Entity | null {
     return this.#known(this.#context.unfiltered.entity(id));
   }
@@ -44,15 +44,18 @@ export class CachedGraph implements ScannedGraph {
     }
     const count = context.unfiltered.cachedCount(from, type) ?? Infinity;
     if (count > thresholds.shortList) throw loopEnded;
-    return { edges: this.edges(from, type, count), complete: true };
+    return { edges: this.visible(from, type, this.storedEdges(from, type, count)), complete: true };
   }
 
-  /** All visible edges of a list that has this many in the cache. An empty list is empty for everybody. */
-  edges(from: EntityId, type: AssociationType, count: number): readonly Association[] {
-    const { reader, unfiltered } = this.#context;
-    const { edges, complete } = this.#known((count === 0 ? unfiltered : reader).list(from, type, count + 1));
+  /** All edges of a list that has this many in the cache, hidden ones too. */
+  storedEdges(from: EntityId, type: AssociationType, count: number): readonly Association[] {
+    const { edges, complete } = this.#known(this.#context.unfiltered.list(from, type, count + 1));
     if (!complete || edges.length > count) throw loopEnded;
     return edges;
+  }
+
+  visible(from: EntityId, type: AssociationType, edges: readonly Association[]): readonly Association[] {
+    return this.#known(this.#context.visibleAmong(from, type, edges));
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null {

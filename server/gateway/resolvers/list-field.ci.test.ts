@@ -35,6 +35,7 @@ const ofRoom = (given: string): string => `{ rooms { nodes { notes(${given}) ${p
 
 const rowQueries = [
   'replies { totalCount }',
+  `replies(where: { rank: { lt: 2 }, author: { isShy: { eq: true } } }) ${page}`,
   `votes(where: ${mine}) ${page}`,
   `votes(where: { person: { id: { isMe: false } } }, first: 1) ${page}`,
   `votes(where: { or: [${mine}, { stars: { gt: 1 } }] }, last: 2) ${page}`,
@@ -90,6 +91,12 @@ async function startChat() {
   return { alone, shared, any, ask, change, lookups, write, room, people };
 }
 
+/** A note with the rank 7 has `shared` in its place if it comes from the cache. */
+function markCachedRows({ responseCache }: TestGateway): void {
+  const setPart = responseCache.setPart.bind(responseCache);
+  responseCache.setPart = (part) => setPart({ ...part, data: part.data.replace('"rank":7', '"shared":1') });
+}
+
 stopClock();
 
 test('everybody gets the answer of the query, in short lists and in long ones', async () => {
@@ -131,10 +138,23 @@ test('people share a row with «mine» unless they have an entry in it', async (
   const { shared, ask, write, room, people } = await startChat();
   const note = await write('Create', 'Note', { room, rank: 7 });
   await write('Create', 'Vote', { note, person: people[0], stars: 2 });
-  const setPart = shared.responseCache.setPart.bind(shared.responseCache);
-  shared.responseCache.setPart = (part) => setPart({ ...part, data: part.data.replace('"rank":7', '"shared":1') });
+  markCachedRows(shared);
   const query = inRows(`votes(where: ${mine}) { nodes { stars } }`);
   for (const login of ['bob', 'cid']) await ask(shared, login, query);
   expect(await ask(shared, 'dan', query)).toContain('{"shared":1,"votes":{"nodes":[]}}');
   expect(await ask(shared, 'ada', query)).toContain('{"rank":7,"votes":{"nodes":[{"stars":2}]}}');
 });
+
+test.each(['value', 'association'])(
+  'people share a row if they differ only in entries that fail a condition on a %s',
+  async (kind) => {
+    const { shared, ask, write, room, people } = await startChat();
+    const parent = await write('Create', 'Note', { room, rank: 7 });
+    await write('Create', 'Note', { room: await write('Create', 'Room', {}), parent, rank: 0, author: people[0] });
+    markCachedRows(shared);
+    const where = kind === 'value' ? 'rank: { gt: 0 }' : `room: { id: { eq: "${room}" } }`;
+    const query = inRows(`replies(where: { ${where} }) { nodes { rank } }`);
+    for (const login of ['bob', 'cid', 'dan']) await ask(shared, login, query);
+    expect(await ask(shared, 'ada', query)).toContain('{"shared":1,"replies":{"nodes":[]}}');
+  },
+);

@@ -150,7 +150,7 @@ export class ListField {
 
   #matches(from: EntityId, count: number, head: Head | null): readonly Association[] | undefined {
     const { type } = this.#association;
-    if (count === 0) return this.#graph.edges(from, type, count);
+    if (count === 0) return this.#graph.storedEdges(from, type, count);
     const { isDense, namesEnds, ofClient, start } = this.#loop;
     if (ofClient !== null) {
       const client = inMemory(this.#clientAt(from, count));
@@ -163,7 +163,7 @@ export class ListField {
     if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
     if (namesEnds || count > thresholds.shortList) return undefined;
-    return this.#meeting(this.#graph.edges(from, type, count));
+    return this.#visibleMatches(from, this.#graph.storedEdges(from, type, count));
   }
 
   /**
@@ -198,10 +198,10 @@ export class ListField {
     this.#context.plans?.current?.noteSource('query', { from: 'memory', detail });
     const edges: Association[] = [];
     for (const to of ids.length > 1 ? new Set(ids) : ids) {
-      const edge = this.#graph.association(from, this.#association.type, to);
+      const edge = inMemory(this.#context.unfiltered.association(from, this.#association.type, to));
       if (edge !== null) edges.push(edge);
     }
-    return this.#meeting(edges.length > 1 ? edges.sort(comparePositions) : edges);
+    return this.#visibleMatches(from, edges.length > 1 ? edges.sort(comparePositions) : edges);
   }
 
   #atHead(from: EntityId, { length, after, end }: Head, count: number): readonly Association[] | undefined {
@@ -211,7 +211,7 @@ export class ListField {
       const first = 2 * (length - matches.length);
       const { edges, hasNextPage } = inMemory(readPage(this.#context.reader, { ...list, first, after: last }));
       for (const edge of edges) {
-        if (this.#meets(edge) && matches.push(edge) === length) return matches;
+        if (this.#meets(edge, this.#loop.where) && matches.push(edge) === length) return matches;
         if (++checked > thresholds.shortList + loopThresholds.sparseness * matches.length && checked < count) return;
       }
       if (!hasNextPage) return matches;
@@ -220,12 +220,19 @@ export class ListField {
     }
   }
 
-  #meeting(edges: readonly Association[]): readonly Association[] {
-    return this.#loop.where.length === 0 ? edges : edges.filter(this.#meets);
+  /** Rules cost more than an entry's own values, and each decision narrows who can share the row. So they come second. */
+  #visibleMatches(from: EntityId, stored: readonly Association[]): readonly Association[] {
+    const { own, associated } = this.#loop;
+    return this.#meeting(this.#graph.visible(from, this.#association.type, this.#meeting(stored, own)), associated);
   }
 
-  readonly #meets = (edge: Association): boolean =>
-    this.#unplanned(() => this.#scan.holdsAt(edge, this.#loop.where)) === true;
+  #meeting(edges: readonly Association[], where: Conditions): readonly Association[] {
+    return where.length === 0 || edges.length === 0 ? edges : edges.filter((edge) => this.#meets(edge, where));
+  }
+
+  #meets(edge: Association, where: Conditions): boolean {
+    return this.#unplanned(() => this.#scan.holdsAt(edge, where)) === true;
+  }
 
   /** Other lists that a condition reads are no part of this list's plan. */
   #unplanned<Value>(read: () => Value): Value {

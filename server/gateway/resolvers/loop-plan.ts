@@ -11,13 +11,17 @@ import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { associated } from '#server/graph/query/where.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { isClient, leadsToClient, namesClient } from '#server/graph/rules/client-conditions.ts';
-import { leafConditions, nestedConditions, rewritten } from '#server/graph/rules/logic.ts';
+import { followsAssociation, leafConditions, nestedConditions, rewritten } from '#server/graph/rules/logic.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 
 export interface LoopPlan {
   /** The conditions, with the unique combinations by which lists within them are searched. */
   readonly where: Conditions;
+  /** Those about an entry's own values. */
+  readonly own: Conditions;
+  /** The others, which follow associations that may be hidden. */
+  readonly associated: Conditions;
   /** The list and its conditions as one condition at its owner. It has a combination if one key finds the only match. */
   readonly search: AssociatedCondition;
   /** A condition from which a long list starts: it names the entries, or leads to the client through another list. */
@@ -26,7 +30,7 @@ export interface LoopPlan {
   readonly isDense: boolean;
   /**
    * A condition names where the entries lead, such as their project. The planner decides the rules once at that entity.
-   * A loop would decide them for entries that do not match too, and fewer clients could share the row.
+   * A loop would decide them for each entry, and fewer clients could share the row.
    */
   readonly namesEnds: boolean;
   /** How the conditions depend on the client. Null if they do not. */
@@ -55,6 +59,8 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
   };
   return {
     where,
+    own: where.filter((each) => !followsAssociation([each])),
+    associated: where.filter((each) => followsAssociation([each])),
     search: search(where),
     start: start ? [start] : null,
     isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasWayBack),

@@ -130,6 +130,11 @@ export class VisibleGraph implements GraphReader {
     return this.#isOpenList(from, type) ? this.#reader.list(from, type, length) : this.#lists.list(from, type, length);
   }
 
+  /** Returns those of a list's edges that the client may read. */
+  among(from: EntityId, type: AssociationType, edges: readonly Association[]): MaybePromise<readonly Association[]> {
+    return edges.length === 0 || this.#isOpenList(from, type) ? edges : this.#lists.among(from, type, edges);
+  }
+
   query(query: StoreQuery): MaybePromise<StoreResult> {
     return perform(this.#lists.query(query));
   }

@@ -127,6 +127,16 @@ export class VisibleLists {
     });
   }
 
+  among(from: EntityId, association: AssociationType, edges: readonly Association[]) {
+    const list = { type: this.#rights.listOf(association).toType, within: { from, association } };
+    return andThen(this.#graph.restrictionOfEdges(from, association), (left): MaybePromise<readonly Association[]> => {
+      if (left === null) return [];
+      if (!isPlain(left)) return this.#visible(list, left, edges, endOf);
+      this.#graph.noteReadable(edges.map(endOf), list.type);
+      return edges;
+    });
+  }
+
   /** Checks each entry of a list that has this length. */
   #allVisible(within: IndexedList, left: Restriction, length: number): MaybePromise<readonly Association[]> {
     const { toType: type } = this.#rights.listOf(within.association);
