@@ -381,8 +381,9 @@ class Planner implements SourceContext {
     if (marked !== null) tests.unshift(columns.testOfIds(marked));
     const { size } = columns.table;
     const expected = byShare.reduce((left, { share }) => left * share, Math.min(size, marked?.length ?? size));
-    // A page passes over `length * size / matches` rows of an index.
-    const sortedMax = Math.max(length, Math.sqrt((length * size) / read.limits.rowsPerSorted));
+    // Merged lists each give a share of the page. For that share, it passes over `taken * size / matches` rows of an index.
+    const taken = length / Math.max(1, this.#start?.lists.length ?? 1);
+    const sortedMax = Math.max(taken, Math.sqrt((taken * size) / read.limits.rowsPerSorted));
     const all = keyed.length === 0 && expected <= sortedMax ? columnsSource(this, columns, tests) : null;
     if (all !== null && all.count() <= 2 * sortedMax) return this.#from('columns', [all]);
     return this.#from(

@@ -5,7 +5,11 @@ import { firstVisible } from './first-visible.ts';
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, nth) => nth);
 
-function pageOf(length: number, isVisible: (entry: number) => boolean, options: { readonly mayGiveUp?: true } = {}) {
+function pageOf(
+  length: number,
+  isVisible: (entry: number) => boolean,
+  options: { mayGiveUp?: true; lengthMax?: number } = {},
+) {
   const portions: (readonly number[])[] = [];
   const { value } = firstVisible<number, never>(100, {
     read: () => new Ready({ items: upTo(length), isAll: true }),
@@ -29,4 +33,10 @@ test.each([
   { length: 10_000, options: { mayGiveUp: true } as const, isAll: false, checked: 100 },
 ])('of $length entries, $checked are checked for a single visible one', ({ length, options, isAll, checked }) => {
   expect(pageOf(length, (entry) => entry === 5, options)).toMatchObject({ items: [5], isAll, checked: upTo(checked) });
+});
+
+test('a caller with another way takes it as soon as the head cannot fill the page', () => {
+  const options = { mayGiveUp: true, lengthMax: 400 } as const;
+  expect(pageOf(1_000, (entry) => entry % 5 === 0, options)).toMatchObject({ isAll: false, reads: 1 });
+  expect(pageOf(1_000, (entry) => entry % 3 === 0, options).items.length).toBeGreaterThanOrEqual(100);
 });

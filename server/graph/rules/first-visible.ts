@@ -38,7 +38,9 @@ export function* firstVisible<Item, Pause>(wanted: number, source: Source<Item, 
     if (isAll || items.length >= wanted) return { items, isAll };
 
     const isLast = length >= lengthMax;
-    if (isLast || items.length * ruleThresholds.sparseness < length) {
+    // At this rate, not even the longest head would fill the page.
+    const fallsShort = items.length * lengthMax < wanted * length;
+    if (isLast || fallsShort || items.length * ruleThresholds.sparseness < length) {
       const all = allVisible === undefined ? null : yield* allVisible();
       if (all !== null) return { items: all, isAll: true };
       if (isLast || mayGiveUp) return { items, isAll: false };
