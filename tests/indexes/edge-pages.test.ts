@@ -8,17 +8,16 @@ import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import { readPage } from '#server/gateway/resolvers/pages.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import type { Association } from '#server/graph/entity.ts';
-import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { pageOfList, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { edgeTime, indexValue, listOrder } from '#server/graph/query/property-indexes.ts';
 import { thresholds } from '#server/graph/query/thresholds.ts';
-import { IndexedNode } from './indexed-node.ts';
+import { idOf, IndexedNode } from './indexed-node.ts';
 
 const [from, type] = [1 as EntityId, 'owns'];
 const head: PageQuery = { kind: 'page', from, type, after: null, since: null, until: null, length: 30 };
-const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
 const isNew = (id: EntityId): boolean => id % 2 === 0;
 
 /** Three edges have the same time. */

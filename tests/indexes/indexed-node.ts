@@ -9,7 +9,7 @@ import { NodeReadSession } from '#server/cluster/read-view/read-session.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
-import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, Effect } from '#server/graph/payload/log-payload.ts';
 import { indexedProperties } from '#server/graph/query/property-indexes.ts';
 import { searchedTypes } from '#server/graph/query/word-search.ts';
@@ -19,6 +19,8 @@ import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf } from '#tests/support/services/test-databases.ts';
 import { declarations } from './random-tools.ts';
+
+export const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
 
 const zero = 0 as LogIndex;
 const log = { info: () => undefined, warn: (details: object) => expect.soft(details).toBeUndefined() };

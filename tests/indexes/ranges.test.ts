@@ -5,13 +5,12 @@ import { ManualClock } from '#server/cluster/testing/manual-clock.ts';
 import { reasons } from '#server/cache/indexes/index-read.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
-import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { edgeTime, entityTimes, valueForm } from '#server/graph/query/property-indexes.ts';
-import { IndexedNode } from './indexed-node.ts';
+import { idOf, IndexedNode } from './indexed-node.ts';
 
-const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
 const order = { property: 'price', isDescending: false };
 const cheapest: IndexedQuery = {
   kind: 'indexed',

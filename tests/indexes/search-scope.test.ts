@@ -1,12 +1,11 @@
 // Goal: with the real bounds, a search looks only among the entities that its conditions lead back to. Method: all entities have the word, and a few are mine.
 import { describe, expect, test } from 'vitest';
 import { idsIn } from '#server/graph/cache-key.ts';
-import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { IndexedNode } from './indexed-node.ts';
+import { idOf, IndexedNode } from './indexed-node.ts';
 
-const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
 const me = 1 as EntityId;
 const sizes = { all: 5_000, mine: 400, isNew: 100 };
 const first = (length: number): readonly number[] => Array.from({ length }, (_, nth) => nth);

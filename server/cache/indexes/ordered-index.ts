@@ -3,11 +3,12 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { unparsedProperties } from '#server/graph/payload/large-properties.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { marksOf } from '#server/graph/query/near-words.ts';
 import { ColumnTable, type Cell } from './column-table.ts';
 import type { IndexShape } from './index-shapes.ts';
 import { InvertedIndex } from './inverted-index.ts';
 import { PublicTotal } from './public-total.ts';
-import { firstValues, rangeOfPrefix } from './sort-keys.ts';
+import { firstValues, rangeOfPrefix, sharedPrefix, wordOfKey } from './sort-keys.ts';
 import { compareRows, isWithin, SortedRows, type OnChange, type Range, type Row, type Walk } from './sorted-rows.ts';
 
 /** Which entities an index holds. */
@@ -33,6 +34,8 @@ const slotsChunk = -4;
 const columnChunk = -5;
 /** Dropped indexes are remembered until the next entry. They share so many dependencies, which bounds that memory. */
 const dropDependencies = 2 ** 16;
+/** A row of a word touches each of its beginnings up to so many bytes. */
+const beginningBytesMax = 6;
 
 export function defineIndex(shape: IndexShape, scope: IndexScope): IndexDefinition {
   const part = scope.kind === 'list' ? listName(scope.list) : scope.kind === 'head' ? scope.group : '';
@@ -50,7 +53,7 @@ export function stepsFor(holder: Entity | Association | null | undefined): numbe
 
 /**
  * The rows of one index, and the dependencies of its ranges. Who reads a range depends on its group in each chunk that was read. So a change wakes
- * neither the readers of other groups nor those of distant pages.
+ * neither the readers of other groups nor those of distant pages. The group of a word is its first byte.
  */
 export class OrderedIndex {
   readonly definition: IndexDefinition;
@@ -70,6 +73,8 @@ export class OrderedIndex {
   /** Whether it was read since eviction last looked at it. */
   isUsed = true;
   readonly #rows = new SortedRows();
+  /** Whether the keys of its rows are words. */
+  readonly #isOfWords: boolean;
   /** It has all rows of this range, and no others. */
   #known: Range;
   #isCut = false;
@@ -81,6 +86,7 @@ export class OrderedIndex {
     this.table = shape.table === undefined ? null : new ColumnTable(shape.table.columns.length);
     this.definition = definition;
     this.serial = serial;
+    this.#isOfWords = shape.recipe.kind === 'words';
     this.dependency = dependencyOnRows(serial % dropDependencies, anyChunk, null);
     this.#known = rangeOfPrefix(scope.kind === 'head' ? scope.group : '');
   }
@@ -96,6 +102,11 @@ export class OrderedIndex {
   /** Touched by every change of `words`. */
   get dependencyOnWords(): Dependency {
     return dependencyOnRows(this.serial, wordsChunk, null);
+  }
+
+  /** Touched when a word with this mark (`marksOf`) gets its first row or loses its last one. */
+  dependencyOnMark(mark: string): Dependency {
+    return dependencyOnRows(this.serial, wordsChunk, mark);
   }
 
   /** Whether a build must read some long texts before queries can use it. */
@@ -145,9 +156,13 @@ export class OrderedIndex {
     if (this.publicTotal !== null) touch?.(this.dependencyOnTotal);
     const signed = this.definition.shape.sign * id;
     const kept = before.length > 0 ? new Set(after) : null;
-    for (const key of before)
-      if (kept?.has(key) !== true) this.#rows.delete({ key, id: signed }, touch && this.#touching(key, touch));
+    for (const key of before) {
+      if (kept?.has(key) === true) continue;
+      this.#rows.delete({ key, id: signed }, touch && this.#touching(key, touch));
+      if (touch) this.#touchAbsentWord(key, touch);
+    }
     for (const key of after) {
+      if (touch) this.#touchAbsentWord(key, touch);
       const row = { key, id: signed };
       if (isWithin(this.#known, row)) this.#rows.add(row, touch && this.#touching(key, touch));
     }
@@ -169,9 +184,10 @@ export class OrderedIndex {
     );
   }
 
-  /** The range must lie within one group. */
+  /** The range must lie within one group, unless the keys are words. */
   within(range: Range, note: OnDependency, walk?: Walk): Generator<Row, void> {
     const group = this.#groupOf(range.from.key);
+    if (this.#isOfWords && sharedPrefix(range) === '') note(this.#dependencyOnAll(''));
     const onChunk = (chunk: number): void => {
       note(dependencyOnRows(this.serial, chunk, group));
       if (group !== null) note(dependencyOnRows(this.serial, chunk, null));
@@ -179,26 +195,40 @@ export class OrderedIndex {
     return this.#rows.within(range, onChunk, walk);
   }
 
-  /** See `SortedRows`. The index must have no groups. */
-  firstKeyFrom(key: string, note: OnDependency): string | undefined {
-    return this.#rows.firstKeyFrom(key, (chunk) => note(dependencyOnRows(this.serial, chunk, null)));
+  /** See `SortedRows`. The caller notes `dependencyOnMark` for the words that it looks for. */
+  firstKeyFrom(key: string): string | undefined {
+    return this.#rows.firstKeyFrom(key);
   }
 
-  /** The range must lie within one group. The count depends on all of that. */
+  /** The range is as for `within`. The count depends on its whole group, or on all words with its beginning. */
   count(range: Range, note: OnDependency): number {
-    note(dependencyOnRows(this.serial, anyChunk, this.#groupOf(range.from.key) ?? ''));
+    const prefix = this.#isOfWords ? sharedPrefix(range).slice(0, beginningBytesMax) : this.#groupOf(range.from.key);
+    note(this.#dependencyOnAll(prefix ?? ''));
     return this.#rows.count(range);
+  }
+
+  /** All rows of a group, or of the words with a beginning. */
+  #dependencyOnAll(prefix: string): Dependency {
+    return dependencyOnRows(this.serial, anyChunk, prefix);
+  }
+
+  #touchAbsentWord(key: string, touch: OnDependency): void {
+    if (!this.#isOfWords || this.firstKeyFrom(key) === key) return;
+    for (const mark of marksOf(wordOfKey(key))) touch(this.dependencyOnMark(mark));
   }
 
   #touching(key: string, touch: OnDependency): OnChange {
     return (chunk, isReplaced) => {
       const group = this.#groupOf(key);
       touch(dependencyOnRows(this.serial, chunk, isReplaced ? null : group));
-      touch(dependencyOnRows(this.serial, anyChunk, group ?? ''));
+      if (!this.#isOfWords) return touch(this.#dependencyOnAll(group ?? ''));
+      for (let bytes = Math.min(key.length, beginningBytesMax); bytes >= 0; bytes--)
+        touch(this.#dependencyOnAll(key.slice(0, bytes)));
     };
   }
 
   #groupOf(key: string): string | null {
+    if (this.#isOfWords) return key.charAt(0);
     const { groupedBy } = this.definition.shape;
     return groupedBy === 0 ? null : firstValues(key, groupedBy);
   }

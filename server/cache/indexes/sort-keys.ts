@@ -39,6 +39,13 @@ export function rangeOfPrefix(prefix: string): Range {
   return { from: { key: prefix, id: -Infinity }, to: { key: prefix + afterAllBytes, id: -Infinity } };
 }
 
+/** All keys of the range begin like this. */
+export function sharedPrefix({ from, to }: Range): string {
+  let length = 0;
+  while (length < from.key.length && from.key[length] === to.key[length]) length++;
+  return from.key.slice(0, length);
+}
+
 /** A word is a key by itself, so its UTF-8 is enough. From 13 characters on it is always copied: V8 would keep the whole text that it was cut from. */
 export function wordKey(word: string): string {
   return /^[ -~]{0,12}$/.test(word) ? word : Buffer.from(word).toString('latin1');

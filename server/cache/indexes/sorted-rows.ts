@@ -156,13 +156,10 @@ export class SortedRows {
     }
   }
 
-  /** The first key that is not before this one. `onChunk`: as for `within`. */
-  firstKeyFrom(key: string, onChunk?: (chunk: number) => void): string | undefined {
+  /** The first key that is not before this one. */
+  firstKeyFrom(key: string): string | undefined {
     const { chunk, offset } = this.#seek({ key, id: -Infinity });
-    onChunk?.(chunk.serial);
-    if (offset < chunk.keys.length || chunk.next === null) return chunk.keys[offset];
-    onChunk?.(chunk.next.serial);
-    return chunk.next.keys[0];
+    return offset < chunk.keys.length ? chunk.keys[offset] : chunk.next?.keys[0];
   }
 
   count({ from, to }: Range): number {

@@ -1,7 +1,7 @@
 import type { Dependency } from '#server/graph/dependencies.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import { nearWords } from '#server/graph/query/near-words.ts';
+import { nearMarks, nearWords } from '#server/graph/query/near-words.ts';
 import type { QueryWord } from '#server/graph/query/search-words.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
 import type { IndexRead } from './index-read.ts';
@@ -81,14 +81,13 @@ export class WordRows {
   }
 
   #findNear(word: QueryWord): Near {
-    const dependencies = new Set<Dependency>();
     const firstFrom = (text: string): string | undefined => {
       this.#read.charge(1 / rowsPerStep);
-      const key = this.#index.firstKeyFrom(wordKey(text), (each) => dependencies.add(each));
+      const key = this.#index.firstKeyFrom(wordKey(text));
       return key && wordOfKey(key);
     };
     const words = nearWords(word, { firstFrom, has: (each) => firstFrom(each) === each });
-    return { words, dependencies: [...dependencies] };
+    return { words, dependencies: nearMarks(word).map((mark) => this.#index.dependencyOnMark(mark)) };
   }
 }
 

@@ -44,6 +44,26 @@ export function nearWords(word: QueryWord, vocabulary?: Vocabulary): readonly st
   return [...near].filter((each) => !each.startsWith(text));
 }
 
+/** A mark is the length of a word with its first two letters, or with its last two. */
+export function marksOf(word: string): readonly string[] {
+  const letters = Array.from(word);
+  return marksWith(letters, letters.length);
+}
+
+/** Each of the `nearWords` has one of these few marks, since a typing error leaves one end of the word as it is. */
+export function nearMarks(word: QueryWord): readonly string[] {
+  const letters = Array.from(word.text);
+  const ofSpelling = word.otherSpelling === null ? [] : marksOf(word.otherSpelling);
+  if (!mayBeMistyped(word, letters.length)) return ofSpelling;
+  // Only a swap in the middle of four letters changes both ends.
+  const ofSwap = letters.length === 4 ? marksOf([0, 2, 1, 3].map((nth) => letters[nth]).join('')) : [];
+  return [...ofSpelling, ...ofSwap, ...[-1, 0, 1].flatMap((more) => marksWith(letters, letters.length + more))];
+}
+
+function marksWith(letters: readonly string[], length: number): readonly string[] {
+  return [`${length}<${letters.slice(0, 2).join('')}`, `${length}>${letters.slice(-2).join('')}`];
+}
+
 /** In a script without spaces no word is, since a single letter often is a whole word. Numbers must be right, too. */
 function mayBeMistyped({ text, isUnspaced, isExact }: QueryWord, letters: number): boolean {
   const isLongEnough = letters >= lettersMin && letters <= mistypedLettersMax.ofWord;
