@@ -40,6 +40,7 @@ const patience = { timeout: 40_000 };
 
 test.each([
   [{ create: true }, ['create']],
+  [{ create: true, update: [] }, ['create']],
   [{ delete: true }, ['delete']],
   [{ update: true }, ['title', 'topic', 'notes', 'loss']],
   [{ update: ['title'] }, ['title']],
@@ -104,6 +105,7 @@ test.each([
   ['{ Room: { update: ["id"] } }', 'id, which is no property or association of Room'],
   ['{ Room: { create: true, remove: true } }', 'triggers.Room must name some changes'],
   ['{ Room: ["create"] }', 'triggers.Room must name some changes'],
+  ['{ Room: { update: [] } }', 'triggers.Room must name some changes'],
   ['{ Room: {} }', 'triggers.Room must name some changes'],
 ])('%s is refused', async (table, message) => {
   const file = `export const triggers = ${table}; export function Room() {}`;

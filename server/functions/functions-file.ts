@@ -6,6 +6,8 @@ import type { LoadedFile, NamedChanges } from './messages.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 
+type Entries = readonly (readonly [name: string, value: unknown])[];
+
 /** A mistake in a table such as `routes`. Its stack has no line of the app. */
 class WrongExport extends Error {}
 
@@ -19,6 +21,7 @@ export async function loadFile(file: string): Promise<{ readonly app: Exports; r
     const app = await importFile(file);
     const names = functionsIn(app);
     const tables = {
+      schedule: Object.entries(app['schedule'] ?? {}),
       routes: tableIn(app, 'routes'),
       migrations: tableIn(app, 'migrations'),
       triggers: triggersIn(app),
@@ -27,13 +30,11 @@ export async function loadFile(file: string): Promise<{ readonly app: Exports; r
       functions: names.filter((name) => !isJob(app[name])),
       jobs: names.filter((name) => isJob(app[name])),
       unexported: functionsIn(app['default']).filter((name) => !names.includes(name)),
-      schedule: scheduleIn(app['schedule']),
+      schedule: scheduleOf(tables.schedule),
       routes: tables.routes.map(routeOf),
       migrations: new Map(tables.migrations.map(([name, type]) => [name, String(type)])),
       triggers: new Map(tables.triggers.map(([name, changes]) => [name, changesOf(name, changes)])),
-      ignored: Object.entries(tables).flatMap(([name, { length }]) =>
-        Object.keys(app[name] ?? {}).length > length ? name : [],
-      ),
+      ignored: Object.entries(tables).flatMap(([table, { length }]) => (length === 0 ? ignoredFor(table, app) : [])),
       error: null,
     };
     return { app, loaded };
@@ -49,6 +50,28 @@ export async function loadFile(file: string): Promise<{ readonly app: Exports; r
   }
 }
 
+/** The exports that seem to be meant as a table of which nothing was read. They may be the app's own, so they stop nothing. */
+function ignoredFor(table: string, app: Exports): LoadedFile['ignored'] {
+  const stemOf = (name: string): string => name.toLowerCase().replace(/s$/, '');
+  const similarIn = (holder: unknown): Entries =>
+    Object.entries(holder ?? {}).filter(([name, value]) => stemOf(name) === stemOf(table) && hasEntries(value));
+  const reasonFor = (name: string, value: unknown): string => {
+    if (name !== table) return `call it ${table}`;
+    if (types.isMap(value)) return 'it must be a plain object, not a Map';
+    return `it names no exported ${table === 'triggers' ? 'trigger with its changes' : 'async function'}`;
+  };
+  return [
+    ...similarIn(app).map(([name, value]) => ({ name, reason: reasonFor(name, value) })),
+    ...similarIn(app['default'])
+      .filter(([name, value]) => app[name] !== value)
+      .map(([name]) => ({ name: `default.${name}`, reason: `write export const ${table}` })),
+  ];
+}
+
+function hasEntries(value: unknown): boolean {
+  return types.isMap(value) ? value.size > 0 : Object.keys(value ?? {}).length > 0;
+}
+
 function functionsIn(holder: unknown): readonly string[] {
   return Object.entries(holder ?? {}).flatMap(([name, value]) => (typeof value === 'function' ? name : []));
 }
@@ -59,8 +82,8 @@ function isJob(value: unknown): boolean {
   return isAsync && !types.isGeneratorFunction(value);
 }
 
-function scheduleIn(schedule: unknown): LoadedFile['schedule'] {
-  const entries = Object.entries(schedule ?? {}).map(([name, times]: readonly [string, unknown]) => {
+function scheduleOf(table: Entries): LoadedFile['schedule'] {
+  const entries = table.map(([name, times]) => {
     if (typeof times === 'string') return [name, times] as const;
     throw new WrongExport(`schedule.${name} must be a string, such as '0 3 * * *'`);
   });
@@ -68,7 +91,7 @@ function scheduleIn(schedule: unknown): LoadedFile['schedule'] {
 }
 
 /** The entries of an export that lists async functions. For clients of 0.3.0: one that lists none is the app's own. */
-function tableIn(app: Exports, table: string): readonly (readonly [name: string, value: unknown])[] {
+function tableIn(app: Exports, table: string): Entries {
   const entries = Object.entries(app[table] ?? {});
   if (!entries.some(([name, value]) => isJob(app[name]) && typeof value !== 'function')) return [];
   const [other] = entries.find(([name]) => !isJob(app[name])) ?? [];
@@ -79,7 +102,7 @@ function tableIn(app: Exports, table: string): readonly (readonly [name: string,
 const changeKinds = new Set(['create', 'update', 'delete']);
 
 /** For clients of 0.6.0: an export `triggers` that names neither a trigger nor a change is the app's own. */
-function triggersIn(app: Exports): readonly (readonly [name: string, value: unknown])[] {
+function triggersIn(app: Exports): Entries {
   const entries = Object.entries(app['triggers'] ?? {});
   const isTrigger = (name: string): boolean => typeof app[name] === 'function' && !isJob(app[name]);
   const namesChange = (value: unknown): boolean =>
@@ -92,7 +115,8 @@ function triggersIn(app: Exports): readonly (readonly [name: string, value: unkn
 
 function changesOf(name: string, changes: unknown): NamedChanges {
   const given: Exports = Object.fromEntries(Object.entries(changes ?? {}));
-  const { create = false, update = false, delete: deletion = false, ...others } = given;
+  const { create = false, update: named = false, delete: deletion = false, ...others } = given;
+  const update = Array.isArray(named) && named.length === 0 ? false : named;
   const isUpdate = typeof update === 'boolean' || isNames(update);
   if (typeof create === 'boolean' && typeof deletion === 'boolean' && isUpdate)
     if (Object.keys(others).length === 0 && (create || deletion || update !== false))

@@ -58,11 +58,8 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
         { function: name },
         'this mutation gives no result: no function can return a connection or a built-in payload',
       );
-  for (const name of functions.loaded.ignored)
-    log.warn(
-      { function: name },
-      `the export ${name} has no effect: it names no exported ${name === 'triggers' ? 'trigger with its changes' : 'async function'}`,
-    );
+  for (const { name, reason } of functions.loaded.ignored)
+    log.warn({ function: name }, `the export ${name} has no effect: ${reason}`);
   const app = {
     file: basename(file),
     mutations: declared,
