@@ -210,14 +210,16 @@ function describeGraphImport(summary: ExportedGraphSummary): string {
 function describeImport(summary: ForeignGraphSummary, { type, edge }: ImportFlags): string {
   const { people, peopleCreated, peopleChanged, friendships, friendshipsReplayed, linesDoneBefore } = summary;
   const changed = peopleChanged > 0 ? `, ${peopleChanged} changed` : '';
+  const edges = edge ?? (type === undefined || type === 'User' ? 'friendships' : 'associations');
+  const rate = (perSecond: number): string => (friendships === 0 ? '' : `: ${Math.round(perSecond)} ${edges}/s`);
   return (
     `${people} ${type ?? (edge === undefined ? 'people' : 'entities')} (${peopleCreated} new${changed}), ` +
-    `${friendships} ${edge ?? (type === undefined || type === 'User' ? 'friendships' : 'associations')}${describeReplayed(friendshipsReplayed)}` +
+    `${friendships} ${edges}${describeReplayed(friendshipsReplayed)}` +
     (linesDoneBefore > 0 ? `, ${linesDoneBefore} lines had been imported before` : '') +
     `${describeLines(summary)}; last commit ${summary.commitIndex}\n` +
     describeLeftOut(summary) +
-    `acknowledged after ${summary.acknowledgedSeconds.toFixed(2)} s: ${Math.round(summary.friendshipsPerSecondAcknowledged)} friendships/s\n` +
-    `materialized after ${summary.materializedSeconds.toFixed(2)} s: ${Math.round(summary.friendshipsPerSecondMaterialized)} friendships/s\n`
+    `acknowledged after ${summary.acknowledgedSeconds.toFixed(2)} s${rate(summary.friendshipsPerSecondAcknowledged)}\n` +
+    `materialized after ${summary.materializedSeconds.toFixed(2)} s${rate(summary.friendshipsPerSecondMaterialized)}\n`
   );
 }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeOn } from '#consensus/storage/testing/requirements.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { appWith } from '#server/embedded/testing/app-with-functions.ts';
 import { tryImport } from '#server/files/transfer/import-file.ts';
 import { CommandProcess } from '#tests/support/command-process.ts';
 
@@ -73,4 +74,17 @@ test('--format jsonl is for exports, and the error for other JSON lines says wha
   const options = { file, urls: [], onProgress: () => {} };
   await expect(tryImport({ ...options, format: 'jsonl' })).rejects.toThrow(/leave out --format/);
   expect(await tryImport(options)).toMatchObject({ format: 'JSON lines', entities: 2, associations: 1 });
+});
+
+test.each([
+  ['slug,title\na,A\n', /materialized after [\d.]+ s\n/],
+  ['slug,title,parent\na,A,\nb,B,a\n', /materialized after [\d.]+ s: \d+ associations\/s\n/],
+])('an import of the posts %j does not speak of friendships', async (table, ending) => {
+  const schema =
+    'type Post @entity(key: "slug") { slug: String! title: String parent: Post @association(type: "under") }';
+  const { graph, folder } = await appWith(schema, { 'posts.csv': table }, { memory: true, social: false, port: 0 });
+  const { stdout } = await start(folder, 'import', join(folder, 'posts.csv'), '--type', 'Post', '--url', graph.url)
+    .ended;
+  expect(stdout).toMatch(ending);
+  expect(stdout).not.toContain('friendships');
 });
