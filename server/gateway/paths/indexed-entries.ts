@@ -9,7 +9,10 @@ import { entryOf, type Entry, type List, type Position, type Sorted } from './en
 import type { Walk } from './walk.ts';
 
 interface Wanted {
+  /** As they hold in the graph that the client sees. */
   readonly where: Conditions;
+  /** One in so many entries has met them so far. */
+  readonly perMatch: number;
   /** Only by properties of the entities. Entries with the same values are newest first. */
   readonly orders: readonly IndexOrder[];
   readonly since: number | null;
@@ -29,19 +32,23 @@ export class IndexedEntries {
   readonly #sortedCounts: readonly number[] | null;
   readonly #query: Omit<IndexedQuery, 'within' | 'after' | 'length'>;
   #left = thresholds.pathEntries;
+  #hasEnded = false;
 
   /** The entries of the list, found through indexes. Null if indexes would not help, or would find other entries than the walk. */
   static *of(walk: Walk, reader: Reader, wanted: Wanted): Waiting<IndexedEntries | null> {
     const { itemType, repeats, width } = walk.field;
-    const where = wanted.where.filter((each) => each.kind === 'value' && each.operator === '=');
+    // Without a whole cache, only the key of an index decides a condition without loading entities.
+    const isWhole = reader.holdsAll(itemType);
+    const where = wanted.where.filter((each) => isWhole || (each.kind === 'value' && each.operator === '='));
     const isSorted = wanted.orders.length > 0;
     if (repeats || (!isSorted && where.length === 0)) return null;
     const ends = yield* waitFor(walk.ends());
     const { lists, entries } = ends;
     // Each list is asked for a whole page. So it is cheaper to read the lists themselves if they are many, or short.
     if (entries.length > 0 || lists.length > thresholds.few || (lists.length > 1 && walk.mayOverlap(ends))) return null;
-    // Newest first, several lists are merged lazily anyway.
-    if (lists.some(({ step }) => step.toType !== itemType) || (!isSorted && lists.length > 1)) return null;
+    if (lists.some(({ step }) => step.toType !== itemType)) return null;
+    // Newest first, the lists are merged lazily. That reads less than a page of each, unless matches are rare.
+    if (!isSorted && lists.length > (isWhole ? wanted.perMatch : 1)) return null;
     const counts = yield* waitFor(allOf(lists.map(({ from, step }) => reader.count(from, step.type))));
     const longest = Math.max(0, ...counts);
     if (longest <= thresholds.shortList || (isSorted && longest > width)) return null;
@@ -60,9 +67,12 @@ export class IndexedEntries {
     };
   }
 
-  /** The next `length` entries of each list, hidden ones too. Null: the indexes do not have them now. */
+  /**
+   * The next `length` entries of each list, hidden ones too. The caller must use the first `length` of them all. Returns
+   * null if the indexes do not have them now.
+   */
   *after(position: Sorted<Position> | null, length: number): Waiting<readonly Entry[] | null> {
-    if ((this.#left -= length * this.#lists.length) < 0) return null;
+    if (this.#hasEnded) return [];
     const reader = this.#reader;
     const after = position && {
       value: [...(position.values ?? []).map(String), indexValue(edgeTime, position.time)],
@@ -70,17 +80,22 @@ export class IndexedEntries {
     };
     // All lists are asked, so that all missing indexes are built.
     const found = this.#lists.map((list, nth) => {
+      if (this.#left < 0) return undefined;
       const within = { from: list.from, association: list.step.type };
       const result = reader.queryIfIndexed(
-        { ...this.#query, within, after, length },
+        { ...this.#query, within, after, length: Math.min(length, this.#left + 1) },
         this.#sortedCounts?.[nth] ?? length,
       );
-      return result && idsIn(result).map((to) => ({ list, to }));
+      const ids = result && idsIn(result);
+      this.#left -= ids?.length ?? 0;
+      return ids?.map((to) => ({ list, to }));
     });
-    if (!found.every((each) => each !== undefined)) return null;
+    if (this.#left < 0 || !found.every((each) => each !== undefined)) return null;
+    const all = found.flat();
+    this.#hasEnded = all.length < length;
     const entryAt = ({ list, to }: { readonly list: List; readonly to: EntityId }) =>
       andThen(reader.association(list.from, list.step.type, to), (edge) => edge && entryOf(edge, list));
-    return (yield* waitFor(reader.work.map(found.flat(), entryAt))).filter((entry) => entry !== null);
+    return (yield* waitFor(reader.work.map(all, entryAt))).filter((entry) => entry !== null);
   }
 }
 

@@ -26,7 +26,7 @@ import type { FieldResolvers } from '../resolvers/resolver.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { ScannedReader } from '../rules/scanned-reader.ts';
 import { BackwardMerge } from './backward-merge.ts';
-import { firstOf, positionAfter, type Entry, type Position, type Sorted, type Ways } from './entries.ts';
+import { distinct, firstOf, positionAfter, type Entry, type Position, type Sorted, type Ways } from './entries.ts';
 import { IndexedEntries } from './indexed-entries.ts';
 import { Merge } from './merge.ts';
 import { growth, Walk } from './walk.ts';
@@ -105,6 +105,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #asked: Filterable | null = null;
   /** The search from the start of the list, which its page and its counts share. Null: there is none, or it is in use. */
   #fromStart: Search | null = null;
+  #seen: MaybePromise<Conditions> | undefined;
   #scanned: ScannedReader | undefined;
   #properties: readonly string[] | undefined;
   #sorted: MaybePromise<readonly Sorted<Entry>[]> | undefined;
@@ -192,14 +193,15 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   /** Goes on until at least `wanted` entries of the list are found, or all. */
   *#findMore(wanted: number, earlier: Search): Waiting<Search> {
     const { unfiltered, declarations } = this.#context;
-    const where = this.#where.length === 0 ? [] : yield* waitFor(this.#context.asSeen(this.#where));
+    const where = yield* waitFor(this.#seenWhere());
     const meets = (entity: Entity): MaybePromise<boolean> =>
       where.length === 0 || (this.#scanned ??= new ScannedReader(unfiltered, declarations)).meets(entity, where);
-    const { source } = earlier;
-    let { found, last, left } = earlier;
+    let { source, found, last, left } = earlier;
     for (let round = 0; found.length < wanted && left >= 0; round++) {
       // Further entries probably match as often as the first ones did.
       const perMatch = found.length === 0 ? Infinity : Math.ceil((checkedMax - left) / found.length);
+      if (last !== null && source instanceof Merge)
+        source = (yield* this.#fromIndexes(last, Math.min(perMatch, checkedMax - left))) ?? source;
       const factor = Math.min(growth ** round, Math.max(2 ** round, perMatch));
       const entries = yield* source.next(Math.min(factor * (wanted - found.length), checkedMax));
       if (entries === null) break;
@@ -209,6 +211,10 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       left -= entries.length;
     }
     return { source, found, last, left };
+  }
+
+  #seenWhere(): MaybePromise<Conditions> {
+    return (this.#seen ??= this.#where.length === 0 ? this.#where : this.#context.asSeen(this.#where));
   }
 
   /** As in other lists, an entity is left out if the client may not read a value by which it would be found or sorted. */
@@ -247,10 +253,10 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   }
 
   /** The entries from indexes. Null if the lists must be read. They also take over if the indexes fail later. */
-  *#fromIndexes(after: Sorted<Position> | null): Waiting<Source | null> {
+  *#fromIndexes(after: Sorted<Position> | null, perMatch = 1): Waiting<Source | null> {
     if (this.#asked === null || this.#orders.some(edgeFieldOf)) return null;
     const { since = null, until = null } = this.#args;
-    const wanted = { where: this.#where, orders: this.#orders, since, until };
+    const wanted = { where: yield* waitFor(this.#seenWhere()), perMatch, orders: this.#orders, since, until };
     const indexed = yield* IndexedEntries.of(this.#walk, this.#context.unfiltered, wanted);
     const progress: IndexedProgress | null = indexed && { indexed, last: after, lists: null };
     return progress && { mayOverlap: false, next: (count) => this.#nextIndexed(progress, count) };
@@ -259,7 +265,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   *#nextIndexed(progress: IndexedProgress, count: number): Waiting<readonly Sorted<Entry>[] | null> {
     const heads = progress.lists === null ? yield* progress.indexed.after(progress.last, count) : null;
     if (heads === null) return yield* (progress.lists ??= yield* this.#fromLists(progress.last)).next(count);
-    const all = yield* waitFor(this.#withValues(heads, this.#context.unfiltered));
+    // Several paths may end in the same list.
+    const different = yield* waitFor(this.#walk.work.finish(distinct(heads, false)));
+    const all = yield* waitFor(this.#withValues(different, this.#context.unfiltered));
     const entries = all.toSorted((left, right) => this.compare(left, right)).slice(0, count);
     if (entries.length === 0) return null;
     progress.last = entries.at(-1) ?? null;
