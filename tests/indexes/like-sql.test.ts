@@ -30,6 +30,8 @@ const forced = [
   { source: 'columns', limits: { shortList: 0, few: 100, listedPerLookup: 100, marked: 100, rowsPerSplit: 100 } },
   { source: 'words', limits: { shortList: 0, few: 100, searchedShare: 9, rowsPerSplit: 100 } },
   { source: 'words', limits: { marked: 0, many: 100, searchedShare: 9, failedChecks: 1 } },
+  { source: 'words', limits: { shortList: 0, searchedShare: 0, tableRows: 100 } },
+  { source: 'columns', limits: { shortList: 0, many: 100, marked: 100, tableRows: 100, largeType: 100 } },
 ] as const;
 
 const cases = [

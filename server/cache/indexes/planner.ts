@@ -16,7 +16,7 @@ import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
 import { hasWayBack } from '#server/graph/query/way-back.ts';
 import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
-import { ColumnRead, columnsFor } from './column-read.ts';
+import { checksPerTable, ColumnRead, columnsFor } from './column-read.ts';
 import { reasons, type IndexRead, type SourceName } from './index-read.ts';
 import { columnOf, sortedShape, type ColumnName, type Holders } from './index-shapes.ts';
 import { firstMatches, type Plan } from './matching.ts';
@@ -73,12 +73,25 @@ function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): St
   // The type's own index finds values as well, unless the matches are rare in its order.
   const [order] = ordersOf(list);
   const lengthMax = attempt === 'few' ? fewFor(read, list, read.graph.countOfType(type)) : read.limits.many;
-  const start = startsOf(read, lengthMax).of(
+  const starts = startsOf(read, lengthMax);
+  const wantsAll = list.length === Infinity && within === null;
+  const start = starts.of(
     type,
-    where,
+    // A rule with a public grant has no way back. It still leads to less of other people's data than a value does.
+    wantsAll ? where.toSorted((one, other) => +namesIds(other) - +namesIds(one)) : where,
     (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)),
   );
-  return start ?? (attempt === 'few' && within === null ? startOfRare(read, list) : null);
+  if (start === null) return attempt === 'few' && within === null ? startOfRare(read, list) : null;
+  return wantsAll && isWorthMarking(read, type, start, starts.sizeOf(start))
+    ? { ...start, lists: [], ids: starts.idsOf(start), isMarked: true }
+    : start;
+}
+
+/** Whether a pass over the table of the type is less work than reading the entities that values have found. */
+function isWorthMarking(read: IndexRead, type: string, { ids, met }: Start, size: number): boolean {
+  const { marked, rowsPerSorted } = read.limits;
+  const sizeMax = Math.min(marked, ids.length * rowsPerSorted);
+  return met?.kind !== 'ids' && ids.length > checksPerTable(read, type) && size <= sizeMax;
 }
 
 /**
@@ -169,6 +182,12 @@ function firstPageOf({ from, association: type }: IndexedList, wanted: WantedLis
   return ordersOf(wanted)[0]?.isDescending === true ? page : { ...page, isOldestFirst: true };
 }
 
+/** Whether it names the entity itself, or one to which single associations lead from there. */
+function namesEnd(condition: Condition): boolean {
+  if (condition.kind !== 'associated') return condition.kind === 'ids';
+  return condition.newest === 1 && condition.where.some(namesEnd);
+}
+
 /** Which conditions are decided by the key of an index, by its range, and by a table. */
 interface Split {
   readonly keyed: readonly IndexCondition[];
@@ -248,7 +267,7 @@ class Planner implements SourceContext {
     const ends = leafConditions([condition]).flatMap((each) => (each.kind === 'associated' ? [each.where] : []));
     if (ends.length > 0 && !this.read.graph.isWhole(this.holders.type)) return false;
     const { length, ruleConditions } = this.#list;
-    return length === Infinity || ruleConditions !== undefined || ends.flat().every(({ kind }) => kind === 'ids');
+    return length === Infinity || ruleConditions !== undefined || ends.flat().every(namesEnd);
   }
 
   /** They are sorted, so that queries share an index however they are written. */

@@ -3,6 +3,7 @@ import { dependencyOfAll, dependencyOnKey } from '#server/graph/dependencies.ts'
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
 import { namesIds } from '#server/graph/rules/logic.ts';
+import { checksPerTable, ColumnRead, columnsFor, testOfAll } from './column-read.ts';
 import type { IndexRead } from './index-read.ts';
 import type { KeptValues } from './kept-values.ts';
 import { startsOf } from './planner.ts';
@@ -122,6 +123,8 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
   }
 }
 
+type IdTest = (id: EntityId) => boolean;
+
 /** For an index that has a row for each word of each entity. */
 export class IdScope extends SearchScope<EntityId, ReadonlySet<EntityId>> {
   protected memberOf(id: EntityId): EntityId {
@@ -132,7 +135,33 @@ export class IdScope extends SearchScope<EntityId, ReadonlySet<EntityId>> {
     return new Set(ids);
   }
 
-  protected testOf(where: Conditions): (id: EntityId) => boolean {
-    return (id) => this.read.meets(id, where) !== false;
+  /** It reads each entity until many have failed. Then the table of the type decides what it can. */
+  protected testOf(where: Conditions): IdTest {
+    let failuresLeft = checksPerTable(this.read, this.type);
+    let byTable: IdTest | undefined;
+    return (id) => {
+      if (failuresLeft < 0) return (byTable ??= this.#testByTable(where))(id);
+      const isMet = this.read.meets(id, where) !== false;
+      if (!isMet) failuresLeft -= 1;
+      return isMet;
+    };
+  }
+
+  #testByTable(where: Conditions): IdTest {
+    const { read, type } = this;
+    const holders = { declarations: read.graph.declarations, type, association: '' };
+    const tested = where.filter((each) => columnsFor(holders, each) !== null);
+    if (tested.length === 0) return (id) => read.meets(id, where) !== false;
+    const names = tested.flatMap((each) => columnsFor(holders, each) ?? []);
+    const index = read.tableOf(holders, { kind: 'type' }, names);
+    // The search ends soon, and runs again when the table is built.
+    if (index === undefined) return () => true;
+    const columns = new ColumnRead(read, index, holders);
+    const passes = testOfAll(tested.map((each) => columns.testOf(each)));
+    const rest = where.filter((each) => !tested.includes(each));
+    return (id) => {
+      const slot = columns.table.slotOf(id);
+      return slot !== undefined && passes(slot) && read.meets(id, rest) !== false;
+    };
   }
 }
