@@ -132,14 +132,18 @@ export class ListRestrictions {
     return isKnown || (yield* holdsAt(ofOwner, [from])) ? pastOwner : null;
   }
 
-  /** The same for the owners that a condition names, as `project: { id: { eq: … } }` does. They are known to be visible. */
+  /**
+   * The same for the owners that a condition asks for, as `project: { id: { eq: … } }` does. The conditions must come from
+   * `#seen`, so that only visible owners meet them.
+   */
   *#pastNamed(type: string, where: Conditions): Asking<Rule | null> {
     for (const condition of where) {
       if (condition.kind !== 'associated' || condition.inverse === null) continue;
       const { toType, fromType, ofOwner, pastOwner, isOwnerEnough } = this.#rights.listOf(condition.inverse);
       const owners = condition.where.find((each) => each.kind === 'ids')?.ids;
-      if (!owners || !ofOwner || toType !== type || !this.#history.leadsBack(condition.inverse)) continue;
-      if ((isOwnerEnough && fromType === condition.type) || (yield* holdsAt(ofOwner, owners))) return pastOwner;
+      if (!ofOwner || toType !== type || !this.#history.leadsBack(condition.inverse)) continue;
+      if ((isOwnerEnough && fromType === condition.type) || (owners && (yield* holdsAt(ofOwner, owners))))
+        return pastOwner;
     }
     return null;
   }
@@ -192,16 +196,25 @@ export class ListRestrictions {
     let where = yield* this.#seen(condition.where, decided, type);
     const rule = this.#rights.ruleOf(type);
     if (where !== null && !this.#rights.isOpen(type) && !(yield* holdsEverywhere(rule))) {
-      const named = where.find((each) => each.kind === 'ids');
-      if (named === undefined || !this.#declarations.entities.has(type)) return null;
-      const areVisible = named.ids.length === 0 ? [] : yield { rule, at: named.ids };
-      const ids = named.ids.filter((_, nth) => areVisible[nth]);
-      decided.isDecided = true;
-      if (ids.length === 0) return never;
-      if (ids.length < named.ids.length) where = where.map((each) => (each === named ? { ...named, ids } : each));
+      where = this.#declarations.entities.has(type) ? yield* this.#ofVisible(type, where) : null;
+      decided.isDecided ||= where !== null;
     }
     if (where === null || isNever(where)) return where && never;
     return [where === condition.where ? condition : { ...condition, where }];
+  }
+
+  /** Narrows conditions to the visible entities of a type. Returns null unless they name these, or owners that grant them. */
+  *#ofVisible(type: string, where: Conditions): Asking<Conditions | null> {
+    if (isNever(where)) return never;
+    const named = where.find((each) => each.kind === 'ids');
+    if (named === undefined) {
+      const left = yield* this.#pastNamed(type, where);
+      return left !== null && isOpen(left) ? where : null;
+    }
+    const areVisible = named.ids.length === 0 ? [] : yield { rule: this.#rights.ruleOf(type), at: named.ids };
+    const ids = named.ids.filter((_, nth) => areVisible[nth]);
+    if (ids.length === 0) return never;
+    return ids.length < named.ids.length ? where.map((each) => (each === named ? { ...named, ids } : each)) : where;
   }
 }
 
