@@ -3,8 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { sources } from '#server/cache/indexes/index-read.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import type { PlanOfList } from '#server/gateway/context/list-plans.ts';
-import { waitFor } from '#tests/support/wait.ts';
+import { askWithPlan, createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
 type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
@@ -28,55 +27,26 @@ type Message @entity @access(read: ["mayRead(channel)"]) {
   channel: Channel! @association(type: "sentin", inverse: "messages")
 }`;
 
-const sizes = { channels: 2_000, mine: 40, perPublic: 500, batch: 200 };
+const sizes = { channels: 2_000, mine: 40, perPublic: 500 };
 let graph: Graph;
 let workspace: string | undefined;
 
-async function create(count: number, operationOf: (nth: number) => object): Promise<readonly string[]> {
-  const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-  const [all, ids] = [Array.from({ length: count }, (_, nth) => operationOf(nth)), new Array<string>()];
-  while (all.length > 0) {
-    const operations = all.splice(0, sizes.batch);
-    ids.push(...(await graph.mutate<{ batch: { ids: string[] } }>(batch, { operations })).batch.ids);
-  }
-  return ids;
-}
-
 beforeAll(async () => {
   graph = await startPatiently({ schema, memory: true, social: false, port: 0 });
-  const [person] = await create(1, () => ({ createPerson: { handle: 'ada' } }));
-  [workspace] = await create(1, () => ({ createWorkspace: { people: [person] } }));
-  const channels = await create(sizes.channels, (activity) => ({
+  const [person] = await createIn(graph, 1, () => ({ createPerson: { handle: 'ada' } }));
+  [workspace] = await createIn(graph, 1, () => ({ createWorkspace: { people: [person] } }));
+  const channels = await createIn(graph, sizes.channels, (activity) => ({
     createChannel: { workspace, activity, isPublic: activity % sizes.perPublic === sizes.mine },
   }));
-  await create(sizes.mine, (nth) => ({ createMembership: { channel: channels[nth], person } }));
-  await create(sizes.channels, (nth) => ({
+  await createIn(graph, sizes.mine, (nth) => ({ createMembership: { channel: channels[nth], person } }));
+  await createIn(graph, sizes.channels, (nth) => ({
     createMessage: { channel: channels[nth], text: nth < 3 ? 'hello budget' : 'hello' },
   }));
-  const metrics = async () => (await fetch(`${graph.url}/metrics`)).text();
-  await waitFor('a whole cache', async () => /^instaface_cache_whole\S* 1$/m.test(await metrics()));
+  await untilWhole(graph);
 }, 120_000);
 afterAll(() => graph.stop());
 
-interface Answer {
-  readonly data: object;
-  readonly extensions: { readonly instaface: { readonly plans: readonly PlanOfList[] } };
-}
-
-async function planOf(field: string) {
-  const response = await fetch(`${graph.url}/graphql`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json', authorization: 'Bearer as:ada' },
-    body: JSON.stringify({
-      query: `{ ${field.replace('W', `"${workspace}"`)} }`,
-      extensions: { instaface: { plans: true } },
-    }),
-  });
-  const { data, extensions }: Answer = JSON.parse(await response.text());
-  const [plan] = extensions.instaface.plans;
-  const found = JSON.stringify(data).match(/"id"/g)?.length;
-  return { found, sources: plan?.sources.map(({ detail }) => detail), steps: plan?.steps };
-}
+const planOf = (field: string) => askWithPlan(graph, field.replace('W', `"${workspace}"`));
 
 const inWorkspace = 'workspace: { id: { eq: W } }';
 const isMine = 'memberships: { some: { person: { id: { isMe: true } } } }';
