@@ -81,10 +81,15 @@ export class WordRows {
   }
 
   #findNear(word: QueryWord): Near {
+    // No key lies between these two. Near words are tried almost in order, so many fall into the last such gap.
+    let gap: { readonly from: string; readonly to: string | undefined } | undefined;
     const firstFrom = (text: string): string | undefined => {
-      this.#read.charge(1 / rowsPerStep);
-      const key = this.#index.firstKeyFrom(wordKey(text));
-      return key && wordOfKey(key);
+      const from = wordKey(text);
+      if (gap === undefined || from > (gap.to ?? from) || from < gap.from) {
+        this.#read.charge(1 / rowsPerStep);
+        gap = { from, to: this.#index.firstKeyFrom(from) };
+      }
+      return gap.to && wordOfKey(gap.to);
     };
     const words = nearWords(word, { firstFrom, has: (each) => firstFrom(each) === each });
     return { words, dependencies: nearMarks(word).map((mark) => this.#index.dependencyOnMark(mark)) };

@@ -71,16 +71,20 @@ function mayBeMistyped({ text, isUnspaced, isExact }: QueryWord, letters: number
 }
 
 /** The letters that follow a beginning in some word. One look-up passes over all letters before the next such one. */
-function lettersAfter(beginning: string, alphabet: readonly string[], vocabulary: Vocabulary): readonly string[] {
+function* lettersAfter(
+  beginning: string,
+  alphabet: readonly string[],
+  vocabulary: Vocabulary,
+): Generator<string, void> {
   let next = -1;
-  return alphabet.filter((letter) => {
+  for (const letter of alphabet) {
     const code = letter.codePointAt(0) ?? 0;
     if (next < code) {
       const word = vocabulary.firstFrom(beginning + letter);
       next = word?.startsWith(beginning) === true ? (word.codePointAt(beginning.length) ?? -1) : Infinity;
     }
-    return next === code;
-  });
+    if (next === code) yield letter;
+  }
 }
 
 /** The small letters of the block that holds the letter, in their order. */
