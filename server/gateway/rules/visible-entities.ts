@@ -1,4 +1,4 @@
-import type { Entity } from '#server/graph/entity.ts';
+import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
@@ -88,8 +88,12 @@ const namesOf = oncePer((hidden: readonly GuardedProperty[]) => ({
 
 function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
   const { names, unreadable } = namesOf(hidden);
-  const shown = (): Entity['properties'] =>
-    Object.fromEntries(Object.entries(entity.properties).filter(([name]) => !names.has(name)));
+  const shown = (): Entity['properties'] => {
+    const { properties } = entity;
+    const kept: Record<string, JsonValue> = {};
+    for (const name of Object.keys(properties)) if (!names.has(name)) kept[name] = properties[name] ?? null;
+    return kept;
+  };
   if (unparsedProperties(entity) === undefined) return { unreadable, ...entity, properties: shown() };
   // Large properties are parsed only when they are read, and are not kept.
   return Object.defineProperty({ ...withoutProperties(entity), unreadable }, 'properties', { get: shown });
