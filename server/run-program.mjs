@@ -1,5 +1,6 @@
 // What server/launch.mjs and server/instaface.mjs share: they run a program with the `node` that npm has installed for it.
 import { spawn, spawnSync } from 'node:child_process';
+import { whenParentIsGone, whenScriptEnds } from './node/process/script-end.mjs';
 
 const nodeVersionMin = [22, 18];
 
@@ -28,7 +29,11 @@ export function runProgram(program, programArguments, { env }) {
   // On Windows the console tells every process of a Ctrl-C, and `kill` would end the child at once instead of telling it.
   const passOn = process.platform === 'win32' ? () => {} : (signal) => child.kill(signal);
   for (const signal of passedOn) process.on(signal, passOn);
-  whenNpmIsGone(() => child.kill('SIGTERM'));
+  const stop = () => child.kill('SIGTERM');
+  const { npm_lifecycle_script: script, npm_lifecycle_event: event } = process.env;
+  // npm passes on SIGINT and SIGTERM. Of a SIGHUP, or of its being killed, its child only learns by looking.
+  if (script?.includes('server/launch.mjs') || event === 'npx') whenParentIsGone(stop);
+  else whenScriptEnds(programArguments[0] ?? '', stop);
   child.on('error', (error) => {
     process.stderr.write(`${program} could not be started: ${error.message}\n`);
     process.exit(1);
@@ -47,17 +52,4 @@ export function runProgram(program, programArguments, { env }) {
  */
 function environmentOfNode(env) {
   return { MALLOC_ARENA_MAX: '2', ...env, NODE_OPTIONS: `--max-semi-space-size=16 ${env.NODE_OPTIONS ?? ''}` };
-}
-
-/** npm passes on SIGINT and SIGTERM. Of a SIGHUP, or of its being killed, this process only learns by looking. */
-function whenNpmIsGone(then) {
-  const isChildOfNpm =
-    process.env.npm_lifecycle_script?.includes('server/launch.mjs') || process.env.npm_lifecycle_event === 'npx';
-  if (!isChildOfNpm) return;
-  const npm = process.ppid;
-  const timer = setInterval(() => {
-    if (process.ppid === npm) return;
-    clearInterval(timer);
-    then();
-  }, 200);
 }

@@ -330,3 +330,11 @@ test('`signInWith` checks the variables of a typed document, and keeps its sessi
   // @ts-expect-error -- the name must be a string
   await graph.signInWith(signUp, { name: 1 });
 });
+
+test('without WebSocket, a live query fails at once and says so', async () => {
+  vi.stubGlobal('WebSocket', undefined);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const client = connect((await scriptedNode('n1', { replies: [done] })).url, options);
+  await expect(Array.fromAsync(client.live('{ done }'))).rejects.toThrow('need WebSocket');
+  await expect(client.query('{ done }')).resolves.toEqual({ done: true });
+});

@@ -9,6 +9,7 @@ import { functionTypes } from '#server/functions/function-types.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { queryTypes } from '#server/node/query-types.ts';
 import { clientSchemaText } from './check-command.ts';
+import { secretFiles } from './start/development-secrets.ts';
 
 const starterFolder = join(programFolder, 'docs', 'starter-app');
 const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts', 'tsconfig.json'];
@@ -85,7 +86,9 @@ function newSecrets(): Readonly<Record<string, string>> {
   return {
     // The app may have had a `.gitignore` without this folder.
     'secrets/.gitignore': '*\n',
-    'secrets/app.env': '# The secrets of your functions, and further settings of the nodes: NAME=value on each line.\n',
+    [secretFiles.development]: '# For `npm start`: the secrets of your functions, as NAME=value on each line.\n',
+    [secretFiles.containers]:
+      '# For containers: the secrets of your functions, and further settings of the nodes, as NAME=value on each line.\n',
     'secrets/cluster-secret': secret(),
     'secrets/database-password': secret(),
     'secrets/mysql-root-password': secret(),

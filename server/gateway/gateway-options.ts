@@ -47,6 +47,8 @@ export interface GatewayOptions {
   readonly webFiles: StaticFiles;
   /** Delivers what a module sends out, such as a mailed link. Absent if the gateway has no port, or nobody takes deliveries. */
   readonly deliver?: ModuleHost['deliver'];
+  /** Shows a line in the terminal of `up`. */
+  readonly say?: (line: string) => void;
   /** The app's async fields and routes. Absent if the app has no functions. */
   readonly asyncFunctions?: AsyncFunctions | undefined;
   readonly routes?: readonly FunctionRoute[];

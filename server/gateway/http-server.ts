@@ -99,7 +99,7 @@ class Gateway {
     this.#options = options;
     const { log, config, service } = options;
     this.#addresses = new ClientAddresses(config.trustedProxies);
-    this.#origins = new AllowedOrigins(config, service);
+    this.#origins = new AllowedOrigins(options);
     const { position, clients: counts } = options.thread ?? { position: 0, clients: newClientCounts() };
     const services = openModules(options, (origin) => this.#origins.isNamed(origin));
     this.access = new Access(config, log, sessionsOf(services));

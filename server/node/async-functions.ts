@@ -35,7 +35,12 @@ export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) 
     opened.add(() => jobs?.close());
   };
   return {
-    forGateway: { deliver: deliveries.deliver, asyncFunctions, routes: functions?.loaded.routes ?? [] },
+    forGateway: {
+      say: say ?? (() => undefined),
+      deliver: deliveries.deliver,
+      asyncFunctions,
+      routes: functions?.loaded.routes ?? [],
+    },
     executeWith,
   };
 }

@@ -80,6 +80,7 @@ const gateway = await startGateway(
     metrics: { contentType: metrics.registry.contentType, metrics: () => host.metrics() },
     webFiles,
     // Without the other thread, this one ends anyway.
+    say: (line) => void host.say(line).catch(() => undefined),
     deliver: (delivery) => void host.deliver(delivery).catch(() => undefined),
     asyncFunctions: host,
     routes,

@@ -47,6 +47,7 @@ export interface HostCalls extends MemberCalls, AsyncFunctions {
   isServing(): Promise<void>;
   metrics(): Promise<string>;
   deliver(delivery: Delivery): void;
+  say(line: string): void;
 }
 
 export interface ThreadCalls extends ReadViewCalls {
@@ -64,7 +65,7 @@ interface GatewayThreadsOptions extends Pick<ThreadStart, 'config' | 'clusterId'
   readonly count: number;
   readonly service: InstafaceNode;
   readonly metrics: Metrics;
-  readonly forGateway: Pick<HostCalls, 'deliver'> &
+  readonly forGateway: Pick<HostCalls, 'deliver' | 'say'> &
     Pick<ThreadStart, 'routes'> & { readonly asyncFunctions: AsyncFunctions | undefined };
   readonly log: Log;
   /** Held by this thread until the first gateway thread takes it over. */
@@ -174,7 +175,7 @@ export class GatewayThreads {
     const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
     const { queries } = this.#options.metrics;
-    const { asyncFunctions, deliver, routes } = this.#options.forGateway;
+    const { asyncFunctions, deliver, routes, say } = this.#options.forGateway;
     const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared, queries, routes };
     const worker = new Worker(threadFile, {
       workerData,
@@ -187,6 +188,7 @@ export class GatewayThreads {
       isServing: () => Promise.resolve(onServing()),
       metrics: () => this.#metrics(),
       deliver,
+      say,
       ...asyncFunctions,
     };
     const calls = callsBetween<ThreadCalls, Partial<HostCalls>>(worker, own, threadEvents);

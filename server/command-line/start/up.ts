@@ -5,8 +5,9 @@ import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
 import type { FolderLock } from '#server/node/folder-lock.ts';
 import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process/stop-signals.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
+import { ownProgram, workingFolderOf } from '#server/config/program-folder.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';
+import { loadDevelopmentSecrets } from './development-secrets.ts';
 import { followDegraded } from './follow-degraded.ts';
 import { SchemaFollower } from './follow-schema.ts';
 import { prepareFolder, type PrepareOptions } from './prepare-folder.ts';
@@ -33,6 +34,7 @@ export async function up(command: UpCommand): Promise<void> {
   const say: Say = (line) => void (command.json ? process.stderr : process.stdout).write(`${line}\n`);
   // Writing to a closed terminal fails. That must not end this process before the nodes are stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+  for (const line of loadDevelopmentSecrets(workingFolderOf(process.env), process.env)) say(line);
   const { plan, lock, token, ownSchema } = await prepareFolder(command, say);
   const { path, workingFolder } = ownSchema;
   const hasUsers = ownSchema.social;

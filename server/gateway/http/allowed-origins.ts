@@ -1,7 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
+import type { GatewayOptions } from '../gateway-options.ts';
 import { memoized } from './accepted-types.ts';
+import { originReporter } from './refused-origins.ts';
 
 const loopbackNames: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]']);
 
@@ -9,10 +11,12 @@ const loopbackNames: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[
 export class AllowedOrigins {
   readonly #config: GatewayConfig;
   readonly #service: NodeService;
+  readonly #report: (origin: string) => void;
 
-  constructor(config: GatewayConfig, service: NodeService) {
-    this.#config = config;
-    this.#service = service;
+  constructor(options: Pick<GatewayOptions, 'config' | 'log' | 'say' | 'service'>) {
+    this.#config = options.config;
+    this.#service = options.service;
+    this.#report = originReporter(options);
   }
 
   /**
@@ -33,7 +37,7 @@ export class AllowedOrigins {
 
   /**
    * Whether pages of this origin may query the node. A browser sends the origin with every request that could do harm, so a request without
-   * one does not come from a page.
+   * one does not come from a page. A refusal is reported.
    */
   isAllowed({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
     if (origin === undefined) return true;
@@ -41,11 +45,17 @@ export class AllowedOrigins {
     // proxies change `Host` on the way, or if a referrer policy makes the origin of a form `null`.
     if (site === 'same-origin') return true;
     const from = canonicalOrigin(origin);
-    if (from === null) return false;
     // If TLS ends at a proxy, the page uses https, but the request arrives here over http.
     const schemes = ['http', 'https'];
-    if (host !== undefined && schemes.some((scheme) => from === canonicalOrigin(`${scheme}://${host}`))) return true;
-    return this.isNamed(origin);
+    if (
+      from !== null &&
+      host !== undefined &&
+      schemes.some((scheme) => from === canonicalOrigin(`${scheme}://${host}`))
+    )
+      return true;
+    if (this.isNamed(origin)) return true;
+    this.#report(origin);
+    return false;
   }
 
   /** Whether the origin is that of a member, or one that the operator allows. */

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorCode, GraphError } from '#server/graph/errors.ts';
 import { rateLimitedMessage } from './rate-limit.ts';
+import { originAdvice } from './refused-origins.ts';
 
 const headerNamesCharactersMax = 1_000;
 
@@ -113,8 +114,7 @@ export function refuseHaste(exchange: Exchange, retryAfterSeconds: number): void
 
 export function refuseOrigin(exchange: Exchange): void {
   const headers = { vary: 'Origin' };
-  const origin = String(exchange.request.headers.origin).slice(0, 200);
-  const message = `pages of ${origin} may not use this node: add the origin to --allowed-origins (INSTAFACE_ALLOWED_ORIGINS)`;
+  const message = originAdvice(exchange.request.headers.origin);
   refuse(exchange, { status: 403, code: 'FORBIDDEN', message, headers });
 }
 

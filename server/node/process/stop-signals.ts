@@ -1,3 +1,5 @@
+import { whenScriptEnds } from './script-end.mjs';
+
 /**
  * Signals that arrive within this time after the first one count as the same signal: Ctrl-C reaches every process of the terminal, and npm
  * and the launcher pass it on as well.
@@ -24,6 +26,7 @@ export function handleStopSignals({ onStop, onInsist }: StopHandlers): void {
   };
   for (const signal of stopSignals) process.on(signal, () => ask(signal));
   if (process.connected) process.once('disconnect', () => ask(null));
+  else whenScriptEnds(process.argv[2] ?? '', () => ask(null));
 }
 
 /**

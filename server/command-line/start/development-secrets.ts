@@ -1,0 +1,43 @@
+/**
+ * The secrets of functions in development. They have a file of their own: with `app.env`, a developer's nodes would use the
+ * payment keys of production, and would remove files from its store.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { UsageError } from '#server/config/usage-error.ts';
+
+export const secretFiles = { development: 'secrets/development.env', containers: 'secrets/app.env' } as const;
+
+/** Adds the variables that `env` lacks. Returns lines for the terminal, which hold no values. */
+export function loadDevelopmentSecrets(folder: string, env: NodeJS.ProcessEnv): readonly string[] {
+  const { development, containers } = secretFiles;
+  const own = variablesIn(join(folder, development));
+  if (own instanceof Error)
+    throw new UsageError(`${development} cannot be read (${own.message}). Nothing was started.`);
+  const added = Object.keys(own).filter((name) => env[name] === undefined);
+  for (const name of added) env[name] = own[name];
+  const others = variablesIn(join(folder, containers));
+  const missing = Object.keys(others instanceof Error ? {} : others).filter(
+    (name) => env[name] === undefined && !/^(INSTAFACE|DATABASE|REDIS)_/.test(name),
+  );
+  return [
+    ...(added.length > 0 ? [`${development} sets ${added.join(', ')}.`] : []),
+    ...(missing.length > 0
+      ? [`Only containers read ${containers}. To set ${missing.join(', ')} here, use ${development}.`]
+      : []),
+  ];
+}
+
+function variablesIn(file: string): NodeJS.Dict<string> | Error {
+  try {
+    const bytes = existsSync(file) ? readFileSync(file) : new Uint8Array();
+    // Windows PowerShell writes UTF-16. The decoder removes a byte order mark.
+    const parsed = parseEnv(new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes));
+    // Another name may be a line of a key that lacks its quotes, and must not be shown.
+    return Object.fromEntries(Object.entries(parsed).filter(([name]) => /^\w+$/.test(name)));
+  } catch (error) {
+    if (error instanceof Error) return error;
+    throw error;
+  }
+}
