@@ -335,6 +335,6 @@ test('without WebSocket, a live query fails at once and says so', async () => {
   vi.stubGlobal('WebSocket', undefined);
   onTestFinished(() => void vi.unstubAllGlobals());
   const client = connect((await scriptedNode('n1', { replies: [done] })).url, options);
-  await expect(Array.fromAsync(client.live('{ done }'))).rejects.toThrow('need WebSocket');
+  await expect(client.live('{ done }')[Symbol.asyncIterator]().next()).rejects.toThrow('need WebSocket');
   await expect(client.query('{ done }')).resolves.toEqual({ done: true });
 });
