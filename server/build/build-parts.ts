@@ -58,6 +58,7 @@ export async function buildProgram(outDir: string): Promise<void> {
           // A thread or process is started by the name of its file.
           'gateway-thread': 'server/node/gateway-thread.ts',
           'function-thread': 'server/functions/function-thread.ts',
+          'check-thread': 'server/command-line/start/check-thread.ts',
           'job-process': 'server/functions/job-process.ts',
           'sqlite-worker': 'server/store/sqlite/sqlite-worker.ts',
           ...Object.fromEntries(threadsOfModules.map((file) => [basename(file, '.ts'), file])),

@@ -319,7 +319,7 @@ export class InstafaceNode implements NodeService {
   #warnings(): readonly string[] {
     const { appDigests, config, version, warnings } = this.#options;
     const others = this.#parts.monitor.reachableReports();
-    const own = { id: this.nodeId, appDigests, hasFunctions: config.schema?.functions !== undefined };
+    const own = { id: this.nodeId, appDigests: appDigests?.(), hasFunctions: config.schema?.functions !== undefined };
     const found = [
       cacheWarning(this.cacheFill(), config.limits.cacheBytesMax),
       mixtureWarning(version, others),

@@ -57,7 +57,7 @@ export interface InstafaceNodeOptions {
   readonly cache: GraphCache;
   readonly declarations: Declarations;
   /** The digests by which this node's app is compared with those of the others. Without them, nothing is compared. */
-  readonly appDigests?: AppDigests | undefined;
+  readonly appDigests?: (() => AppDigests) | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null | undefined;
   /** The last lines that they have logged here. The list changes. */

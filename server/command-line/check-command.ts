@@ -41,7 +41,11 @@ export async function checkCommand(
 ): Promise<{ readonly text: string; readonly usable: boolean }> {
   const { data, urls, json } = command;
   const schema = ownSchemaOf({ flags: command.flags, env: process.env });
-  const read = await readOrErrors(schema);
+  const read = await orErrors(async () => {
+    const found = readNodeSchema(schema);
+    await checkFunctions(schema, found);
+    return found;
+  });
   if ('errors' in read) {
     const { errors } = read;
     const count = errors.length === 1 ? '1 error' : `${errors.length} errors`;
@@ -50,19 +54,8 @@ export async function checkCommand(
       : [...errors, `${count}: a node would not start with this schema.`].join('\n');
     return { text, usable: false };
   }
-  const { declarations, renames, typeDefs, warnings, functionFields } = read;
-  const findings =
-    urls !== null
-      ? await compareSchema(declarations, await graphAt(urls))
-      : data !== null
-        ? await withDatabase(databaseIn(data), (graph) => compareSchema(declarations, graph))
-        : [];
-  const errors = findings
-    .filter(({ code }) => code === 'RENAME_REFUSED')
-    .map(({ subject, message, advice }) => {
-      const location = renames.find((rename) => rename.path === subject)?.location ?? 'schema';
-      return `${location}: ${subject}: ${message}\n  → ${advice}`;
-    });
+  const { declarations, typeDefs, warnings, functionFields } = read;
+  const { errors, findings } = await compareWithData(read, command);
   const usable = errors.length === 0;
   if (json) return { text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(read) }), usable };
   const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
@@ -95,20 +88,44 @@ export async function checkCommand(
   };
 }
 
+/** What the schema means for the stored data. With `errors`, no node may start with it. */
+export async function compareWithData(
+  { declarations, renames }: NodeSchema,
+  { data, urls }: Pick<CheckCommand, 'data' | 'urls'>,
+) {
+  const findings =
+    urls !== null
+      ? await compareSchema(declarations, await graphAt(urls))
+      : data !== null
+        ? await withDatabase(databaseIn(data), (graph) => compareSchema(declarations, graph))
+        : [];
+  const errors = findings
+    .filter(({ code }) => code === 'RENAME_REFUSED')
+    .map(({ subject, message, advice }) => {
+      const location = renames.find((rename) => rename.path === subject)?.location ?? 'schema';
+      return `${location}: ${subject}: ${message}\n  → ${advice}`;
+    });
+  return { errors, findings };
+}
+
 /** The URL as the nodes of that folder read it. */
 function databaseIn(data: string): string {
   const database = databaseOf(data) ?? defaultDatabase(data);
   return readSettings({ flags: { database }, env: process.env }, readDatabaseUrl) ?? database;
 }
 
-/** Checks the functions of the app, too. */
-async function readOrErrors(schema: OwnSchema): Promise<NodeSchema | { readonly errors: readonly string[] }> {
+/** Throws SchemaError if the functions of the app cannot be loaded, or do not fit the schema. */
+export async function checkFunctions(own: OwnSchema, schema: NodeSchema): Promise<void> {
+  const functions = await openAppFunctions(own, schema, createLogger({ level: 'silent', node: 'check', cluster: '' }));
+  await functions?.close();
+}
+
+/** Returns the lines of a SchemaError, instead of rejecting with it. */
+export async function orErrors<Result>(
+  read: () => Promise<Result>,
+): Promise<Result | { readonly errors: readonly string[] }> {
   try {
-    const read = readNodeSchema(schema);
-    const log = createLogger({ level: 'silent', node: 'check', cluster: '' });
-    const functions = await openAppFunctions(schema, read, log);
-    await functions?.close();
-    return read;
+    return await read();
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'SCHEMA_CONTRADICTION')
       return { errors: error.message.split('\n') };
@@ -125,20 +142,25 @@ export function clientSchemaText({ typeDefs }: NodeSchema): string {
   return `${writtenSchemaHeader}\n\n${schemaText(typeDefs)}`;
 }
 
-/** Writes the types for the functions of the app, and for its queries if it has or wants these. Returns the paths of the files. */
-export async function typesCommand(
+export function typesCommand(
   flags: Readonly<Record<string, string>>,
   { queries = false } = {},
 ): Promise<readonly string[]> {
-  const schema = ownSchemaOf({ flags, env: process.env });
+  return writeTypes(ownSchemaOf({ flags, env: process.env }), { queries });
+}
+
+/** Writes the types for the functions of the app, and for its queries if it has or wants these. Returns the paths of the files. */
+export async function writeTypes(
+  own: OwnSchema,
   // An author needs the types of a mutation before its function exists, or the file of the functions.
-  const read = readNodeSchema({ functions: '', ...schema });
-  const file = await writeFunctionTypes(schema, read);
+  { queries = false, schema = readNodeSchema({ functions: '', ...own, isQuiet: true }) } = {},
+): Promise<readonly string[]> {
+  const file = await writeFunctionTypes(own, schema);
   if (file === null) throw new UsageError('There is no schema here: name its file with --schema.');
-  const written = relative(schema.workingFolder, file);
-  const queryFile = join(schema.workingFolder, queryTypesFile);
+  const written = relative(own.workingFolder, file);
+  const queryFile = join(own.workingFolder, queryTypesFile);
   if (!queries && !existsSync(queryFile)) return [written];
-  writeFileSync(queryFile, queryTypes(read.typeDefs));
+  writeFileSync(queryFile, queryTypes(schema.typeDefs));
   return [written, queryTypesFile];
 }
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, matchesGlob } from 'node:path';
 import { expect, test } from 'vitest';
 import { describeOn } from '#consensus/storage/testing/requirements.ts';
@@ -38,6 +38,13 @@ test('an existing app keeps its files and scripts, gets no sample, and is told w
   for (const [name, text] of Object.entries(files)) expect(read(name)).toBe(text);
   expect(JSON.parse(read('package.json'))).toEqual({ ...manifest, scripts: { start: 'vite', test: 'instaface test' } });
   expect(readdirSync(folder).filter((name) => name.endsWith('.mts'))).toEqual([]);
+});
+
+test('a new app starts one node, and a cluster that is already there keeps its size', () => {
+  const apps = [folderWith({}), folderWith({})] as const;
+  mkdirSync(join(apps[1].folder, '.instaface'));
+  for (const { folder } of apps) initCommand(folder);
+  expect(apps.map(({ read }) => read('package.json').includes('--nodes 1'))).toEqual([true, false]);
 });
 
 test('a TypeScript project keeps its configuration and the versions of its packages', () => {

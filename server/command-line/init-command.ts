@@ -107,7 +107,10 @@ function writeNew(folder: string, name: string, text: string): string {
 
 /** Adds the scripts and packages that are missing. An existing app gets nothing for TypeScript, which it may not use. */
 function extendManifest(folder: string, manifest: Members, hasApp: boolean): readonly string[] {
-  const wanted: Record<'scripts' | 'devDependencies', Members> = JSON.parse(template('package-additions.json'));
+  // Without the flag, a cluster that is already here keeps its size.
+  const leftOut = existsSync(join(folder, '.instaface')) ? ' --nodes 1' : '';
+  const additions = template('package-additions.json').replace(leftOut, '');
+  const wanted: Record<'scripts' | 'devDependencies', Members> = JSON.parse(additions);
   const present = (section: string): Members => (isObject(manifest[section]) ? manifest[section] : {});
   const scripts = Object.entries(wanted.scripts).filter(
     ([name]) => (present('scripts')[name] ?? noTest) === noTest && !(hasApp && name === 'typecheck'),

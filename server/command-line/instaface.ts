@@ -8,7 +8,7 @@ import type { LogPoint } from '#server/node/archive/replay.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import { compiledFolder, ownVersion, workingFolderOf } from '../config/program-folder.ts';
 import { forgetAdded, noteAdded, noteRemoved } from './start/added-nodes.ts';
-import { isClusterAt, isPlannedAddress, nodesMax, planNewNode } from './start/cluster-plan.ts';
+import { foundingSizeOf, isClusterAt, isPlannedAddress, nodesMax, planNewNode } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { dataOption, idList, urlList, usualFolder, wholeNumber, clusterFolder } from './option-values.ts';
 import { addNode, promoteNode, removeNode, setLink, setPlugged, status, transfer } from './cluster-commands.ts';
@@ -50,7 +50,11 @@ program
 
 withSchemaOptions(program.command('up'))
   .description('run a cluster on this machine, with one process for each node')
-  .option('--nodes <count>', 'number of nodes', wholeNumber(1, nodesMax), 3)
+  .option(
+    '--nodes <count>',
+    'number of nodes (default: as many as the data folder began with, or 3)',
+    wholeNumber(1, nodesMax),
+  )
   .option(
     '--port <port>',
     'client port of n1; the other nodes use the following ports',
@@ -72,7 +76,7 @@ withSchemaOptions(program.command('up'))
   .option('--no-demo', 'do not create the demo graph')
   .addOption(noJobsOption())
   .option('--no-restart', 'do not restart nodes that end')
-  .option('--watch', 'restart the nodes when your types or functions change (default: unless --database or CI is set)')
+  .option('--watch', 'use your types and functions when they change (default: unless --database or CI is set)')
   .option('--no-watch', 'do not look for changes of your types and functions')
   .option('--fresh', 'delete the data of earlier runs first', false)
   .option('--json', 'print the addresses as one line of JSON when all nodes are ready', false)
@@ -82,7 +86,8 @@ withSchemaOptions(program.command('up'))
     if (options.jobs !== '') process.env['INSTAFACE_JOBS'] = options.jobs;
     const { up } = await import('./start/up.ts');
     const { data: dataFolder, database: databaseUrl = null, redis: redisUrl = null } = options;
-    await up({ ...options, dataFolder, databaseUrl, redisUrl });
+    const nodes = options.nodes ?? (options.fresh ? null : foundingSizeOf(dataFolder)) ?? 3;
+    await up({ ...options, nodes, dataFolder, databaseUrl, redisUrl });
   });
 
 withNodeOptions(

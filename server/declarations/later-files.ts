@@ -1,5 +1,6 @@
 import { isTypeDefinitionNode, isTypeExtensionNode, Kind, visit } from 'graphql';
 import type { DefinitionNode, FieldDefinitionNode, NamedTypeNode, NameNode, Source } from 'graphql';
+import { oncePer } from '#server/graph/once-per.ts';
 import { directiveOf, directiveText, isEntityType, namedType } from './type-nodes.ts';
 import type { KnownDefinitions } from './typed/known-definitions.ts';
 
@@ -33,7 +34,7 @@ export function besideOthers(
   const renamed = new Set([...own.filter((name) => taken.has(name)), ...takenInStore]);
   const definitions = withPrefix(later, renamed, taken.union(stored));
   const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
-  return declaredIn(extensions).difference(neededFields).isDisjointFrom(declaredIn(others)) ? definitions : [];
+  return declaredIn(extensions).difference(neededFields).isDisjointFrom(declaredInOthers(others)) ? definitions : [];
 }
 
 /**
@@ -156,9 +157,14 @@ export function builtInName(type: string): string {
 
 /** The name that a built-in type has in this schema. */
 export function presentName(known: KnownDefinitions, name: string): string {
+  // Fast path: it has kept its name.
+  if (isBuiltIn(known.object(name)) && !known.has(prefix + name)) return name;
   const types = known.all.filter(isTypeDefinitionNode);
   return types.find((type) => builtInName(type.name.value) === name && isBuiltIn(type))?.name.value ?? name;
 }
+
+/** Each later file is compared with the same others. */
+const declaredInOthers = oncePer(declaredIn);
 
 /** The names of declared fields (`Status.replies`) and association types (`@repliedby`), former ones included. */
 function declaredIn(definitions: readonly DefinitionNode[]): ReadonlySet<string> {

@@ -6,6 +6,7 @@ import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { clauseKey } from './digest.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { RuleContext } from './rule-paths.ts';
+import { inWords } from './in-words.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
 
@@ -15,8 +16,6 @@ interface WarningOptions extends RuleContext {
   readonly types: ReadonlyMap<string, Stated>;
   readonly properties: ReadonlyMap<string, ReadonlyMap<string, Stated>>;
 }
-
-const inWords = new Intl.ListFormat('en-GB');
 
 /** `firstRule`: a directive of the app. Built-in types are reported there, since the author has never seen their files. */
 export function warnOfRules(rules: AccessRules, options: WarningOptions, firstRule: ASTNode | undefined): void {
@@ -39,7 +38,7 @@ function omissionIn(stated: Stated, name: string, isStrict: boolean): string | n
   const omitted = entityRights.filter((right) => stated.ruleOfType(right, isStrict).grants === null);
   if (stated.isBuiltIn || omitted.length === 0) return null;
   if (!isStrict)
-    return `no rule says who may ${inWords.format(omitted)} ${name}, so everybody may: state it with @access, even if it is "everybody", or add \`extend schema @strict\``;
+    return `no rule says who may ${inWords(omitted)} ${name}, so everybody may: state it with @access, even if it is "everybody", or add \`extend schema @strict\``;
   // A refused change names its missing rule, but a hidden entity is just not there.
   return omitted.includes('read')
     ? `no rule says who may read ${name}, so only operators may: state it with @access, even if it is read: []`
@@ -49,7 +48,7 @@ function omissionIn(stated: Stated, name: string, isStrict: boolean): string | n
 /** Authors expect `delete` beside `write` to add people, or to narrow them. Each kind of schema does only one of the two. */
 function compareWithWrite(stated: Stated, right: string, name: string, { errors, isStrict }: WarningOptions): void {
   const [at, own = [], write = []] = [stated.lists.get(right), stated.grants.get(right), stated.grants.get('write')];
-  const lacking = inWords.format(notCovered(write, own).map(({ clause }) => clause.text));
+  const lacking = inWords(notCovered(write, own).map(({ clause }) => clause.text));
   if (at === undefined || isBuiltIn(at) || lacking === '') return;
   const advice = 'state create, update and delete instead of write';
   if (!isStrict && own.length > 0)

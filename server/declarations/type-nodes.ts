@@ -1,4 +1,4 @@
-import { Kind, visit, type ASTNode, type ConstDirectiveNode, type ConstValueNode, type DefinitionNode } from 'graphql';
+import { Kind, type ASTNode, type ConstDirectiveNode, type ConstValueNode, type DefinitionNode } from 'graphql';
 import type { ListTypeNode, Location, NamedTypeNode, ObjectTypeDefinitionNode, TypeNode } from 'graphql';
 
 /** Where a node of the schema is written: `graph.graphql:29`. */
@@ -8,7 +8,16 @@ export function locationOf({ loc }: ASTNode): string {
 
 /** Gives a generated node the location of what needs it, so that errors in it point there. */
 export function locatedAt<Node extends ASTNode>(location: Location | undefined, generated: Node): Node {
-  return location === undefined ? generated : visit(generated, { enter: (node) => ({ ...node, loc: location }) });
+  return location === undefined ? generated : (copyAt(location, generated) as Node);
+}
+
+/** Most of a schema is generated, and `visit` takes many times as long to copy it. */
+function copyAt(loc: Location, part: unknown): unknown {
+  if (typeof part !== 'object' || part === null) return part;
+  if (Array.isArray(part)) return part.map((item) => copyAt(loc, item));
+  const node: Record<string, unknown> = { loc };
+  for (const key in part) if (key !== 'loc') node[key] = copyAt(loc, Reflect.get(part, key));
+  return node;
 }
 
 /** The node's directive of this name, if it has one. */

@@ -94,10 +94,15 @@ test('bulk edits that run out of time stop neither another person nor smaller ed
 test('while the functions cannot be loaded again, only the mutations that need them fail', async () => {
   const { graph, folder, lines } = await appWith(
     'type Note @entity { text: String } extend type Mutation { loop: Boolean  rest: Boolean }',
-    'export const loop = () => { for (;;); }; export const rest = () => {};',
+    {
+      // A node keeps no copy of a file whose path is computed, nor of a package.
+      'instaface.functions.ts': `await import(new URL('part.mjs', import.meta.url).href);
+        export const loop = () => { for (;;); }; export const rest = () => {};`,
+      'part.mjs': '',
+    },
     options,
   );
-  rmSync(join(folder, 'instaface.functions.ts'));
+  rmSync(join(folder, 'part.mjs'));
   expect(await codeOf(change(graph, '{ loop }'))).toBe('FUNCTION_FAILED');
   await expect(change(graph, '{ rest }')).rejects.toThrow('the leader cannot load the functions again');
   expect(await codeOf(change(graph, '{ createNote(input: {}) { __typename } }'))).toBe('done');

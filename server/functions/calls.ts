@@ -5,7 +5,7 @@ import type { Caller } from '#server/gateway/context/caller.ts';
 import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { ExecuteOperation, RunningCall } from './function-operations.ts';
-import type { FunctionsOfApp } from './functions-of-app.ts';
+import type { CurrentFunctions } from './current-functions.ts';
 import type { JobError, SendOperation, SentByJob } from './job-client.ts';
 import type { JobCall } from './job-process.ts';
 import { JobRunner } from './job-runner.ts';
@@ -15,7 +15,7 @@ import { withTimes } from './times.ts';
 const doubtfulCodes: ReadonlySet<ErrorCode> = new Set(['BAD_INPUT', 'LIMIT_EXCEEDED', 'SCHEMA_DIFFERS']);
 
 export interface CallsOptions {
-  readonly functions: Pick<FunctionsOfApp, 'file' | 'outline'>;
+  readonly functions: CurrentFunctions;
   readonly execute: ExecuteOperation;
   readonly deadlineMs: number;
   readonly atOnceMax: number;
@@ -37,11 +37,12 @@ export class Calls {
     const { deadlineMs, functions, log } = options;
     this.#options = options;
     this.#runner = new JobRunner({
-      file: functions.file,
+      code: () => functions.code,
       jobMsMax: deadlineMs,
       execute: (id, operation) => this.#executeFor(id, operation),
       log: (level, name, text) => log[level]({ function: name }, text),
     });
+    functions.whenReplaced(() => this.#runner.renew());
   }
 
   readonly callField: AsyncFunctions['callField'] = async (call) => {

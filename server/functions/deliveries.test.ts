@@ -6,7 +6,7 @@ test('100 deliveries of a client are under way at most, which leaves room for ot
   onTestFinished(() => void vi.useRealTimers());
   const run = vi.fn(async () => ({ kind: 'failed', error: { message: 'no mail today' } }) as const);
   const say = vi.fn();
-  const { deliver } = new Deliveries({ names: ['send'], run, say, log: { warn: () => undefined } });
+  const { deliver } = new Deliveries({ names: () => ['send'], run, say, log: { warn: () => undefined } });
   for (const calls of [404, 808]) {
     for (const client of [...Array.from({ length: 300 }, () => 'greedy'), 'other'])
       deliver({ function: 'send', client, input: {}, secret: 'secret', line: 'secret' });

@@ -8,7 +8,7 @@ import type { JobOutcome } from './job-runner.ts';
 
 interface DeliveriesOptions {
   /** The async functions of the app. */
-  readonly names: readonly string[];
+  readonly names: () => readonly string[];
   readonly run: (call: JobCall) => Promise<JobOutcome>;
   /** Shows a line in the terminal of `up`. */
   readonly say: ((line: string) => void) | undefined;
@@ -32,7 +32,7 @@ export class Deliveries {
 
   readonly deliver = (delivery: Delivery): void => {
     const { names, say } = this.#options;
-    if (!names.includes(delivery.function)) {
+    if (!names().includes(delivery.function)) {
       say?.(delivery.line);
       return this.#warn(delivery, 'the app exports no async function of this name');
     }

@@ -12,13 +12,21 @@ import { GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values
 import { GraphObjects } from './graph-objects.ts';
 import { Mailbox, type MailboxEnd } from './mailbox.ts';
 import { requestText, type EarlyAnswer, type FileNote, type GraphRequest, type RequestWithRights } from './messages.ts';
-import type { AskedJob, FromFunction, FunctionCall, Moment, SentChange, ToFunction } from './messages.ts';
+import type {
+  AskedJob,
+  FromFunction,
+  FunctionCall,
+  FunctionsCode,
+  Moment,
+  SentChange,
+  ToFunction,
+} from './messages.ts';
 import type { Outline } from './outline.ts';
 import { noteEffect, replaceClockAndRandom, withSteadyValues } from './steady-values.ts';
 
 export interface FunctionThreadStart {
   readonly mailbox: MailboxEnd;
-  readonly file: string;
+  readonly code: FunctionsCode;
   readonly outline: Outline;
 }
 
@@ -29,7 +37,7 @@ const linesMax = 1_000;
 const resultsMax = 10_000;
 const jobCharactersMax = 4_000_000;
 
-const { mailbox, file: appFile, outline } = workerData as FunctionThreadStart;
+const { mailbox, code, outline } = workerData as FunctionThreadStart;
 const leader = new Mailbox<FromFunction, ToFunction>(mailbox);
 let requests = 0;
 const notedFiles = new Set<string>();
@@ -87,7 +95,7 @@ function isStoppedBy(message: ToFunction | null): boolean {
 }
 
 replaceClockAndRandom();
-const { app, loaded } = await loadFile(appFile);
+const { app, loaded } = await loadFile(code);
 
 /** The state of the present run. */
 let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false };

@@ -1,24 +1,18 @@
 /** Loads the file with the functions of an app, and sorts its exports. */
-import { pathToFileURL } from 'node:url';
 import { types } from 'node:util';
 import * as is from '#consensus/collections/checks.ts';
-import type { LoadedFile, NamedChanges } from './messages.ts';
-
-export type Exports = Readonly<Record<string, unknown>>;
+import { importCode, type Exports } from './import-code.ts';
+import type { FunctionsCode, LoadedFile, NamedChanges } from './messages.ts';
 
 type Entries = readonly (readonly [name: string, value: unknown])[];
 
 /** A mistake in a table such as `routes`. Its stack has no line of the app. */
 class WrongExport extends Error {}
 
-export function importFile(file: string): Promise<Exports> {
-  return import(pathToFileURL(file).href) as Promise<Exports>;
-}
-
 /** Never rejects: `loaded` has the error. */
-export async function loadFile(file: string): Promise<{ readonly app: Exports; readonly loaded: LoadedFile }> {
+export async function loadFile(code: FunctionsCode): Promise<{ readonly app: Exports; readonly loaded: LoadedFile }> {
   try {
-    const app = await importFile(file);
+    const app = await importCode(code);
     const names = functionsIn(app);
     const tables = {
       schedule: Object.entries(app['schedule'] ?? {}),

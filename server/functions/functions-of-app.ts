@@ -33,6 +33,7 @@ import { answerOf, earlyAnswerOf, entitiesPerMessageMax, sentEntity } from './gr
 import { LateRuns } from './late-runs.ts';
 import { Mailbox, mailboxEnds } from './mailbox.ts';
 import type { Answer, AskedJob, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
+import type { FunctionsCode } from './messages.ts';
 import type { Outline } from './outline.ts';
 import { ReadAhead, type Step } from './read-ahead.ts';
 import type { Writes } from './request-access.ts';
@@ -56,7 +57,7 @@ const threadFile = new URL(`function-thread${extname(import.meta.url)}`, import.
 const manyTriggers = 50;
 
 export interface FunctionsOptions {
-  readonly file: string;
+  readonly code: FunctionsCode;
   readonly outline: Outline;
   readonly declarations: Pick<Declarations, 'entities' | 'associations'>;
   readonly writes: Writes;
@@ -74,9 +75,9 @@ interface Thread {
 
 type RunEnd = Extract<FromFunction, { readonly kind: 'done' | 'thrown' }>;
 
-/** Runs the functions of an app that belong to a commit, in a thread of their own. Its caller waits for them. */
+/** Runs one version of the functions that belong to a commit, in a thread of their own. Its caller waits for them. */
 export class FunctionsOfApp implements AppFunctions {
-  readonly file: string;
+  readonly code: FunctionsCode;
   readonly jobs: EntityOperations;
   readonly loaded: LoadedFile;
   readonly outline: Outline;
@@ -95,7 +96,7 @@ export class FunctionsOfApp implements AppFunctions {
 
   private constructor(options: FunctionsOptions, thread: Thread, loaded: LoadedFile) {
     this.#options = options;
-    this.file = options.file;
+    this.code = options.code;
     this.jobs = options.jobs;
     this.outline = options.outline;
     this.#thread = thread;
@@ -107,7 +108,7 @@ export class FunctionsOfApp implements AppFunctions {
   /** Loads the file. Rejects with SchemaError if it has an error. */
   static async open(options: FunctionsOptions): Promise<FunctionsOfApp> {
     const thread = startThread(options);
-    return new FunctionsOfApp(options, thread, await loadedBy(thread, options.file));
+    return new FunctionsOfApp(options, thread, await loadedBy(thread, options.code.file));
   }
 
   has(name: string): boolean {
@@ -308,7 +309,7 @@ export class FunctionsOfApp implements AppFunctions {
     this.#failedAtMs = null;
     try {
       this.#thread = startThread(this.#options);
-      await loadedBy(this.#thread, this.file);
+      await loadedBy(this.#thread, this.code.file);
     } catch (error) {
       this.#failedAtMs = performance.now();
       if (!this.#isClosed) this.#options.log.error({ err: error }, 'the functions of the app cannot be loaded again');
@@ -363,9 +364,9 @@ class VoidedRun {
   }
 }
 
-function startThread({ file, log, outline }: FunctionsOptions): Thread {
+function startThread({ code, log, outline }: FunctionsOptions): Thread {
   const [own, other] = mailboxEnds();
-  const workerData: FunctionThreadStart = { mailbox: other, file, outline };
+  const workerData: FunctionThreadStart = { mailbox: other, code, outline };
   // The thread inherits Node's options, which the functions may need. With `--input-type`, its entry must not be a file.
   const entry = encodeURIComponent(`import ${JSON.stringify(threadFile)};`);
   const worker = new Worker(new URL(`data:text/javascript,${entry}`), {

@@ -8,9 +8,10 @@ import { format, inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { createBirpc } from 'birpc';
 import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
-import { importFile } from './functions-file.ts';
 import { resultAsJson } from './given-values.ts';
+import { importCode } from './import-code.ts';
 import { executeWith, refusalIn, type JobError, type SendOperation, type SentByJob } from './job-client.ts';
+import type { FunctionsCode } from './messages.ts';
 import { sentResponse } from './route-response.ts';
 
 /** Only results of a bounded size reach the node. */
@@ -45,6 +46,8 @@ export interface LeaderCalls {
 }
 
 export interface JobProcessCalls {
+  /** The first call. It resolves like `ping`. */
+  load(code: FunctionsCode): Promise<void>;
   run(job: JobCall, msMax: number): Promise<JobEnd>;
   /** Resolves when the file is loaded or has failed to, unless a function blocks the process. */
   ping(): Promise<void>;
@@ -62,13 +65,13 @@ interface Run {
 }
 
 const lineCharactersMax = 10_000;
-const [, , file = ''] = process.argv;
+const sentCode = Promise.withResolvers<FunctionsCode>();
 const exit = process.exit.bind(process);
 /** The job that has begun the code which is running, also through timers and promises. */
 const runs = new AsyncLocalStorage<Run>();
 
 const leader = createBirpc<LeaderCalls, JobProcessCalls>(
-  { run, ping: () => loaded },
+  { load, run, ping: () => loaded },
   {
     // The callback takes the error if the leader has gone.
     post: (ofJobs: unknown) => process.send?.({ ofJobs } satisfies JobMessage, () => undefined),
@@ -78,6 +81,11 @@ const leader = createBirpc<LeaderCalls, JobProcessCalls>(
     eventNames: ['log'],
   },
 );
+
+function load(code: FunctionsCode): Promise<void> {
+  sentCode.resolve(code);
+  return loaded;
+}
 
 /** Never rejects. */
 async function run(job: JobCall, msMax: number): Promise<JobEnd> {
@@ -99,7 +107,7 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   };
   const call = async (): Promise<void> => {
     const called = (await app)[name];
-    // The first `ping` is answered before a function can block the process.
+    // `load` is answered before a function can block the process.
     await nextTick();
     state.isLoaded = true;
     if (typeof called !== 'function') throw new TypeError(`the file of the functions exports no ${name}`);
@@ -170,7 +178,7 @@ process.on('disconnect', () => exit());
 // If the node is killed while a job blocks this thread, only another thread can notice it.
 const watch = `setInterval(() => process.ppid === ${process.ppid} || process.kill(process.pid, 'SIGKILL'), 1000)`;
 new Worker(watch, { eval: true, execArgv: [] }).unref();
-const app = importFile(file);
+const app = sentCode.promise.then(importCode);
 // Each job reports this error.
 const loaded = Promise.allSettled([app]).then(() => undefined);
 

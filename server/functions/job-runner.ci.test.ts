@@ -19,7 +19,7 @@ function runnerWith({ text = jobs, jobMsMax = 60_000 } = {}) {
   writeFileSync(file, text);
   const [queries, lines, released] = [[] as string[], [] as string[], Promise.withResolvers<void>()];
   const runner = new JobRunner({
-    file,
+    code: () => ({ file, texts: {} }),
     jobMsMax,
     execute: async (_, { query }) => {
       queries.push(query);

@@ -8,9 +8,11 @@ import { afterRunning } from '#consensus/collections/pauses.ts';
 import { inheritedOptions } from './inherited-options.ts';
 import type { JobError } from './job-client.ts';
 import type { JobCall, JobEnd, JobMessage, JobProcessCalls, LeaderCalls } from './job-process.ts';
+import type { FunctionsCode } from './messages.ts';
 
 export interface JobRunnerOptions extends LeaderCalls {
-  readonly file: string;
+  /** The version that a new process loads. */
+  readonly code: () => FunctionsCode;
   readonly jobMsMax: number;
 }
 
@@ -99,6 +101,11 @@ export class JobRunner {
     return outcome.kind !== 'done' && stops !== this.#stops ? { kind: 'interrupted' } : outcome;
   }
 
+  /** Lets the running jobs end in their processes. Later ones get a new process, with the present code. */
+  renew(): void {
+    for (const pool of Object.values(this.#pools)) pool.renew();
+  }
+
   /** Ends all jobs. Later ones get a new process. */
   async stop(): Promise<void> {
     this.#stops += 1;
@@ -125,6 +132,10 @@ class ProcessPool {
 
   async stop(): Promise<void> {
     await Promise.all([...this.#processes].map((each) => each.kill(stopped)));
+  }
+
+  renew(): void {
+    this.#shared?.retire();
   }
 
   untilOneEnds(): Promise<void> {
@@ -169,7 +180,7 @@ class JobProcess {
 
   constructor(options: PoolOptions, onEnded: () => void) {
     const { env, execArgv } = inheritedOptions(process);
-    const child = spawn(process.execPath, [...execArgv, processFile, options.file], {
+    const child = spawn(process.execPath, [...execArgv, processFile], {
       env,
       windowsHide: true,
       // For dates and bytes.
@@ -188,7 +199,7 @@ class JobProcess {
         timeout: -1,
       },
     );
-    this.#loaded = this.#calls.ping().catch(() => undefined);
+    this.#loaded = this.#calls.load(options.code()).catch(() => undefined);
     this.ended = new Promise((resolve) => {
       const end = (reason: string): void => {
         this.#noteEnd(reason);
@@ -226,8 +237,7 @@ class JobProcess {
     cancel();
     this.clients.splice(this.clients.indexOf(client), 1);
     if (end === null ? this.#end?.reason !== stopped : end.spoilsProcess) onSuspect(client);
-    if (end === null || end.spoilsProcess) this.takesJobs = false;
-    if (!this.takesJobs && this.clients.length === 0) void this.kill('its jobs have ended');
+    if (end === null || end.spoilsProcess || !this.takesJobs) this.retire();
     // The next attempt must not begin while this one still runs.
     const isRetried = job.caller === undefined;
     if (end === null || (end.spoilsProcess && isRetried)) await this.ended;
@@ -235,6 +245,12 @@ class JobProcess {
       return end.error === null ? { kind: 'done', result: end.result } : { kind: 'failed', error: end.error };
     if (isRetried && (this.#end?.running ?? 0) > 1) return { kind: 'interrupted' };
     return { kind: 'failed', error: { message: `${endedProcess}: ${this.#end?.reason}` } };
+  }
+
+  /** It gets no further job, and ends with its last one. */
+  retire(): void {
+    this.takesJobs = false;
+    if (this.clients.length === 0) void this.kill('its jobs have ended');
   }
 
   kill(reason: string): Promise<void> {

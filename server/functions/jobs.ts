@@ -8,7 +8,7 @@ import { dependencyOnType } from '#server/graph/dependencies.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { DueJobs, type DueJob } from './due-jobs.ts';
-import type { FunctionsOfApp } from './functions-of-app.ts';
+import type { CurrentFunctions } from './current-functions.ts';
 import { afterFailure, attemptOf, jobRunKey, type Job } from './job-attempts.ts';
 import type { JobError, SentByJob } from './job-client.ts';
 import type { JobCall, LeaderCalls } from './job-process.ts';
@@ -20,7 +20,7 @@ import { nextTime } from './open-functions.ts';
 import type { ExecuteOperation } from './function-operations.ts';
 
 export interface JobsOptions {
-  readonly functions: Pick<FunctionsOfApp, 'file' | 'jobs' | 'loaded' | 'outline'>;
+  readonly functions: CurrentFunctions;
   readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader' | 'whenCommitted'>;
   readonly execute: ExecuteOperation;
   readonly timings: { readonly idempotencyKeyHours: number };
@@ -64,8 +64,8 @@ export class Jobs {
   #leading = AbortSignal.abort();
   /** Aborted when the leader should look at the jobs again. */
   #woken = new AbortController();
-  /** The `#leading` of the term in which this node has compared the schedule with its jobs. */
-  #plannedIn: AbortSignal | null = null;
+  /** The term in which this node has last compared the schedule with its jobs, and the version of that schedule. */
+  #planned: { readonly leading: AbortSignal; readonly version: object } | null = null;
 
   constructor(options: JobsOptions) {
     const { functions, log, service } = options;
@@ -74,10 +74,14 @@ export class Jobs {
     this.#due = new DueJobs(this.#store);
     this.#migrations = new Migrations(functions, this.#store);
     this.#runner = new JobRunner({
-      file: functions.file,
+      code: () => functions.code,
       jobMsMax,
       execute: (key, operation) => this.#executeFor(key, operation),
       log: (level, name, text) => log[level]({ function: name }, text),
+    });
+    functions.whenReplaced(() => {
+      this.#runner.renew();
+      this.#woken.abort();
     });
     service.whenCommitted((client, effects) => {
       for (const effect of effects)
@@ -112,11 +116,12 @@ export class Jobs {
     if (this.#leading !== leading) leading.addEventListener('abort', () => void this.#interrupt());
     this.#leading = leading;
     try {
-      if (this.#isLeading && this.#plannedIn !== leading) await this.#plan();
-      this.#plannedIn = leading;
       while (!this.#isClosed && !leading.aborted) {
         // Before the jobs are read, so that a job that ends meanwhile is not missed.
         const woken = (this.#woken = new AbortController());
+        const { version } = this.#options.functions;
+        if (this.#planned?.leading !== leading || this.#planned.version !== version) await this.#plan();
+        this.#planned = { leading, version };
         const { appliedIndex } = this.#options.service.raftStatus();
         await this.#untilChanged(appliedIndex, await this.#beginDue(appliedIndex, leading), woken);
       }
@@ -182,21 +187,21 @@ export class Jobs {
   }
 
   async #do({ id, client }: DueJob, leading: AbortSignal): Promise<void> {
-    const { functions, service, timings } = this.#options;
+    const { service, timings } = this.#options;
     const due = await this.#store.ifDue(id, service.raftStatus().appliedIndex);
     if (due === null || this.#isClosed || leading.aborted) return;
-    const { schedule } = functions.loaded;
-    const times =
-      due.schedule !== null && Object.hasOwn(schedule, due.schedule) ? (schedule[due.schedule] ?? null) : null;
-    const job = attemptOf(due, times, Date.now());
+    const job = attemptOf(due, this.#timesOf(due), Date.now());
     const keysKnownUntilMs = Date.parse(job.firstAt ?? job.at) + timings.idempotencyKeyHours * 3_600_000;
-    if (job.receipts === tooMany && Date.now() + attemptMsMax > keysKnownUntilMs) return this.#giveUp(job, times);
+    if (job.receipts === tooMany && Date.now() + attemptMsMax > keysKnownUntilMs)
+      return this.#giveUp(job, this.#timesOf(job));
     const page = pageOf(job);
     const call = page === null ? { function: job.function, input: job.input, key: jobRunKey(job) } : callForPage(page);
     const { key } = call;
     const receipts = { answers: { ...receiptsIn(job.receipts) }, areAll: job.receipts !== tooMany };
     this.#running.set(key, { client, receipts });
     const outcome = await this.#runner.run({ ...call, client }, job.error).finally(() => this.#running.delete(key));
+    // The schedule may have been replaced during the run.
+    const times = this.#timesOf(job);
     if (outcome.kind === 'failed') return this.#writeFailure(job, { times, error: outcome.error, receipts });
     if (outcome.kind === 'interrupted') return;
     if (page !== null)
@@ -204,6 +209,12 @@ export class Jobs {
     if (times === null) return this.#write('delete', { id: job.id });
     const at = nextTime(times, new Date())?.toISOString() ?? null;
     await this.#write('update', { id: job.id, at, firstAt: null, failures: null, error: null, receipts: null });
+  }
+
+  /** When a job repeats, as in a crontab. Null if the schedule does not have it. */
+  #timesOf({ schedule: name }: Pick<Job, 'schedule'>): string | null {
+    const { schedule } = this.#options.functions.loaded;
+    return name !== null && Object.hasOwn(schedule, name) ? (schedule[name] ?? null) : null;
   }
 
   async #executeFor(key: string, operation: SentByJob): ReturnType<LeaderCalls['execute']> {

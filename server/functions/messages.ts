@@ -172,6 +172,13 @@ export interface NamedChanges {
   readonly delete: boolean;
 }
 
+/** One version of the functions. */
+export interface FunctionsCode {
+  readonly file: string;
+  /** The texts of that file and of those that it imports by relative paths, by their absolute paths. */
+  readonly texts: Readonly<Record<string, string>>;
+}
+
 /** What the thread has found in the file of the functions. */
 export interface LoadedFile {
   /** The functions that do not wait, and those that do. */

@@ -13,21 +13,25 @@ import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
+import { CurrentFunctions } from './current-functions.ts';
 import { FunctionInputs } from './function-inputs.ts';
 import { FunctionsOfApp } from './functions-of-app.ts';
-import type { LoadedFile } from './messages.ts';
+import type { FunctionsCode, LoadedFile } from './messages.ts';
 import { outlineOf } from './outline.ts';
 import { mistakesInTriggers } from './trigger-table.ts';
 
 interface OpenOptions {
-  readonly file: string;
   readonly schema: SchemaDeclarations;
   readonly resolvers: ResolverMap;
   readonly log: Log;
 }
 
 /** Loads the functions of an app. Throws SchemaError, with all errors, if the file does not fit the schema. */
-export async function openFunctions({ file, schema, resolvers, log }: OpenOptions): Promise<FunctionsOfApp> {
+export async function openFunctions(code: FunctionsCode, options: OpenOptions): Promise<CurrentFunctions> {
+  return new CurrentFunctions(await openVersion(code, options), (next) => openVersion(next, options));
+}
+
+async function openVersion(code: FunctionsCode, { schema, resolvers, log }: OpenOptions): Promise<FunctionsOfApp> {
   const { declarations, typeDefs } = schema;
   const { Mutation: mutations = {} } = resolvers;
   const readers = new Map(
@@ -51,7 +55,7 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
       declarations,
     });
   const writes = { readers, inputs: new FunctionInputs(known) };
-  const functions = await FunctionsOfApp.open({ file, outline, declarations, writes, checkValue, jobs, log });
+  const functions = await FunctionsOfApp.open({ code, outline, declarations, writes, checkValue, jobs, log });
   for (const [name, { kind }] of outline.results)
     if (kind === 'other')
       log.warn(
@@ -61,7 +65,7 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
   for (const { name, reason } of functions.loaded.ignored)
     log.warn({ function: name }, `the export ${name} has no effect: ${reason}`);
   const app = {
-    file: basename(file),
+    file: basename(code.file),
     mutations: declared,
     asyncFields: ofApp.filter(isAsync),
     entities: declarations.entities,

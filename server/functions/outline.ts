@@ -130,13 +130,14 @@ function timesOf({ definitions }: DocumentNode): Outline['times'] {
       if (type === 'Mutation' || directiveOf(field, 'async'))
         holders.set(`${type}.${field.name.value}`, field.arguments ?? []);
   }
-  const isInput = (name: string): boolean =>
-    definitions.some((each) => each.kind === Kind.INPUT_OBJECT_TYPE_DEFINITION && each.name.value === name);
+  const inputs = new Set(
+    definitions.flatMap((each) => (each.kind === Kind.INPUT_OBJECT_TYPE_DEFINITION ? each.name.value : [])),
+  );
   return new Map(
     [...holders]
       .map(([type, fields]) => {
         const typed = fields.map(({ name, type: of }) => [name.value, namedType(of).name.value] as const);
-        return [type, new Map(typed.filter(([, name]) => name === 'DateTime' || isInput(name)))] as const;
+        return [type, new Map(typed.filter(([, name]) => name === 'DateTime' || inputs.has(name)))] as const;
       })
       .filter(([, fields]) => fields.size > 0),
   );

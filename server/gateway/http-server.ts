@@ -92,6 +92,7 @@ class Gateway {
   readonly #requestIds: RequestIds;
   readonly #server: PublicPort['server'];
   readonly #readyPort: ReadyPort | undefined;
+  #routesOfApp: readonly FunctionRoute[];
   #isClosing = false;
 
   constructor(options: GatewayOptions, port: PublicPort) {
@@ -113,6 +114,7 @@ class Gateway {
     });
     this.#routes = services.flatMap(({ routes = [] }) => routes);
     const { asyncFunctions } = options;
+    this.#routesOfApp = options.routes ?? [];
     this.#functionRoutes =
       asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access: this.access, rate: this.#rate });
     this.#webSockets = new WebSocketEndpoint({
@@ -134,6 +136,11 @@ class Gateway {
     if (config.readyPort === undefined) return;
     const listen = { ...config.listen, port: config.readyPort, reusePort: counts.connections.length > 1 };
     this.#readyPort = new ReadyPort({ listen, log, server: port.server, isReady: () => service.health().ready });
+  }
+
+  /** Call it when the functions of the app have been replaced. */
+  renewFunctions(routes: readonly FunctionRoute[]): void {
+    this.#routesOfApp = routes;
   }
 
   /** Makes a proxy turn to the other nodes. All requests are still served. */
@@ -204,7 +211,7 @@ class Gateway {
       case '/metrics':
         return this.#onRead(exchange, () => this.#onMetrics(exchange));
       default: {
-        const ofApp = routesAt(path, this.#options.routes ?? []);
+        const ofApp = routesAt(path, this.#routesOfApp);
         if (ofApp.length > 0) return this.#onFunctionRoute(exchange, ofApp);
         const route = this.#routes.find((each) =>
           'prefix' in each ? path.startsWith(each.prefix) : path === each.path,

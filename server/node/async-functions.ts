@@ -2,14 +2,14 @@ import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { Config } from '#server/config/config.ts';
 import { Deliveries } from '#server/functions/deliveries.ts';
 import type { ExecuteOperation } from '#server/functions/function-operations.ts';
-import type { FunctionsOfApp } from '#server/functions/functions-of-app.ts';
+import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import type { Jobs } from '#server/functions/jobs.ts';
 import type { AsyncFunctions } from '#server/gateway/context/async-functions.ts';
 import type { Log } from '#server/observability/logger.ts';
 
 interface AsyncOptions {
   readonly config: Config;
-  readonly functions: FunctionsOfApp | null;
+  readonly functions: CurrentFunctions | null;
   readonly service: InstafaceNode;
   readonly log: Log;
   readonly say?: (line: string) => void;
@@ -23,7 +23,7 @@ export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) 
   const { config, functions, log, say, service } = options;
   let jobs: Jobs | null = null;
   const run: Jobs['runUnstored'] = async (call) => jobs?.runUnstored(call) ?? { kind: 'interrupted' };
-  const deliveries = new Deliveries({ names: functions?.loaded.jobs ?? [], run, say, log });
+  const deliveries = new Deliveries({ names: () => functions?.loaded.jobs ?? [], run, say, log });
   opened.add(() => deliveries.close());
   const gateway = Promise.withResolvers<ExecuteOperation>();
   const asyncFunctions = await openCalls(options, async (...given) => (await gateway.promise)(...given), opened);

@@ -45,7 +45,7 @@ import { seekLeader } from './seek-leader.ts';
 export interface BuildNodeOptions {
   readonly declarations: Declarations;
   /** The digests by which this node's app is compared with those of the others. Without them, nothing is compared. */
-  readonly appDigests?: AppDigests | undefined;
+  readonly appDigests?: (() => AppDigests) | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null;
   readonly functionLines?: InstafaceNodeOptions['functionLines'];

@@ -18,7 +18,7 @@ import { tracingOf } from './node-tracing.ts';
 import { operationsAt } from '#server/functions/function-operations.ts';
 import { callsBetween } from './thread-calls.ts';
 
-const { clusterId, config, position, queries, routes, shared, version } = workerData as ThreadStart;
+const { clusterId, config, position, queries, routes: firstRoutes, shared, version } = workerData as ThreadStart;
 if (parentPort === null) throw new Error('this file runs as a thread of a node');
 keepTicksFast();
 const log = createLogger({ level: config.logLevel, node: config.nodeId, cluster: config.clusterName });
@@ -32,9 +32,13 @@ process.on('unhandledRejection', unhandledRejection(log, ended));
 const metrics = createThreadMetrics({ node: config.nodeId, cluster: config.clusterName }, queries);
 /** Those that have arrived before the gateway was there. */
 let credentials: Credentials = config;
+let routes = firstRoutes;
 const own: Partial<ThreadCalls> = {
   onCredentials: (renewed) => {
     credentials = renewed;
+  },
+  onFunctions: (renewed) => {
+    routes = renewed;
   },
   metrics: () => metrics.registry.getMetricsAsJSON(),
   drain: () => Promise.resolve(),
@@ -90,6 +94,7 @@ const gateway = await startGateway(
 );
 gateway.renewCredentials(credentials);
 own.onCredentials = gateway.renewCredentials;
+own.onFunctions = (renewed) => gateway.renewFunctions(renewed);
 own.drain = () => gateway.drain();
 own.stop = () => {
   readView.stopChanges();

@@ -52,6 +52,7 @@ export interface HostCalls extends MemberCalls, AsyncFunctions {
 
 export interface ThreadCalls extends ReadViewCalls {
   onCredentials(credentials: Credentials): void;
+  onFunctions(routes: ThreadStart['routes']): void;
   metrics(): Promise<SentMetrics>;
   /** Executes an operation of the app's async functions. */
   execute: ExecuteOperation;
@@ -100,11 +101,13 @@ export class GatewayThreads {
   #failures: readonly { readonly atMs: number; readonly reason: string }[] = [];
   /** Those that have replaced the ones of the configuration. */
   #credentials: Partial<Credentials> = {};
+  #routes: ThreadStart['routes'];
   #isPortFree: Promise<void> | null = null;
   #isStopped = false;
 
   constructor(options: GatewayThreadsOptions) {
     this.#options = options;
+    this.#routes = options.forGateway.routes;
     this.#shared = {
       answered: new Float64Array(new SharedArrayBuffer(8 * options.count)),
       clients: newClientCounts(options.count),
@@ -135,6 +138,12 @@ export class GatewayThreads {
     this.#credentials = credentials;
     for (const { calls } of this.#threads.values()) void calls.onCredentials(credentials);
   };
+
+  /** Resolves when each thread knows that the functions of the app have been replaced, or has ended. */
+  async renewFunctions(routes: ThreadStart['routes']): Promise<void> {
+    this.#routes = routes;
+    await Promise.allSettled(this.#threads.values().map(({ calls }) => calls.onFunctions(routes)));
+  }
 
   /** Executes an operation of the app's async functions in one of the threads. Rejects if that thread ends. */
   readonly execute: ExecuteOperation = async (...given) => {
@@ -175,7 +184,8 @@ export class GatewayThreads {
     const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
     const { queries } = this.#options.metrics;
-    const { asyncFunctions, deliver, routes, say } = this.#options.forGateway;
+    const { asyncFunctions, deliver, say } = this.#options.forGateway;
+    const routes = this.#routes;
     const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared, queries, routes };
     const worker = new Worker(threadFile, {
       workerData,

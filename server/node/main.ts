@@ -11,12 +11,14 @@ import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import type { BuildNodeOptions } from './build-node.ts';
 import { sendExitReport } from './process/exit-report.ts';
+import { answerReplacements } from './process/replace-functions.ts';
+import { standbySteps } from './process/standby.ts';
 import { sendTerminalLine } from './process/terminal-line.ts';
 import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
 import { keepTicksFast, letThreadsSetHeapLimits, paceCollections } from './process/v8-tuning.ts';
 import { handleStopSignals, type StopSignal } from './process/stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
-import { startNode } from './start-node.ts';
+import { startNode, type StartedNode } from './start-node.ts';
 
 /** The exit code of a node that cannot start or continue, or that did not stop in order. */
 const failureCode = 1;
@@ -44,12 +46,18 @@ export async function runNode(flags: Flags): Promise<void> {
 }
 
 async function startAndServe(flags: Flags): Promise<void> {
+  let node: StartedNode | null = null;
+  answerReplacements((code) => node?.functions?.replace(code));
   const input = { flags, env: process.env };
+  const standby = standbySteps();
+  // Before further code is loaded, since the compile cache holds only for the same flags of V8.
+  paceCollections(readConfig(input).limits.memoryBytes);
+  if (standby !== null) await Promise.all([loadLaterParts(), standby.read]);
   const version = ownVersion();
-  const { schema: ownSchema, logLevel: level, nodeId, clusterName, dataFolder, limits } = readConfig(input);
-  paceCollections(limits.memoryBytes);
+  const { schema: ownSchema, logLevel: level, nodeId, clusterName, dataFolder } = readConfig(input);
   const schema = readNodeSchema(ownSchema);
   const log = createLogger({ level, node: nodeId, cluster: clusterName });
+  await standby?.start;
   const lock = await lockNodeFolder(dataFolder);
   const { config, directory } = await openConfig({ ...input, log });
   log.info({ version, config: describeConfig(config) }, 'starting');
@@ -66,7 +74,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   const ending = endOnSignal(log, stop, { lock, timeoutMs });
   const { signal } = stop;
   const parts = { config, input, schema, log, metrics, lock, directory, version, signal, ended, ...diskOfTest };
-  const node = await startNode({ ...parts, isServed: true, say: sendTerminalLine }).catch((error: unknown) => {
+  node = await startNode({ ...parts, isServed: true, say: sendTerminalLine }).catch((error: unknown) => {
     // The node was stopped while it waited.
     if (signal.aborted) process.exit(0);
     if (isDiskFailure(error)) ended(error);
@@ -79,6 +87,11 @@ async function startAndServe(flags: Flags): Promise<void> {
   log.info({}, 'stopped');
   // Everything is closed. Anything that still keeps the event loop alive is not needed any more.
   process.exit(0);
+}
+
+/** Loads the largest parts of the program that a start imports only when it needs them. */
+async function loadLaterParts(): Promise<void> {
+  await Promise.all([import('#server/gateway/http-server.ts'), import('#server/functions/open-functions.ts')]);
 }
 
 /** A failing disk ends a starting node in the same way as a running one. */

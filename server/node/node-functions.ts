@@ -2,16 +2,21 @@ import { readFileSync, writeFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile } from '#server/config/own-schema.ts';
-import type { FunctionsOfApp } from '#server/functions/functions-of-app.ts';
+import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import type { Log } from '#server/observability/logger.ts';
+import { readCode } from './functions-code.ts';
 import type { NodeSchema } from './node-schema.ts';
 
 /** Loads the functions of an app. Null: it has none. Throws SchemaError, with all errors, if they do not fit the schema. */
-export async function openAppFunctions(own: OwnSchema, schema: NodeSchema, log: Log): Promise<FunctionsOfApp | null> {
+export async function openAppFunctions(own: OwnSchema, schema: NodeSchema, log: Log): Promise<CurrentFunctions | null> {
   if (own.functions === undefined) return null;
   const { openFunctions } = await import('#server/functions/open-functions.ts');
-  return openFunctions({ file: own.functions, schema, resolvers: resolversOf(schema.typeDefs, schema.modules), log });
+  return openFunctions(readCode(own.functions), {
+    schema,
+    resolvers: resolversOf(schema.typeDefs, schema.modules),
+    log,
+  });
 }
 
 /** Writes the types for the authors of functions beside the schema, if they have changed. Returns the path of the file; null without a schema file. */

@@ -11,6 +11,7 @@ import type { OpenedConfig } from '#server/config/open-config.ts';
 import { watchPeerTls } from '#server/config/credentials/peer-certificates.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/credentials/watch-credentials.ts';
+import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { pictureChecks } from '#server/modules/pictures/picture-checks.ts';
 import { PictureWatch } from '#server/modules/pictures/picture-watch.ts';
@@ -56,6 +57,8 @@ export interface StartedNode {
   readonly engine: OperationEngine | null;
   /** Where clients reach it; null without a port. */
   readonly url: string | null;
+  /** Null if the app has none. */
+  readonly functions: Pick<CurrentFunctions, 'replace'> | null;
   /** Answers running requests, hands leadership over, and closes everything that the start has opened. */
   stop(): Promise<void>;
 }
@@ -118,10 +121,10 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   metrics.exposePictures(() => pictures.stats());
   const warnings = (): readonly string[] => [...pictures.warnings(), ...(threads?.warnings() ?? [])];
   for (const warning of schema.warnings) log.warn({ code: 'SCHEMA_WARNING' }, warning);
-  const appDigests = appDigestsOf(config.schema, schema.ownDefinitions);
   const appLog = functionLog(log, options.say);
   const functions = await openAppFunctions(config.schema, schema, appLog);
   opened.add(() => functions?.close());
+  const appDigests = followDigests(options, functions);
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
   const count = isServed ? threadCountOf(config) : 0;
   const node = await buildInFolder({ ...built, functionLines: appLog.lines, threadCount: count }, waits);
@@ -140,7 +143,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
     await executeWith(operationsAt({ engine }, nodeId));
-    return { service, engine, url: null, stop };
+    return { service, functions, engine, url: null, stop };
   }
   if (count > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
@@ -148,17 +151,27 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
     threads = started;
     opened.add(() => started.stop());
     opened.add(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
+    functions?.whenReplaced(() => started.renewFunctions(functions.loaded.routes));
     await started.start();
     await executeWith(started.execute);
     log.info({ url: config.publicUrl, port: config.listen.port, clusterId, threads: count }, 'listening');
-    return { service, engine: null, url: config.publicUrl, stop };
+    return { service, functions, engine: null, url: config.publicUrl, stop };
   }
   const gateway = await http.startGateway({ ...parts, webFiles, metrics: metrics.registry }, port);
   opened.add(() => gateway.close());
   opened.add(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
+  functions?.whenReplaced(() => gateway.renewFunctions(functions.loaded.routes));
   await executeWith(operationsAt(gateway, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
-  return { service, engine: gateway.engine, url: config.publicUrl, stop };
+  return { service, functions, engine: gateway.engine, url: config.publicUrl, stop };
+}
+
+/** Returns a function that gives the digests of the app as it runs now. */
+function followDigests({ config, schema }: StartNodeOptions, functions: CurrentFunctions | null) {
+  const compute = () => appDigestsOf(config.schema, schema.ownDefinitions, functions?.code);
+  let digests = compute();
+  functions?.whenReplaced(() => (digests = compute()));
+  return () => digests;
 }
 
 /** Only Linux divides the connections to a port between threads. */

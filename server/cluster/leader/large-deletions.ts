@@ -359,6 +359,7 @@ export class LargeDeletions implements OwnEntries {
 /** The same functions. `check` is called before each function of a type, and may throw. */
 function withCheck(functions: AppFunctions, check: () => void): AppFunctions {
   return {
+    version: functions.version,
     loading: functions.loading,
     has: (name) => functions.has(name),
     triggerOf: (type) => functions.triggerOf(type),

@@ -26,7 +26,7 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly publicUrl: string;
   readonly version: string;
   readonly hasFunctions: boolean;
-  readonly appDigests: NodeReport['appDigests'];
+  readonly appDigests: (() => NodeReport['appDigests']) | undefined;
   readonly raft: Pick<RaftNode, 'status' | 'entries'>;
   readonly fetches: () => Readonly<FetchCost>;
   readonly database: () => DatabaseReport;
@@ -92,7 +92,7 @@ export class OwnReport {
       isWarm: this.#options.isWarm(),
       schemaDigest: declarations.digest,
       hasFunctions: this.#options.hasFunctions,
-      ...(this.#options.appDigests && { appDigests: this.#options.appDigests }),
+      ...(this.#options.appDigests && { appDigests: this.#options.appDigests() }),
       log: this.#log(status),
       links: this.#links(status),
       database: isLeader ? database() : null,

@@ -2,10 +2,13 @@ import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import type { NodeId } from '#consensus/core/types.ts';
+import { writeIdentity } from '#consensus/driver/identity.ts';
 import { describeOn } from '#consensus/storage/testing/requirements.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeNotPlanned, noteAdded, noteRemoved, planAdded, planStart } from './added-nodes.ts';
 import {
+  foundingSizeOf,
   isClusterAt,
   signingSecretOf,
   isPlannedAddress,
@@ -16,6 +19,21 @@ import {
 
 const folder = testFolder();
 const options = { nodes: 3, port: 4000, peerPort: 4100, dataFolder: folder, databaseUrl: null, redisUrl: null };
+
+test('a folder tells with how many nodes of `up` it began', () => {
+  const data = testFolder();
+  const sizeWith = (...ids: string[]) => {
+    const state = { kind: 'founded', clusterId: 'c' } as const;
+    writeIdentity(join(data, 'n1'), { nodeId: 'n1' as NodeId, state, members: ids as NodeId[] });
+    return foundingSizeOf(data);
+  };
+  expect([foundingSizeOf(data), sizeWith('n1'), sizeWith('n1', 'n2'), sizeWith('n1', 'n4')]).toEqual([
+    null,
+    1,
+    2,
+    null,
+  ]);
+});
 
 test('nodes take consecutive ports and know each other', () => {
   const [first, second] = planCluster(options);

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { Identity } from '#consensus/driver/identity.ts';
 import { listenError } from '#server/config/address.ts';
 import { variablesOfSwitches, switchVariables, type ModuleSwitches } from '#server/config/module-settings.ts';
 import { defaultDatabase } from '#server/config/service-url.ts';
@@ -166,6 +167,17 @@ function readSavedCluster(dataFolder: string): SavedCluster | null {
   if (typeof port !== 'number' || typeof peerPort !== 'number' || typeof databaseUrl !== 'string')
     throw new UsageError(`${file} lacks the addresses of the cluster: start the cluster again, or give the addresses.`);
   return { port, peerPort, databaseUrl, schemaVariables: ownTypes };
+}
+
+/** The number of nodes with which the cluster in this folder began. Null if there is none, or `up` has not named its nodes. */
+export function foundingSizeOf(dataFolder: string): number | null {
+  try {
+    const { members, state } = JSON.parse(readFileSync(resolve(dataFolder, 'n1', 'identity.json'), 'utf8')) as Identity;
+    return state.kind !== 'empty' && members.every((id, offset) => id === `n${offset + 1}`) ? members.length : null;
+  } catch {
+    // If the file is damaged, its node says so.
+    return null;
+  }
 }
 
 /** The database URL of the cluster of `up` in this folder; null if there is no such cluster. */

@@ -1,87 +1,111 @@
-import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { functionFiles, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
-import { addWithImports } from '#server/node/comparison/app-digests.ts';
+import { ownSchemaOf } from '#server/config/own-schema.ts';
+import type { FunctionsCode } from '#server/functions/messages.ts';
 import { widerRights, type RuleOutline } from '#server/node/comparison/rule-outline.ts';
-import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
-import { hasWrittenSchema, updateWrittenSchema } from '../written-schema.ts';
+import { describeFinding } from '#server/node/comparison/schema-finding.ts';
+import { readCode } from '#server/node/functions-code.ts';
+import { hasWrittenSchema } from '../written-schema.ts';
+import { AppChecker } from './app-checker.ts';
 import { schemaVariables } from './cluster-plan.ts';
 import type { Supervisor } from './supervisor.ts';
 
-const lookMs = 250;
-/** Editors save in several steps: they empty the file first, replace it by another one, or write it twice. */
-const settledAfterMs = 300;
-/** `check` may name a thousand entities for each finding. */
-const outputBytesMax = 2 ** 26;
+const lookMs = 100;
+/** How long the files must rest. Editors save in several steps: they first empty the file or move it away, or write it twice. */
+const restMs = { usual: 30, withGap: 300 };
+/** A new standby leaves the CPU to the first requests after a start. */
+const standbyAfterMs = 1_000;
+/** After this long, each node has a new report of the others. */
+const reportedAfterMs = 3_000;
 
 export interface FollowSchemaOptions {
   /** With which the nodes are started. */
   readonly ownSchema: OwnSchema;
-  readonly supervisor: Pick<Supervisor, 'nodes' | 'restartOneByOne'>;
+  readonly supervisor: Pick<Supervisor, 'allNodes' | 'nodes' | 'restartOneByOne'>;
   /** With the role `operate`; null: the nodes need none. */
   readonly token: string | null;
   readonly say: (line: string) => void;
 }
 
-/** The text of each file, by its path. */
-type Files = ReadonlyMap<string, string>;
+interface AppFiles {
+  /** The text of each file of the schema, by its path. */
+  readonly schema: Readonly<Record<string, string>>;
+  readonly code: FunctionsCode | null;
+}
+
+const noFiles: AppFiles = { schema: {}, code: null };
 
 /**
- * Restarts the nodes when the types or the functions of the app change, and keeps the files that are generated from them current. The files are
- * compared by content again and again, because editors replace them in many ways. Files that a node would refuse change nothing.
+ * Replaces the functions of the nodes when these change, and restarts the nodes when the types do. It keeps the files
+ * that are generated from the types current. The files are compared by content again and again, because editors replace
+ * them in many ways. Files that a node would refuse change nothing.
  */
 export class SchemaFollower {
   readonly #options: FollowSchemaOptions;
+  readonly #checker: AppChecker;
   /** As they were at the last look. */
-  #files: Files;
-  /** With which all nodes run. Null: some may run with others. */
-  #used: Files | null;
-  #isRestarting = false;
+  #files: AppFiles;
+  /** Those that the nodes were last given, though they may have refused the functions. Null: a restart was not completed. */
+  #given: AppFiles | null;
+  #changingUntilMs = 0;
   #looks: NodeJS.Timeout | undefined;
   #settling: NodeJS.Timeout | undefined;
+  #standbyTimer: NodeJS.Timeout | undefined;
   #change = new AbortController();
   /** Resolves when everything that earlier changes began has ended. */
   #work: Promise<void> = Promise.resolve();
 
   constructor(options: FollowSchemaOptions) {
+    const { ownSchema, token } = options;
     this.#options = options;
-    this.#files = filesOf(options.ownSchema);
-    this.#used = this.#files;
+    this.#checker = new AppChecker({
+      ...schemaVariables(ownSchema),
+      ...(token !== null && { INSTAFACE_TOKEN: token }),
+    });
+    this.#files = filesOf(ownSchema);
+    this.#given = this.#files;
   }
 
   /** While this is true, the nodes are meant to differ. */
-  get isRestarting(): boolean {
-    return this.#isRestarting;
+  get isChanging(): boolean {
+    return performance.now() < this.#changingUntilMs;
   }
 
   /** Takes up what has changed since this object was made. All nodes must be ready. */
   start(): void {
     this.#looks = setInterval(() => this.#look(), lookMs);
-    const { signal } = this.#change;
-    this.#work = this.#writeTypes(signal)
-      .then(() => this.#updateSchema(signal))
-      .then(() => this.#warn(signal))
-      .catch(() => {});
+    const hasApp = !isDeepStrictEqual(this.#files, noFiles);
+    if (hasApp) this.#keepStandby();
+    if (hasApp || hasWrittenSchema(this.#options.ownSchema.workingFolder)) this.#work = this.#warn().catch(() => {});
   }
 
   /** The nodes log these warnings too, but into their files. */
-  async #warn(signal: AbortSignal): Promise<void> {
-    if (this.#files.size === 0) return;
-    const { warnings, rules } = await this.#check([], signal);
-    for (const warning of warnings) this.#options.say(`Warning: ${warning}`);
-    this.#warnOfWider(rules);
+  async #warn(): Promise<void> {
+    const app = await this.#checker.check(null);
+    await this.#generate();
+    if ('errors' in app) return;
+    for (const warning of app.warnings) this.#options.say(`Warning: ${warning}`);
+    this.#warnOfWider(app.rules);
+  }
+
+  /** Never rejects, since the nodes do not need the generated files. */
+  async #generate(): Promise<void> {
+    const { say } = this.#options;
+    try {
+      if (await this.#checker.generate()) say('schema.graphql was updated.');
+    } catch (error) {
+      say(`Warning: the generated files cannot be written: ${String(error)}`);
+    }
   }
 
   /** Compares the rules with the last ones. A file keeps these, since the schema can also change between two runs. */
-  #warnOfWider(after: RuleOutline | undefined): void {
+  #warnOfWider(after: RuleOutline): void {
     const { say, supervisor } = this.#options;
     const [node] = supervisor.nodes;
-    if (after === undefined || node === undefined) return;
+    if (node === undefined) return;
     const file = join(node.folder, 'last-rules.json');
     try {
       const last = existsSync(file) ? readFileSync(file, 'utf8') : '{}';
@@ -95,22 +119,28 @@ export class SchemaFollower {
   /** A node that is being restarted still starts. */
   stop(): void {
     clearInterval(this.#looks);
+    clearTimeout(this.#standbyTimer);
+    for (const node of this.#options.supervisor.allNodes) node.dropStandby();
     this.#endChange();
   }
 
   #look(): void {
     const files = filesOf(this.#options.ownSchema);
     if (isDeepStrictEqual(files, this.#files)) return;
+    const texts = textsOf(files);
+    const hasGap = changedPaths(this.#files, files).some((path) => !texts[path]);
     this.#files = files;
     this.#endChange();
     const { signal } = (this.#change = new AbortController());
-    this.#settling = setTimeout(() => {
+    const onRested = (): void => {
+      this.#look();
       this.#work = this.#work
         .then(() => this.#use(files, signal))
         .catch((error: unknown) => {
           if (!signal.aborted) this.#options.say(`The changed types are not used: ${String(error)}`);
         });
-    }, settledAfterMs);
+    };
+    this.#settling = setTimeout(onRested, hasGap ? restMs.withGap : restMs.usual);
   }
 
   #endChange(): void {
@@ -118,97 +148,111 @@ export class SchemaFollower {
     this.#change.abort();
   }
 
-  async #use(files: Files, signal: AbortSignal): Promise<void> {
-    if (signal.aborted || isDeepStrictEqual(files, this.#used)) return;
-    const { say, supervisor } = this.#options;
-    const names = this.#changedNames(files);
-    if (files.values().every((text) => text.trim() === ''))
-      return say(`${names} has no types any more. The nodes go on with those that they have.`);
-    // Also if the functions have errors: their author needs the types to correct them.
-    await this.#writeTypes(signal);
-    const urls = supervisor.nodes.map(({ url }) => url).join(',');
-    const { errors, warnings, findings, rules } = await this.#check(['--url', urls], signal);
-    if (errors.length > 0) {
-      const kept = `${names} changed, but nodes cannot use it. They go on with what they have.`;
-      return say([kept, ...errors].join('\n'));
-    }
-    say(
-      [`${names} changed. The nodes restart one after the other.`, ...warnings, ...findings.map(describeFinding)].join(
-        '\n',
-      ),
-    );
-    this.#warnOfWider(rules);
-    await this.#updateSchema(signal);
-    this.#used = null;
-    this.#isRestarting = true;
-    try {
-      if (!(await supervisor.restartOneByOne(signal))) return;
-    } finally {
-      this.#isRestarting = false;
-    }
-    this.#used = files;
-    say(`All nodes use ${names} as it is now.`);
-  }
-
-  async #writeTypes(signal: AbortSignal): Promise<void> {
-    const hasFunctions = this.#files.keys().some((file) => functionFiles.includes(basename(file)));
-    const hasTypedQueries = existsSync(join(this.#options.ownSchema.workingFolder, queryTypesFile));
-    if (hasFunctions || hasTypedQueries) await this.#run(['types'], signal);
-  }
-
-  /** Updates the schema from which the types of clients are generated, if the app has it. */
-  async #updateSchema(signal: AbortSignal): Promise<void> {
+  async #use(files: AppFiles, signal: AbortSignal): Promise<void> {
+    const given = this.#given;
+    if (signal.aborted || isDeepStrictEqual(files, given)) return;
     const { ownSchema, say } = this.#options;
-    const { workingFolder } = ownSchema;
-    if (!hasWrittenSchema(workingFolder)) return;
-    const { text, failed } = await this.#run(['schema'], signal);
-    if (!failed && updateWrittenSchema(workingFolder, text)) say('schema.graphql was updated.');
+    const paths = changedPaths(given ?? noFiles, files);
+    const names = paths.map((path) => relative(ownSchema.workingFolder, path)).join(', ');
+    if (Object.values(textsOf(files)).every((text) => text.trim() === ''))
+      return say(`${names} has no types any more. The nodes go on with those that they have.`);
+    const { code, schema } = files;
+    // The first functions of an app add the jobs to its schema.
+    const isSameSchema = isDeepStrictEqual(schema, given?.schema) && code?.file === given?.code?.file;
+    this.#changingUntilMs = Infinity;
+    try {
+      if (isSameSchema && code !== null) {
+        this.#given = files;
+        if (await this.#replace(code, names, signal)) return;
+      }
+      await this.#withStandbys(() => this.#restart(files, names, signal));
+    } finally {
+      this.#changingUntilMs = performance.now() + reportedAfterMs;
+    }
   }
 
-  #changedNames(files: Files): string {
-    const used = this.#used ?? new Map<string, string>();
-    const changed = [...new Set([...files.keys(), ...used.keys()])].filter(
-      (file) => files.get(file) !== used.get(file),
+  /** Gives all nodes the functions, which they check themselves. Returns false if one of them needs a restart instead. */
+  async #replace(code: FunctionsCode, names: string, signal: AbortSignal): Promise<boolean> {
+    const { say, supervisor } = this.#options;
+    const nodes = supervisor.allNodes;
+    const answers = await Promise.all(nodes.map((node) => node.replaceFunctions(code)));
+    const errors = [...new Set(answers.flatMap((each) => each ?? []))];
+    if (errors.length > 0) {
+      const using = nodes.filter((_, nth) => answers[nth]?.length === 0).map(({ options }) => options.id);
+      this.#sayRefused(names, using.length === 0 ? errors : [...errors, `Only ${using.join(', ')} could load it.`]);
+    } else if (answers.includes(null)) return false;
+    else if (!signal.aborted) say(`${names} changed. The functions were replaced.\n${allUse(names)}`);
+    return true;
+  }
+
+  /** The next processes of the nodes read the schema while it is checked. */
+  async #withStandbys(restart: () => Promise<void>): Promise<void> {
+    const nodes = this.#options.supervisor.allNodes;
+    for (const node of nodes) node.standBy({ readsSchema: true });
+    try {
+      await restart();
+    } finally {
+      for (const node of nodes) node.dropStandby();
+      this.#keepStandby();
+    }
+  }
+
+  /** A single node gets its next process before the next save. For several, that would take too much memory. */
+  #keepStandby(): void {
+    clearTimeout(this.#standbyTimer);
+    this.#standbyTimer = setTimeout(() => {
+      const nodes = this.#options.supervisor.allNodes;
+      if (nodes.length === 1 && nodes[0]?.running) nodes[0].standBy({ readsSchema: false });
+    }, standbyAfterMs);
+  }
+
+  async #restart(files: AppFiles, names: string, signal: AbortSignal): Promise<void> {
+    const { say, supervisor } = this.#options;
+    const urls = supervisor.nodes.map(({ url }) => url);
+    const app = await this.#checker.check(urls, signal);
+    const generated = this.#generate();
+    if ('errors' in app) return generated.then(() => this.#sayRefused(names, app.errors));
+    const lines = [...app.warnings, ...app.findings.map(describeFinding)];
+    say([`${names} changed. The nodes restart one after the other.`, ...lines].join('\n'));
+    this.#warnOfWider(app.rules);
+    this.#given = null;
+    const [isComplete] = await Promise.all([supervisor.restartOneByOne(signal), generated]);
+    if (!isComplete || signal.aborted) return;
+    this.#given = files;
+    say(allUse(names));
+  }
+
+  #sayRefused(names: string, errors: readonly string[]): void {
+    this.#options.say(
+      [`${names} changed, but nodes cannot use it. They go on with what they have.`, ...errors].join('\n'),
     );
-    return changed.map((file) => relative(this.#options.ownSchema.workingFolder, file)).join(', ');
-  }
-
-  async #check(flags: readonly string[], signal: AbortSignal) {
-    const { text, failed } = await this.#run(['check', '--json', ...flags], signal);
-    if (failed && !text.startsWith('{')) throw new Error(text);
-    return JSON.parse(text) as {
-      readonly errors: readonly string[];
-      readonly warnings: readonly string[];
-      readonly findings: readonly SchemaFinding[];
-      /** Absent if the schema cannot be read. */
-      readonly rules?: RuleOutline;
-    };
-  }
-
-  /** Runs a command for these types as a process of its own: the code that reads a schema would stay in the memory of this one. */
-  #run(command: readonly string[], signal: AbortSignal): Promise<{ readonly text: string; readonly failed: boolean }> {
-    const { ownSchema, token } = this.#options;
-    const words = ['--disable-warning=ExperimentalWarning', ownProgram, ...command];
-    const env = { ...process.env, ...schemaVariables(ownSchema), ...(token !== null && { INSTAFACE_TOKEN: token }) };
-    return new Promise((resolve, reject) => {
-      execFile(process.execPath, words, { env, signal, maxBuffer: outputBytesMax }, (error, stdout, stderr) => {
-        if (signal.aborted) reject(new Error('the types changed again'));
-        else resolve({ text: stdout || stderr, failed: error !== null });
-      });
-    });
   }
 }
 
+function allUse(names: string): string {
+  return `All nodes use ${names} as it is now.`;
+}
+
 /** Empty if there is no schema, such as in the moment in which an editor replaces its only file. */
-function filesOf({ path }: OwnSchema): Files {
-  const files = new Map<string, string>();
+function filesOf({ path }: OwnSchema): AppFiles {
   try {
     const { path: schema, functions } = ownSchemaOf({ flags: { schema: path ?? '' }, env: process.env });
-    for (const file of schema === null ? [] : schemaFilesIn(schema)) files.set(file, readFileSync(file, 'utf8'));
-    if (functions !== undefined) addWithImports(files, functions);
+    const files = schema === null ? [] : schemaFilesIn(schema);
+    return {
+      schema: Object.fromEntries(files.map((file) => [file, readFileSync(file, 'utf8')])),
+      code: functions === undefined ? null : readCode(functions),
+    };
   } catch {
     // A file is gone. The next look finds what has replaced it.
-    return new Map();
+    return noFiles;
   }
-  return files;
+}
+
+function textsOf({ code, schema }: AppFiles): AppFiles['schema'] {
+  return { ...schema, ...code?.texts };
+}
+
+function changedPaths(before: AppFiles, after: AppFiles): readonly string[] {
+  const [former, texts] = [textsOf(before), textsOf(after)];
+  return Object.keys({ ...texts, ...former }).filter((path) => texts[path] !== former[path]);
 }

@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { healthAt, type Health } from '#server/client/node-health.ts';
 import { readNumber, variableOf, type SettingName } from '#server/config/number-settings.ts';
 import { readExitReport, type ExitReport } from '#server/node/process/exit-report.ts';
+import { askToReplace, type CodeErrors } from '#server/node/process/replace-functions.ts';
+import type { FunctionsCode } from '#server/functions/messages.ts';
+import { allowStep, standbyVariable } from '#server/node/process/standby.ts';
 import { readTerminalLine } from '#server/node/process/terminal-line.ts';
 import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
 import { cacheBytesFor, heapMbFor } from '#server/config/memory.ts';
@@ -76,6 +79,7 @@ export class NodeProcess {
   readonly url: string;
   readonly folder: string;
   #child: ChildProcess | null = null;
+  #standby: ChildProcess | null = null;
 
   constructor(options: NodeProcessOptions) {
     this.options = options;
@@ -91,7 +95,41 @@ export class NodeProcess {
     return this.#child?.pid ?? null;
   }
 
+  /** Prepares the process that the next `start` uses. `readsSchema`: it takes the schema as it is now. */
+  standBy({ readsSchema }: { readonly readsSchema: boolean }): void {
+    if (!this.#standby?.connected) this.#standby = this.#spawn({ [standbyVariable]: '1' });
+    if (readsSchema) allowStep(this.#standby, 'read');
+  }
+
+  dropStandby(): void {
+    this.#standby?.kill('SIGKILL');
+    this.#standby = null;
+  }
+
   start(): void {
+    const standby = this.#standby;
+    const isWaiting = standby?.connected && standby.exitCode === null && standby.signalCode === null;
+    const child = isWaiting ? standby : this.#spawn();
+    if (isWaiting) allowStep(child, 'start');
+    this.#standby = null;
+    this.#child = child;
+    let exitReport: ExitReport | null = null;
+    child.on('message', (message) => {
+      exitReport = readExitReport(message) ?? exitReport;
+      const line = readTerminalLine(message);
+      if (line !== null) this.options.say?.(line);
+    });
+    child.on('exit', (code, signal) => {
+      if (this.#child === child) this.#child = null;
+      const report = (): void =>
+        this.options.onExit?.({ code, signal, ...(exitReport === null ? {} : { exitReport }) });
+      // Its last message may not have arrived yet.
+      if (child.connected) child.once('disconnect', report);
+      else report();
+    });
+  }
+
+  #spawn(variables: Readonly<Record<string, string>> = {}): ChildProcess {
     const { databaseUrl, redisUrl, secret, env, under, program } = this.options;
     mkdirSync(this.folder, { recursive: true });
     const log = openSync(join(this.folder, 'node.log'), 'a');
@@ -119,28 +157,19 @@ export class NodeProcess {
         ...(redisUrl ? { REDIS_URL: redisUrl } : {}),
         INSTAFACE_CLUSTER_SECRET: secret,
         ...env,
+        ...variables,
       },
       stdio: ['ignore', log, log, 'ipc'],
       // The node gets its own process group. So Ctrl-C reaches only the supervisor, which stops its nodes in order.
       detached: true,
     });
     closeSync(log);
-    this.#child = child;
     child.on('error', () => undefined);
-    let exitReport: ExitReport | null = null;
-    child.on('message', (message) => {
-      exitReport = readExitReport(message) ?? exitReport;
-      const line = readTerminalLine(message);
-      if (line !== null) this.options.say?.(line);
-    });
-    child.on('exit', (code, signal) => {
-      if (this.#child === child) this.#child = null;
-      const report = (): void =>
-        this.options.onExit?.({ code, signal, ...(exitReport === null ? {} : { exitReport }) });
-      // Its last message may not have arrived yet.
-      if (child.connected) child.once('disconnect', report);
-      else report();
-    });
+    return child;
+  }
+
+  async replaceFunctions(code: FunctionsCode): Promise<CodeErrors> {
+    return this.#child && askToReplace(this.#child, code);
   }
 
   signal(signal: NodeJS.Signals): void {

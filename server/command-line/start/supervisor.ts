@@ -8,7 +8,7 @@ const restartPauseMsMax = 10_000;
 const healthyAfterMs = 30_000;
 const stopTimeoutMs = 8_000;
 const healthTimeoutMs = 1_000;
-const healthPollMs = 100;
+const healthPollMs = 50;
 /** How long a restarted node may take to serve again, beside its warm-up. The node bounds that itself. */
 const restartBoundMs = 60_000;
 
@@ -49,6 +49,11 @@ export class Supervisor {
 
   get nodes(): readonly NodeProcess[] {
     return this.#all.filter(({ isPlanned }) => isPlanned).map(({ node }) => node);
+  }
+
+  /** With those that were added later. */
+  get allNodes(): readonly NodeProcess[] {
+    return this.#all.filter(({ isDropped }) => !isDropped).map(({ node }) => node);
   }
 
   start(): void {

@@ -21,7 +21,7 @@ export interface UpCommand extends PrepareOptions {
   readonly botRate: number;
   readonly demo: boolean;
   readonly restart: boolean;
-  /** Whether the nodes restart when the types of the app change. Undefined: as `isWatchUsual` says. */
+  /** Whether the nodes follow the types and functions of the app. Undefined: as `isWatchUsual` says. */
   readonly watch?: boolean;
   /** Prints the addresses of the nodes as one line of JSON when all are ready. Messages for people go to stderr. */
   readonly json: boolean;
@@ -66,7 +66,7 @@ export async function up(command: UpCommand): Promise<void> {
   const stopWarning = followDegraded(
     () => supervisor.nodes,
     say,
-    () => follower.isRestarting,
+    () => follower.isChanging,
   );
   try {
     await supervisor.waitUntilReady(readyBoundMs);

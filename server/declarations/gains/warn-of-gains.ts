@@ -10,6 +10,7 @@ import { Kind, valueFromASTUntyped } from 'graphql';
 import type { ASTNode, ConstDirectiveNode, DocumentNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { isBuiltIn } from '../later-files.ts';
+import { inWords } from '../in-words.ts';
 import type { SchemaErrors } from '../schema-errors.ts';
 import { directiveText, directiveValue, isEntityType } from '../type-nodes.ts';
 import type { Finding } from './finding.ts';
@@ -23,8 +24,6 @@ import { Search } from './search.ts';
 interface Intention extends Pick<Finding, 'place' | 'who' | 'gain'> {
   readonly directive: ConstDirectiveNode;
 }
-
-const inWords = new Intl.ListFormat('en-GB');
 
 export function warnOfGains(typeDefs: DocumentNode, declarations: Declarations, errors: SchemaErrors): void {
   const search = new Search(declarations);
@@ -64,7 +63,7 @@ function sentence({ place, who, deed, mend }: Finding, gains: readonly string[],
   const intention = isOfApp
     ? `@intended(${stated})`
     : `@intended(${field ? `field: "${field}", ` : ''}${stated}) at ${type}`;
-  return `${deed}, and so ${inWords.format(gains)}: ${mend}, or state ${intention}`;
+  return `${deed}, and so ${inWords(gains)}: ${mend}, or state ${intention}`;
 }
 
 /** The entity types and fields that the app declares, by names such as `Club.owner`. */

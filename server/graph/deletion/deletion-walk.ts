@@ -26,6 +26,8 @@ export const pageLength = bound(1_000, { small: 3 });
 interface WalkOptions {
   /** Tells the walks of one command apart. */
   readonly name: string;
+  /** What the walk depends on beside the graph, such as a version of the triggers. With another one it begins again. */
+  readonly basis?: object | undefined;
   readonly roots: readonly Deletion[];
   readonly isWanted: (association: AssociationDeclaration) => boolean;
   /** The roots count as ends too. */
@@ -47,7 +49,7 @@ export function walkOf(draft: GraphDraft, progress: CheckProgress, options: Walk
   const roots = draft.isPartOfDeletion ? options.roots.filter(({ isLarge }) => isLarge) : options.roots;
   const key = `${options.name} ${roots.map(({ id }) => id).join()}`;
   const begun = walksOf(progress).get(key);
-  if (begun?.catchUp(draft)) return begun;
+  if (begun?.basis === options.basis && begun?.catchUp(draft)) return begun;
   const walk = new DeletionWalk(draft.declarations, progress, options);
   walksOf(progress).set(key, walk);
   return walk;
@@ -60,6 +62,7 @@ export class DeletionWalk {
   readonly doomed = new Set<EntityId>();
   /** As the leader counted them when this walk began. */
   readonly deletionsBegun: number | undefined;
+  readonly basis: WalkOptions['basis'];
   readonly #declarations: Declarations;
   readonly #progress: CheckProgress;
   /** The cascades that are followed, each with the association from the dependent back. */
@@ -79,8 +82,10 @@ export class DeletionWalk {
   /** That of the evaluation with which the walk has last caught up. */
   #leader: LeaderState | null;
 
-  constructor(declarations: Declarations, progress: CheckProgress, { roots, isWanted, visitsRoots }: WalkOptions) {
+  constructor(declarations: Declarations, progress: CheckProgress, options: WalkOptions) {
+    const { basis, roots, isWanted, visitsRoots } = options;
     const wanted = [...declarations.associations.values()].filter(isWanted);
+    this.basis = basis;
     this.#declarations = declarations;
     this.#progress = progress;
     this.#leader = progress.leader;

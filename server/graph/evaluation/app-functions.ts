@@ -25,6 +25,8 @@ import type { WantedChanges } from './wanted-changes.ts';
 export type Returned = readonly EntityId[] | string;
 
 export interface AppFunctions {
+  /** Becomes another object when the functions are replaced. Absent: they never are. */
+  readonly version?: object | undefined;
   /** Resolves when functions can be called again. Null: now. */
   readonly loading: Promise<void> | null;
   /** Whether the file has a function for this mutation. */

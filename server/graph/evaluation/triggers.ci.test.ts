@@ -76,7 +76,7 @@ function annAndBob(count: number, next: (lost: number) => number) {
     graph.replayed.apply(effects);
     return [outcome.kind === 'refused' ? outcome.code : outcome.kind, graph.entity(bob).properties['lost']];
   };
-  return { ann, bob, statuses, progress, attempt, commit, deleteAnn };
+  return { ann, bob, statuses, functions, progress, attempt, commit, deleteAnn };
 }
 
 test('each trigger writes once, on top of what was committed during the pauses', () => {
@@ -93,6 +93,15 @@ test('a write that was in vain is tried again if the trigger that made it first 
   expect(attempt(remove(ann), { isTimeUp: () => false })?.outcome.kind).toBe('pending');
   for (const status of statuses.slice(-1)) commit(remove(status));
   expect(deleteAnn()).toEqual(['pending', 1]);
+});
+
+test('if the functions are replaced during a pause, the new triggers see all entities', () => {
+  let step = 0;
+  const { ann, functions, attempt, deleteAnn } = annAndBob(250, (lost) => lost + step);
+  expect(attempt(remove(ann))).toBeNull();
+  step = 1;
+  Object.assign(functions, { version: {} });
+  expect(deleteAnn()).toEqual(['pending', 250]);
 });
 
 test('only triggers that change something count towards the bound', () => {

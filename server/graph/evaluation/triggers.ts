@@ -183,7 +183,7 @@ export class Triggers {
   /** Adds the entities with a trigger whose properties or associations these effects change. */
   #enqueue(effects: readonly Effect[], cause: Run | null): void {
     const { context, functions } = this.#options;
-    const triggering = triggeringAssociations(functions)(this.#draft.declarations);
+    const triggering = triggeringAssociations(functions, this.#draft.declarations);
     for (const effect of effects) {
       if (effect.kind === 'entity-put' || effect.kind === 'entity-removed') {
         const { id, type } = effect.kind === 'entity-put' ? effect.entity : effect;
@@ -359,6 +359,7 @@ export class Triggers {
     const { draft, progress } = context;
     const walk = walkOf(draft, progress, {
       name: progress.defersTriggers ? 'deferred triggers' : 'triggers',
+      basis: functions.version,
       roots: this.#roots,
       visitsRoots: progress.defersTriggers,
       isWanted: (association) =>
@@ -488,17 +489,22 @@ function stopRepeating(walk: DeletionWalk, id: EntityId): void {
   if (repeated.delete(id)) for (const other of idle) walk.visitAgain(other);
 }
 
+const triggeringOfVersion = oncePer<object, WeakMap<Declarations, ReadonlySet<string>>>(() => new WeakMap());
+
 /** The association types whose changes a trigger wants. */
-const triggeringAssociations = oncePer((functions: AppFunctions) =>
-  oncePer(({ associations }: Declarations) => {
-    const all = [...associations].filter(([type, { fromType }]) =>
-      typesIn(fromType)
-        .flatMap((each) => functions.triggerOf(each) ?? [])
-        .some((wanted) => wantsAssociation(wanted, type)),
-    );
-    return new Set(all.map(([type]) => type));
-  }),
-);
+function triggeringAssociations(functions: AppFunctions, declarations: Declarations): ReadonlySet<string> {
+  const known = triggeringOfVersion(functions.version ?? functions);
+  let types = known.get(declarations);
+  if (types !== undefined) return types;
+  const all = [...declarations.associations].filter(([type, { fromType }]) =>
+    typesIn(fromType)
+      .flatMap((each) => functions.triggerOf(each) ?? [])
+      .some((wanted) => wantsAssociation(wanted, type)),
+  );
+  types = new Set(all.map(([type]) => type));
+  known.set(declarations, types);
+  return types;
+}
 
 function largeDeletionsOf({ deletions }: GraphDraft): number {
   return deletions.filter(({ isLarge }) => isLarge).length;

@@ -23,6 +23,10 @@ export class PeopleFunctions implements AppFunctions {
     this.#app = app;
   }
 
+  get version(): object | undefined {
+    return this.#app?.version;
+  }
+
   get loading(): Promise<void> | null {
     return this.#app?.loading ?? null;
   }

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import { appDigestsOf } from './app-digests.ts';
+import { readCode } from '../functions-code.ts';
 import { readNodeSchema } from '../node-schema.ts';
 
 const app = {
@@ -16,7 +17,7 @@ function digestsWith(files: Readonly<Record<string, string>>, env = {}) {
   const folder = testFolder();
   for (const [name, text] of Object.entries({ ...app, ...files })) writeFileSync(join(folder, name), text);
   const own = ownSchemaOf({ flags: { schema: join(folder, 'instaface.graphql') }, env });
-  return appDigestsOf(own, readNodeSchema(own).ownDefinitions);
+  return appDigestsOf(own, readNodeSchema(own).ownDefinitions, readCode(own.functions ?? ''));
 }
 
 test('folders, line ends, generated types and the layout of a schema make no difference', () => {

@@ -1,13 +1,24 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
 const ticksPerSecond = 100;
 
 /** Seconds of CPU time that a process has used, according to Linux. */
 export function cpuSeconds(pid: number): number {
+  return secondsIn(pid, [11, 12]);
+}
+
+/** The same with all that the process has started, whether that still runs or not. */
+export function familyCpuSeconds(pid: number): number {
+  const children = spawnSync('pgrep', ['-P', String(pid)], { encoding: 'utf8' }).stdout.match(/\d+/g) ?? [];
+  return [...children].reduce((sum, child) => sum + familyCpuSeconds(Number(child)), secondsIn(pid, [11, 12, 13, 14]));
+}
+
+function secondsIn(pid: number, positions: readonly number[]): number {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The process name in parentheses may contain spaces.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
+  return positions.reduce((sum, position) => sum + Number(fields[position]), 0) / ticksPerSecond;
 }
 
 /**
