@@ -104,7 +104,7 @@ test.for([
   await askForData(url, 'mutation { queue startMigration(name: "move") { done } }');
   for (const text of ['job 1', 'job 2', 'schedule 2', 'migration 2'])
     await expect.poll(notes, patiently).toContain(text);
-  const link = `mutation { updateNote(input: { id: "${note.id}", links: { add: ["${note.id}"] } }) { note { stamp } } }`;
+  const link = `mutation { updateNote(input: { id: "${note.id}", links: { connect: ["${note.id}"] } }) { note { stamp } } }`;
   expect(await askForData(url, link)).toEqual({ updateNote: { note: { stamp: 102 } } });
 
   // Even a new process gets the former version, while the files have errors or are gone.
@@ -130,6 +130,6 @@ test.for([
 
   // The digests tell what each node runs.
   const partly = versioned(`5; if (process.pid === ${pid}) throw new Error('not here')`);
-  expect(await save(partly, 'functions of n2, n3 differ')).toContain('Only n2, n3 could load it');
+  expect(await save(partly, 'functions of n1 differ')).toContain('Only n2, n3 could load it');
   await save(versioned(6), 'Solved: the functions');
 });

@@ -55,6 +55,7 @@ export class SchemaFollower {
   #settling: NodeJS.Timeout | undefined;
   #standbyTimer: NodeJS.Timeout | undefined;
   #change = new AbortController();
+  #firstCheck: Promise<void> = Promise.resolve();
   /** Resolves when everything that earlier changes began has ended. */
   #work: Promise<void> = Promise.resolve();
 
@@ -79,7 +80,8 @@ export class SchemaFollower {
     this.#looks = setInterval(() => this.#look(), lookMs);
     const hasApp = !isDeepStrictEqual(this.#files, noFiles);
     if (hasApp) this.#keepStandby();
-    if (hasApp || hasWrittenSchema(this.#options.ownSchema.workingFolder)) this.#work = this.#warn().catch(() => {});
+    if (hasApp || hasWrittenSchema(this.#options.ownSchema.workingFolder))
+      this.#firstCheck = this.#warn().catch(() => {});
   }
 
   /** The nodes log these warnings too, but into their files. */
@@ -209,6 +211,7 @@ export class SchemaFollower {
   async #restart(files: AppFiles, names: string, signal: AbortSignal): Promise<void> {
     const { say, supervisor } = this.#options;
     const urls = supervisor.nodes.map(({ url }) => url);
+    await this.#firstCheck;
     const app = await this.#checker.check(urls, signal);
     const generated = this.#generate();
     if ('errors' in app) return generated.then(() => this.#sayRefused(names, app.errors));

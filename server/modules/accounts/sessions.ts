@@ -58,7 +58,8 @@ export class Sessions implements SessionCheck {
 
   constructor(options: SessionsOptions) {
     this.#options = options;
-    this.#known = new LRUCache({ max: options.verifiedTokensMax });
+    // With `max`, the start would allocate all entries.
+    this.#known = new LRUCache({ maxSize: options.verifiedTokensMax, sizeCalculation: () => 1 });
     const { providers, subject } = options;
     // For clients of 0.5.0: `provider`.
     this.greeting = {
