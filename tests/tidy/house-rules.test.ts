@@ -85,7 +85,11 @@ test('tests get their temporary folders from testFolder()', () => {
 
 test('tests start the command with CommandProcess', () => {
   const program = /\b(own|packaged)Program\b|\w\.#?program,|\binstaface\.[jt]s'/;
-  const outsideVitest = new Set(['tests/bench/node-start.ts', 'tests/support/stored-data/write-fixture.ts']);
+  const outsideVitest = new Set([
+    'tests/bench/node-start.ts',
+    'tests/bench/saves.ts',
+    'tests/support/stored-data/write-fixture.ts',
+  ]);
   const starters = testsWith(/\bprocess\.execPath\b/, program).filter((path) => !outsideVitest.has(path));
   expect(starters).toEqual(['tests/support/command-process.ts']);
 });
