@@ -21,7 +21,6 @@ import './styles/people.css';
 import './styles/statuses.css';
 
 takeArrival();
-addEventListener('hashchange', takeArrival);
 followSession(actAs);
 followOtherTabs();
 keepFocus();

@@ -92,10 +92,15 @@ export async function buildPackageClient(outDir: string): Promise<void> {
 export async function buildClient(): Promise<void> {
   const root = join(programFolder, 'web');
   await build({ root, configFile: join(root, 'vite.config.ts'), logLevel: 'warn' });
+  // The plain page of mailed links is built by itself, so that it is one script.
+  const output = { entryFileNames: '[name].js', assetFileNames: '[name][extname]' };
+  const rolldownOptions = { input: join(root, 'link-page', 'link-page.ts'), output };
+  await build({ ...alone, root, build: { target: 'es2022', emptyOutDir: false, rolldownOptions } });
 }
 
 /** The public files. They import only types of each other, so their declarations are complete without these. */
 const publicFiles = [
+  'schema/account-links.ts',
   'schema/client-documents.ts',
   'server/client/urql-transport.ts',
   'server/embedded/library.ts',
@@ -107,6 +112,7 @@ const publicFiles = [
     'graph-client',
     'live-list',
     'live-pages',
+    'mailed-links',
     'mirrored-store',
     'operations',
     'post-file',

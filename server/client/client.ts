@@ -1,7 +1,9 @@
 import { print } from '@0no-co/graphql.web';
 import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutation } from '#schema/client-documents.ts';
+import { confirmEmailMutation } from '#schema/link-documents.ts';
 import { Connection, pauseAfter, reportOf, type Sink, type StreamRequest } from './connection.ts';
 import type { Receive } from './download.ts';
+import { takeHandOver } from './hand-over.ts';
 import { newKey } from './idempotency-key.ts';
 import type { SessionStore } from './mirrored-store.ts';
 import { kindOf, ownKeysOf } from './operation-kind.ts';
@@ -34,6 +36,7 @@ import {
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
 export { downloadMyData } from './download.ts';
+export { readAccountLink, requestSignInLink, type AccountLink } from './mailed-links.ts';
 export { urqlTransport, type UrqlTransport } from './urql-transport.ts';
 export type { SessionStore } from './mirrored-store.ts';
 export type { UploadProgress } from './post-file.ts';
@@ -155,6 +158,14 @@ export class Client implements Operations {
       this.#send({ query: renewSessionMutation, variables: { renewal } }, { token: null, isAnyState: true }),
     );
     this.onSession(() => this.connection.onToken(this.session?.token ?? null));
+    const take = (): void =>
+      takeHandOver([address].flat(), (given) => {
+        if (typeof given !== 'string') this.#sessions.adopt(given);
+        else if (this.session) void this.ask({ query: confirmEmailMutation, variables: { code: given } });
+        return this.session !== null;
+      });
+    take();
+    this.onSession(take);
   }
 
   /** Who has signed in, or null if nobody has. */

@@ -1,8 +1,16 @@
-import { useEffect, useMemo, useSyncExternalStore } from 'react';
+import { useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import { type AnyDocument, type Client, type Operation, type Session, textOf } from './client.ts';
 import { firstOf, type LiveList, type LiveListOptions, LiveListStore } from './live-list.ts';
 import type { ListEdge } from './live-pages.ts';
-import type { AnyVariables, GraphResult, GraphResultError, TypedDocument, VariablesAnd } from './operations.ts';
+import { readAccountLink, type AccountLink } from './mailed-links.ts';
+import type {
+  AnyVariables,
+  GraphError,
+  GraphResult,
+  GraphResultError,
+  TypedDocument,
+  VariablesAnd,
+} from './operations.ts';
 
 export type { ListEdge, ListPage } from './live-pages.ts';
 export type { LiveList, LiveListOptions } from './live-list.ts';
@@ -92,6 +100,40 @@ export function useLiveList<Data, Edge extends ListEdge, Variables = AnyVariable
 export function useSession(graph: Client): Session | null | undefined {
   const known = (): Session | null | undefined => (graph.isSessionKnown ? graph.session : undefined);
   return useSyncExternalStore(graph.onSession, known, () => undefined);
+}
+
+/** `link` is null if the page was not opened by a mailed link. Both are missing until that is known. */
+export interface OpenedLink {
+  readonly link?: AccountLink | null;
+  readonly error?: GraphError;
+}
+
+/**
+ * The mailed link that has opened this page, or the one in `url`. Reading it does not use it up.
+ *
+ * @example
+ * const { link, error } = useAccountLink(graph);
+ */
+export function useAccountLink(graph: Client, url?: string): OpenedLink {
+  const [opened, setOpened] = useState<OpenedLink>({});
+  useEffect(() => {
+    let latest = 0;
+    const read = (): void => {
+      const own = ++latest;
+      readAccountLink(graph, url).then(
+        (link) => own === latest && setOpened({ link }),
+        (error: GraphError) => own === latest && setOpened({ error }),
+      );
+    };
+    read();
+    // Another link to the same page does not load it again. React Native has no such event.
+    globalThis.addEventListener?.('hashchange', read);
+    return () => {
+      latest++;
+      globalThis.removeEventListener?.('hashchange', read);
+    };
+  }, [graph, url]);
+  return opened;
 }
 
 function requestKey(document: AnyDocument | null, variables: object | undefined): string {

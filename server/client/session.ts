@@ -12,7 +12,7 @@ export interface Session {
   readonly person: { readonly id: string } | null;
 }
 
-const storageKey = 'instaface.session';
+export const storageKey = 'instaface.session';
 /** A token that ends this soon is renewed first. One that is this young is not, in case the clock of this machine is ahead. */
 const spareMs = 30_000;
 
@@ -70,6 +70,14 @@ export class SessionKeeper {
       if (signOuts === this.#signOuts) this.#keep(session);
       return session;
     });
+  }
+
+  /** Keeps the expired session that another page has handed over, and renews it at once. */
+  adopt(session: Session): void {
+    this.#keep(session);
+    this.#receivedAtMs = 0;
+    // The next request tries again.
+    this.token(true).catch(() => undefined);
   }
 
   end(): void {

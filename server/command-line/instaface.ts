@@ -72,6 +72,8 @@ withSchemaOptions(program.command('up'))
   .option('--redis <url>', 'Redis that holds members and addresses')
   .addOption(allowedOriginsOption())
   .option('--bot-rate <rate>', 'mutations per second of the bot', wholeNumber(1, 500), 5)
+  .addOption(linkPageOption())
+  .addOption(signInByLinkOption())
   .option('--no-bot', 'do not start the bot')
   .option('--no-demo', 'do not create the demo graph')
   .addOption(noJobsOption())
@@ -84,6 +86,8 @@ withSchemaOptions(program.command('up'))
     // The nodes inherit it, also those that are added later.
     if (options.allowedOrigins !== undefined) process.env['INSTAFACE_ALLOWED_ORIGINS'] = options.allowedOrigins;
     if (options.jobs !== '') process.env['INSTAFACE_JOBS'] = options.jobs;
+    if (options.linkPage !== undefined) process.env['INSTAFACE_LINK_PAGE'] = options.linkPage;
+    if (options.signInByLink !== undefined) process.env['INSTAFACE_SIGN_IN_BY_LINK'] = options.signInByLink;
     const { up } = await import('./start/up.ts');
     const { data: dataFolder, database: databaseUrl = null, redis: redisUrl = null } = options;
     const nodes = options.nodes ?? (options.fresh ? null : foundingSizeOf(dataFolder)) ?? 3;
@@ -266,6 +270,8 @@ function withNodeOptions(command: Command): Command {
       '--token-file <file>',
       'file of accepted tokens, with one `role token` per line; roles: read, write, operate',
     )
+    .addOption(linkPageOption())
+    .addOption(signInByLinkOption())
     .option('--trusted-documents <file>', 'JSON file of GraphQL documents by id, which clients may request by id')
     .option('--documents <which>', 'any, or trusted: other documents only for operators')
     .option('--log-level <level>', 'debug, info, warn, error or silent');
@@ -315,6 +321,14 @@ function messageOf(error: Error): string {
 /** Gives the text that the setting `jobs` takes. */
 function noJobsOption(): Option {
   return new Option('--no-jobs', 'do no jobs of your functions, as for a copy of a cluster').preset('0').default('');
+}
+
+function linkPageOption(): Option {
+  return new Option('--link-page <url>', 'your own page for mailed links, as a path or a URL (default: a plain page)');
+}
+
+function signInByLinkOption(): Option {
+  return new Option('--sign-in-by-link <who>', 'who can sign in by a mailed link: all, existing (accounts) or off');
 }
 
 function ignoreSessionsOption(): Option {

@@ -52,6 +52,8 @@ export const textSettings = {
   trustedNetwork: 'INSTAFACE_TRUSTED_NETWORK',
   trustedProxies: 'INSTAFACE_TRUSTED_PROXIES',
   allowedOrigins: 'INSTAFACE_ALLOWED_ORIGINS',
+  linkPage: 'INSTAFACE_LINK_PAGE',
+  signInByLink: 'INSTAFACE_SIGN_IN_BY_LINK',
   tokenFile: 'INSTAFACE_TOKEN_FILE',
   trustedDocuments: 'INSTAFACE_TRUSTED_DOCUMENTS',
   documents: 'INSTAFACE_DOCUMENTS',

@@ -79,6 +79,10 @@ export interface Config {
   readonly publicUrl: string;
   /** Where people open the web client, such as the address of a load balancer. Undefined: at `publicUrl`. */
   readonly siteUrl?: string | undefined;
+  /** The app's own page for mailed links: a path at `siteUrl`, or a URL. Undefined: they lead to the plain page. */
+  readonly linkPage?: string | undefined;
+  /** Who can sign in by a mailed link. `existing`: only those who have an account. */
+  readonly signInByLink?: 'off' | 'all' | 'existing';
   /** A second port for clients, which is open only while the node is ready. */
   readonly readyPort?: number | undefined;
   /** Where the other nodes reach this one; differs from `peerListen` behind a wildcard or a container's network. */

@@ -13,6 +13,7 @@ import {
   writeAddress,
 } from './address.ts';
 import { readArchiveSettings } from './archive-settings.ts';
+import { readLinkSettings } from './link-settings.ts';
 import { isOnHold } from './hold-file.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { logLevels, ConfigError, type Config, type PeerAddress } from './config.ts';
@@ -68,6 +69,7 @@ export function readConfig(input: ConfigInput): Config {
     ...readTokens(source),
     jsonWebTokens: readJsonWebTokens(source),
     ...readOpenId(source),
+    ...readLinkSettings(source),
     trustedDocuments: readTrustedDocuments(source),
     peerListen: Object.freeze(peerListen),
     peerAddress: Object.freeze(peers.get(nodeId) ?? peerListen),
@@ -337,6 +339,8 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     publicUrls: Object.fromEntries(config.publicUrls),
     schema: config.schema.path ?? 'built-in',
     social: config.schema.social,
+    linkPage: config.linkPage ?? null,
+    signInByLink: config.signInByLink,
     doesJobs: config.doesJobs,
     archive: config.archive ?? null,
     pictureStore: config.pictures ? describePictureStore(config.pictures.store) : 'none',

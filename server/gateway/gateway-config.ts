@@ -11,6 +11,8 @@ type Settings =
   | 'tokenNames'
   | 'jsonWebTokens'
   | 'openId'
+  | 'linkPage'
+  | 'signInByLink'
   | 'pictures'
   | 'trustedDocuments'
   | 'siteUrl'

@@ -409,7 +409,7 @@ async function addProvider({ local, run }: App) {
 /** The links must lead to the proxy, and not to the node that was asked. */
 async function resetPassword(ada: Client, { local, run }: App): Promise<void> {
   const codeFor = (purpose: string): Promise<string> => {
-    const link = new RegExp(`${local(proxy)}/#${purpose}=([\\w-]+)`);
+    const link = new RegExp(`${local(proxy)}/account-link/#${purpose}=([\\w-]+)`);
     const logs = (): Promise<string> => run('for n in 1 2 3; do docker logs my-app-n$n 2>&1; done');
     return waitFor('the link', async () => link.exec(await logs())?.[1] ?? null, stepMsMax);
   };

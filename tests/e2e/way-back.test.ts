@@ -40,7 +40,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     const { browser, cluster } = served;
     const [home = '', other = ''] = (await cluster.followers()).map(({ url }) => url);
     const { page } = await openPage(browser, { viewport: { width: 390, height: 844 }, colorScheme: 'light' });
-    const forms = page.locator('dialog, body:not(:has(dialog)) section[aria-label=Account]');
+    const forms = page.locator('body > main, dialog, body:not(:has(dialog)) section[aria-label=Account]');
     const send = async (name: string, fields: Readonly<Record<string, string>> = {}): Promise<void> => {
       for (const [label, text] of Object.entries(fields))
         await forms.getByLabel(label, { exact: true }).filter({ visible: true }).fill(text);
@@ -52,9 +52,9 @@ describeWithService('a person without their password', findChromium(), (chromium
       await page.getByRole('link', { name: `Your profile: ${name}` }).waitFor();
       await page.getByRole('link', { name: 'Settings' }).click();
     };
-    const mailed = async (nth: number, asked = home): Promise<string> => {
+    const mailed = async (nth: number): Promise<string> => {
       const read = (): string => readFileSync(join(folder, 'links'), 'utf8').split(' ')[nth] ?? '';
-      await expect.poll(read, { timeout: 30_000 }).toContain(asked);
+      await expect.poll(read, { timeout: 30_000 }).toContain(home);
       return read();
     };
 
@@ -71,16 +71,16 @@ describeWithService('a person without their password', findChromium(), (chromium
     await openAccount('Ada');
     // At another node, she has not signed in yet.
     await page.goto((await mailed(0)).replace(home, other));
-    await send('Sign in', { 'Handle or email address': email, Password: password });
+    await send('Confirm', { Password: password });
+    await send('Continue');
     await openAccount('Ada');
     await forms.getByText('Set your email address').click();
     await forms.getByText(`Your address is ${email}.`).waitFor();
     expect(await axeViolations(page)).toEqual([]);
     await send('Send me a link', { 'New address': 'lovelace@example.org', Password: password });
-    await page.goto(home);
-    await page.goto(await mailed(1, other));
+    await page.goto(await mailed(1));
     await send('Confirm');
-    await page.getByText('Your address is confirmed.').waitFor();
+    await page.getByText('Your address is confirmed').waitFor();
 
     await page.goto(home);
     await openAccount('Ada');
@@ -103,17 +103,15 @@ describeWithService('a person without their password', findChromium(), (chromium
     await leader.kill();
     // The form gives up after ten seconds.
     await cluster.leader(startBoundMs);
-    await page.goto(link);
+    // As 0.6.0 has mailed it.
+    await page.goto('about:blank');
+    await page.goto(link.replace('/account-link', ''), { waitUntil: 'commit' });
     await send('Set the password', { 'New password': next });
+    await send('Continue');
     await openAccount('Ada');
     expect(page.url()).not.toContain('#');
     await page.goto(link.replace(home, other));
-    // The page finds that its session has ended, and loads again.
-    await expect
-      .poll(() => page.evaluate(`performance.getEntriesByType('navigation')[0].type`), { timeout: 30_000 })
-      .toBe('reload');
-    await send('Set the password', { 'New password': next });
-    await forms.getByText('This link is used').waitFor();
+    await forms.getByText('This link no longer works').waitFor();
 
     // The reset has removed the identity, and the same address does not bring it back.
     await page.goto(home);

@@ -329,7 +329,7 @@ describePage('docs/accounts.md', (page) => {
       return { token, id: person.id };
     };
     const joined = (await machine.data<{ signUp: Session }>(page.take('signUp(input: {'))).signUp;
-    await up.prints('Link for ada <ada@example.org>: http://127.0.0.1:4000/#confirm-email=');
+    await up.prints('Link for ada <ada@example.org>: http://127.0.0.1:4000/account-link/#confirm-email=');
     const [ada, bob] = [{ token: joined.token, id: joined.person.id }, await signUp('bob')];
     const ask = `mutation { befriend(input: { user: "${ada.id}", friend: "${bob.id}" }) { changed } }`;
     const list = async (part: string, person: typeof ada) =>
@@ -364,7 +364,7 @@ describePage('docs/accounts.md', (page) => {
     machine.write('people.csv', 'name,address\r\n"cyd",cyd@example.org\r\n');
     expect(await machine.run(page.take('--emails FILE', { FILE: 'people.csv' }))).toContain('set: 1, refused: 0');
     await machine.data('mutation { requestPasswordReset(name: "cyd@example.org") }');
-    await up.prints('Link for cyd <cyd@example.org>: http://127.0.0.1:4000/#reset-password=');
+    await up.prints('Link for cyd <cyd@example.org>: http://127.0.0.1:4000/account-link/#reset-password=');
     machine.write(
       'mail.mts',
       `${page.take('function sendAccountLink')}
@@ -372,6 +372,14 @@ describePage('docs/accounts.md', (page) => {
       await sendAccountLink({ purpose: 'confirm-email', name: 'bob', email: 'bob@example.org', link: 'LINK' });`,
     );
     expect(await machine.run('node mail.mts')).toContain('Hello bob, please open LINK');
+  });
+
+  test('mails a link to sign up, which leads to the own page', async () => {
+    for (const part of ['function SignIn', 'function Welcome']) page.runBy('tests/e2e/mailed-links.test.ts', part);
+    const machine = await newMachine();
+    const up = await machine.up(`${page.take('--sign-in-by-link').trim()} --link-page /welcome --nodes 1 --no-bot`);
+    await machine.data('mutation { requestSignInLink(email: "ada@example.org") }');
+    await up.prints('<ada@example.org>: http://127.0.0.1:4000/welcome#account-link=');
   });
 });
 

@@ -34,6 +34,7 @@ test('an address has one account, whichever node is asked and whichever leads', 
   writeFileSync(join(folder, 'instaface.functions.mts'), functions);
   const env = {
     INSTAFACE_ACCOUNTS: '1',
+    INSTAFACE_SIGN_IN_BY_LINK: 'all',
     INSTAFACE_SOCIAL: '0',
     INSTAFACE_GATEWAY_THREADS: '1',
     INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'),
@@ -73,8 +74,11 @@ test('an address has one account, whichever node is asked and whichever leads', 
   });
   expect(await ada.query('{ myEmail }')).toEqual({ myEmail: 'ada@example.org' });
   const [ofAda, ofBob] = [await askToChange(ada, 'chair@example.org'), await askToChange(bob, 'Chair@example.org')];
+  await ada.mutate('mutation { requestSignInLink(email: "ada@example.org") }');
+  const byLink = `mutation { signInWithLink(code: "${await codeTo('ada@example.org')}") { name } }`;
   await (await cluster.leader()).kill();
-  await cluster.leader(stepMsMax);
+  const signIns = await Promise.all([0, 1].map((nth) => clientAt(nth).ask({ query: byLink })));
+  expect(new Set(signIns.map(({ errors }) => errors?.[0]?.extensions.code))).toEqual(new Set([undefined, 'BAD_INPUT']));
   const answers = await Promise.all([ada.ask({ query: ofAda }), bob.ask({ query: ofBob })]);
   expect(new Set(answers.map(({ errors }) => errors?.[0]?.extensions.code ?? 'done'))).toEqual(
     new Set(['done', 'CONFLICT']),

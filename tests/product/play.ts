@@ -26,6 +26,7 @@ import { operationSteps } from './steps/operations.ts';
 import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
+import { signInLinkSteps } from './steps/sign-in-links.ts';
 import { pictureSteps } from './steps/private-pictures.ts';
 import { takeDownSteps } from './steps/taken-down-files.ts';
 import { unusedUploadSteps } from './steps/unused-uploads.ts';
@@ -69,6 +70,7 @@ const closingSteps = {
   ...unusedUploadSteps,
   ...slowTriggerSteps,
   ...lostFileSteps,
+  ...signInLinkSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -187,6 +189,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
   const onlyAtEnd = draws.isOfEarlySeed ? closingSteps : draws.isOfLateSeed ? {} : strictWriteSteps;
   const notDrawn = {
+    ...signInLinkSteps,
     ...onlyAtEnd,
     ...lostFileSteps,
     ...undeclaredPropertySteps,

@@ -38,6 +38,25 @@ test('a former mailbox stays closed, and first links work at both releases', { t
     expect(await outcome(confirmedAt, `confirmEmail(${await mailedCode()}, ${password})`)).toBe('done');
   };
 
+  const signInByLinks = async (): Promise<void> => {
+    await outcome(last, 'transferLeadership(to: "n3") { term }', operator);
+    expect((await cluster.leader()).options.program).toBe(program);
+    const codeFor = (email: string) => outcome(first, `requestSignInLink(email: "${email}")`).then(mailedCode);
+    const create = `signUpWithLink(input: { email: "cy@new.example" }, ${await codeFor('cy@new.example')}) { name }`;
+    expect([await outcome(first, create), await outcome(first, create)]).toEqual(['done', 'BAD_INPUT']);
+    await outcome(last, `signUp(input: { email: "di@new.example" }, ${password}) { name }`).then(mailedCode);
+    for (const [email, byPassword] of Object.entries({
+      'n1@last.example': 'done',
+      'di@new.example': 'UNAUTHENTICATED',
+    })) {
+      const code = await codeFor(email);
+      for (const field of [`resetPassword(${code}, ${password}) { name }`, `confirmEmail(${code}, ${password})`])
+        expect(await outcome(last, field)).toBe('BAD_INPUT');
+      const uses = await Promise.all([1, 2].map(() => outcome(first, `signInWithLink(${code}) { name }`)));
+      expect([new Set(uses), await outcome(last, signIn(email))]).toEqual([new Set(['done', 'BAD_INPUT']), byPassword]);
+    }
+  };
+
   for (const email of ['desk@firm.example', 'jo@bücher.example', 'al@xn--bcher-kva.example', 'bo@a..example'])
     await signUp(email, last, last);
   await outcome(last, 'requestPasswordReset(name: "desk@firm.example")');
@@ -48,7 +67,7 @@ test('a former mailbox stays closed, and first links work at both releases', { t
   expect(await outcome(last, move, operator)).toBe('done');
 
   await cluster.replaceEach(
-    (options) => ({ ...options, program: ownProgram }),
+    (options) => ({ ...options, program: ownProgram, env: { ...options.env, INSTAFACE_SIGN_IN_BY_LINK: 'all' } }),
     async ({ options: { id } }) => {
       expect(await outcome(first, reset)).toBe('BAD_INPUT');
       expect(await outcome(first, signIn('desk@firm.example'))).toBe('UNAUTHENTICATED');
@@ -56,6 +75,8 @@ test('a former mailbox stays closed, and first links work at both releases', { t
         expect(await outcome(first, signIn(name)), name).toBe('done');
       await signUp(`${id}@first.example`, first, last);
       await signUp(`${id}@last.example`, last, first);
+      // While n1 alone is new, the leader is of the former release.
+      if (id === 'n1') await signInByLinks();
     },
   );
   await signUp('desk@firm.example', first, last);

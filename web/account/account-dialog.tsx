@@ -2,26 +2,31 @@ import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useState, type ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
-import { providers } from '../connection/session.ts';
+import { providers, signsInByLink } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Modal } from '../parts/modal.tsx';
 import { useObservable } from '../parts/observable.ts';
-import { AccountForm, closeAccountDialog, done, PRESENT_PASSWORD } from './account-form.tsx';
-import { arrival, setArrival } from './arrival.ts';
-import { CONFIRM, ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
+import { AccountForm, closeAccountDialog, PRESENT_PASSWORD } from './account-form.tsx';
+import { arrival } from './arrival.ts';
+import { ForgottenForm, NameField, SignInLinkForm } from './link-forms.tsx';
 import { BackFromProvider, providerButtons } from './open-id.tsx';
 import { SignUpForm } from './sign-up-form.tsx';
 
-const FORMS = { 'Sign in': SignInForm, 'Create an account': SignUpForm, 'Reset your password': ForgottenForm };
+const FORMS = {
+  'Sign in': SignInForm,
+  'Create an account': SignUpForm,
+  'Reset your password': ForgottenForm,
+  'Sign in by a link': SignInLinkForm,
+};
 type Title = keyof typeof FORMS;
 
-/** Signs the reader in, or finishes what a link has begun. */
+/** Signs the reader in, or finishes what a provider has begun. */
 export function AccountDialog(): ReactNode {
   const [title, setTitle] = useState<Title>('Sign in');
+  const hasLinks = useObservable(signsInByLink);
   // The page is loaded again when this changes.
   const [isSignedIn] = useState(graph.session !== null);
   const { purpose, code = '' } = useObservable(arrival) ?? {};
-  if (purpose === 'reset-password') return dialog('Choose a new password', <ResetForm code={code} />);
   if (purpose === 'open-id') return dialog('Sign in', <BackFromProvider code={code} />);
   if (purpose === 'sign-up')
     return dialog(
@@ -33,7 +38,6 @@ export function AccountDialog(): ReactNode {
         <SignUpForm ticket={code} />
       </>,
     );
-  if (isSignedIn && purpose === 'confirm-email') return dialog('Confirm your address', <ConfirmForm code={code} />);
   if (isSignedIn) return <ToSettings />;
   const offer = (question: string, other: Title): ReactNode => (
     <p className="faint">
@@ -47,8 +51,8 @@ export function AccountDialog(): ReactNode {
   return dialog(
     title,
     <>
-      {purpose === 'confirm-email' && <p className="faint">Sign in to confirm your address.</p>}
       <Form />
+      {title === 'Sign in' && hasLinks && offer('You have no password?', 'Sign in by a link')}
       {title === 'Sign in'
         ? offer('You cannot sign in?', 'Reset your password')
         : offer('You have a password?', 'Sign in')}
@@ -77,16 +81,7 @@ function ToSettings(): ReactNode {
 function SignInForm(): ReactNode {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const { purpose, code } = useObservable(arrival) ?? {};
-  const signIn = async (): Promise<void> => {
-    // The address signs nobody in until it is confirmed.
-    if (purpose === 'confirm-email') {
-      await graph.mutate(CONFIRM, { code, password });
-      setArrival(null);
-    }
-    await graph.signIn(name.trim(), password);
-    if (purpose === 'confirm-email') done('Your address is confirmed.');
-  };
+  const signIn = () => graph.signIn(name.trim(), password);
   const others = {
     ...providerButtons('Sign in with', useObservable(providers), { does: 'sign in' }),
     ...(canUsePasskeys && { 'Sign in with a passkey': signInWithPasskey }),

@@ -61,7 +61,6 @@ function problemOf(error: unknown): string {
   if (error.name === 'NotAllowedError') return 'The browser has given no passkey.';
   if (error instanceof GraphError) {
     const { code, field, reason } = error;
-    if (field === 'code') return 'This link is used, has expired, or is for another account. Ask for a new one.';
     if (code === 'CONFLICT' && field === 'email')
       return 'This address has an account. If it is yours, sign in or reset the password.';
     if (code === 'CONFLICT' && field === 'handle') return 'This handle is taken.';

@@ -1,7 +1,7 @@
 import { Observable } from '../parts/observable.ts';
 import { store, stored } from '../parts/stored.ts';
 
-/** The code with which the reader has come to the page, and what it is for. */
+/** The code with which the reader has come back from a provider, and what it is for. */
 export interface Arrival {
   readonly purpose: string;
   readonly code: string;
@@ -21,10 +21,7 @@ export function setArrival(next: Arrival | null): void {
 
 /** Takes the code out of the address, so that it is not bookmarked or shared. */
 export function takeArrival(): void {
-  const [, purpose, code = ''] = /^#(reset-password|confirm-email)=(.*)/.exec(location.hash) ?? [];
-  if (purpose !== undefined) setArrival({ purpose, code });
-  else if (/[?&]state=/.test(location.search) && stored(sessionStorage, ATTEMPT_KEY) !== null)
-    setArrival({ purpose: 'open-id', code: location.search });
-  else return;
+  if (!/[?&]state=/.test(location.search) || stored(sessionStorage, ATTEMPT_KEY) === null) return;
+  setArrival({ purpose: 'open-id', code: location.search });
   history.replaceState(history.state, '', location.pathname);
 }

@@ -1,18 +1,15 @@
-/** The forms that ask for a link by mail, and those to which the links lead. */
+/** The forms that ask for a link by mail. */
 import { useEffect, useState, type ReactNode } from 'react';
-import { sessionFields } from '#server/client/client.ts';
+import { requestSignInLink } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { isNamedByEmail } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { useObservable } from '../parts/observable.ts';
 import { useApp } from '../data/app/use-app.ts';
-import { AccountForm, capitalized, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
-import type { Arrival } from './arrival.ts';
+import { AccountForm, capitalized, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
 
 const REQUEST_RESET = `mutation ($name: String!) { requestPasswordReset(name: $name) }`;
-const RESET = `mutation ($code: String!, $password: String!) { resetPassword(code: $code, password: $password) { ${sessionFields} } }`;
 const REQUEST_CONFIRMATION = `mutation ($email: String!, $password: String!) { requestEmailConfirmation(email: $email, password: $password) }`;
-export const CONFIRM = `mutation ($code: String!, $password: String) { confirmEmail(code: $code, password: $password) }`;
 
 export function NameField(props: { readonly value: string; readonly onWrite: (name: string) => void }): ReactNode {
   const property = useApp().subject?.property ?? 'handle';
@@ -33,15 +30,15 @@ export function ForgottenForm(): ReactNode {
   );
 }
 
-export function ResetForm({ code }: Pick<Arrival, 'code'>): ReactNode {
-  const [password, setPassword] = useState('');
-  const reset = async (): Promise<void> => {
-    await graph.signInWith(RESET, { code, password });
-    done('Your password is changed.');
+export function SignInLinkForm(): ReactNode {
+  const [email, setEmail] = useState('');
+  const ask = async (): Promise<void> => {
+    await requestSignInLink(graph, email);
+    done(`If ${email} can sign in, a link is on its way.`);
   };
   return (
-    <AccountForm does="Set the password" act={reset}>
-      <Field label="New password" {...NEW_PASSWORD} value={password} onWrite={setPassword} />
+    <AccountForm does="Send me a link" act={ask}>
+      <Field label="Email address" type="email" autoFocus autoComplete="email" value={email} onWrite={setEmail} />
     </AccountForm>
   );
 }
@@ -71,18 +68,6 @@ export function EmailForm(): ReactNode {
       </p>
       <Field label="New address" type="email" autoComplete="email" value={email} onWrite={setEmail} />
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
-    </AccountForm>
-  );
-}
-
-export function ConfirmForm({ code }: Pick<Arrival, 'code'>): ReactNode {
-  const confirm = async (): Promise<void> => {
-    await graph.mutate(CONFIRM, { code });
-    done('Your address is confirmed.');
-  };
-  return (
-    <AccountForm does="Confirm" act={confirm}>
-      <p className="faint">Whoever reads the mail of this address can then reset your password.</p>
     </AccountForm>
   );
 }

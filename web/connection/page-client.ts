@@ -11,7 +11,7 @@ import {
 import { compareNodeNames } from '../parts/format.ts';
 import { keepExtensions } from './answer-order.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
-import { hasAccounts, isNamedByEmail, providers, sessionStore } from './session.ts';
+import { hasAccounts, isNamedByEmail, providers, sessionStore, signsInByLink } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
 import { graphCache } from './urql-cache.ts';
 import { viewAs, viewedPerson } from './viewed-person.ts';
@@ -57,6 +57,7 @@ interface Acknowledgement {
   /** People sign in with a password. */
   readonly accounts?: boolean;
   readonly isNamedByEmail?: boolean;
+  readonly signsInByLink?: boolean;
   readonly providers?: readonly string[];
   readonly instaface: { readonly cluster: string };
 }
@@ -66,11 +67,13 @@ function onOpen(acknowledged: unknown): void {
     accounts = false,
     providers: names = [],
     isNamedByEmail: isEmail = false,
+    signsInByLink: hasLinks = false,
     role,
     instaface,
   } = acknowledged as Acknowledgement;
   ownRole.set(role);
   providers.set(names);
+  signsInByLink.set(hasLinks);
   isNamedByEmail.set(isEmail);
   hasAccounts.set(accounts);
   clusterId ??= instaface.cluster;

@@ -8,6 +8,8 @@ export const hasAccounts = new Observable<boolean | null>(null);
 /** Whether the names of accounts are their email addresses. */
 export const isNamedByEmail = new Observable(false);
 
+export const signsInByLink = new Observable(false);
+
 /** The names of the providers through which people can sign in. */
 export const providers = new Observable<readonly string[]>([]);
 

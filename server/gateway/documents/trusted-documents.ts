@@ -1,4 +1,5 @@
 import { clientDocuments } from '#schema/client-documents.ts';
+import { isLinkDocument } from '#schema/link-documents.ts';
 import type { ClientRole } from '#server/config/config.ts';
 import { badRequest, requestError } from '../execution/client-errors.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
@@ -56,7 +57,7 @@ export class TrustedDocuments {
   mayRun(text: string, role: ClientRole): boolean {
     if (!this.#only || role === 'operate') return true;
     this.#trustedTexts ??= new Set([...clientDocuments, ...this.#texts.values()]);
-    return this.#trustedTexts.has(text);
+    return this.#trustedTexts.has(text) || isLinkDocument(text);
   }
 }
 

@@ -5,7 +5,14 @@ import { secretKeys } from '#server/gateway/http/secret-keys.ts';
 const issuer = 'instaface';
 
 /** What a token is for. None is accepted in place of another. */
-export type TokenUse = 'requests' | 'renewal' | 'operator' | 'passkey' | 'open-id attempt' | 'open-id ticket';
+export type TokenUse =
+  | 'requests'
+  | 'renewal'
+  | 'operator'
+  | 'passkey'
+  | 'open-id attempt'
+  | 'open-id ticket'
+  | 'sign-up';
 
 /** Signs and reads tokens. All nodes have the same secret, so each accepts those of the others. */
 export class AccountTokens {

@@ -49,12 +49,13 @@ export class AccountWriter {
     this.#options = options;
   }
 
-  /** Resolves if an earlier attempt of the mutation has taken effect. Otherwise it throws `error`, that of this attempt. */
-  async throwUnlessDone({ idempotency }: Caller, error: unknown): Promise<void> {
+  /** Resolves if an earlier attempt of the mutation has taken effect, at most `withinMs` ago. Otherwise it throws `error`. */
+  async throwUnlessDone({ idempotency }: Caller, error: unknown, withinMs = Infinity): Promise<void> {
     if (!idempotency || !(error instanceof GraphError) || !usedUpCodes.has(error.code)) throw error;
     const { intent, key, owner } = idempotency;
     const { recorded, status } = await this.#options.service.mutationStatus(key, owner);
     if (status !== 'COMMITTED' || recorded?.hash !== hashCommand({ operations: [], intent })) throw error;
+    if (Date.now() - recorded.time > withinMs) throw error;
   }
 
   /** Takes as long as a change, fails when one would, and moves the log index as far. */

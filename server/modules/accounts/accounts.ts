@@ -1,4 +1,6 @@
 /** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
+import type { LinkDescription } from '#schema/account-links.ts';
+import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { ModuleService, Route } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { accountOf, changedAccount, nameOfPerson, noPassword, type AccountChange } from './account.ts';
@@ -13,17 +15,19 @@ import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
 import { changeOfEmail, checkedEmail, emailsOf, firstEmail, type StatedEmail } from './emails.ts';
 import { hasIdentity, identitiesOf, type Identity } from './identities.ts';
+import { plainPageRoute } from './link-pages.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
 import { findCode, personOfCode, wrongCode } from './one-time-codes.ts';
 import { OpenId, type OpenIdAnswer, type OpenIdOptions } from './open-id.ts';
-import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
+import { Passkeys, personIn } from './passkeys.ts';
 import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
 import { People, type PeopleOptions } from './people.ts';
 import { Sessions, type SignedIn } from './sessions.ts';
+import { SignInLinks } from './sign-in-links.ts';
+import { signUpInput } from './sign-up-input.ts';
 import { routesBack } from './way-back.ts';
 
-interface AccountsOptions
-  extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
+interface AccountsOptions extends PeopleOptions, AccountLimitsOptions, LinkSettings {
   readonly clusterSecret: string;
   /** The name of the `@subject` property in the schema. */
   readonly subjectField: string;
@@ -94,6 +98,7 @@ export class Accounts implements ModuleService {
   readonly sessions: Sessions;
   readonly routes: readonly Route[];
   readonly links: MailedLinks;
+  readonly signInLinks: SignInLinks;
   readonly #writer: AccountWriter;
   readonly #limits: AccountLimits;
   readonly #options: AccountsOptions;
@@ -106,13 +111,15 @@ export class Accounts implements ModuleService {
     this.#options = options;
     this.#people = new People(options);
     this.#openId = new OpenId({ ...options, tokens });
-    this.routes = routesBack(options.openId ?? [], options.isAllowedOrigin);
+    this.routes = [plainPageRoute(), ...routesBack(options.openId ?? [], options.isAllowedOrigin)];
     this.#passkeys = new Passkeys({ ...options, tokens });
-    this.sessions = new Sessions({ ...options, people: this.#people, tokens, providers: this.providers });
+    const ways = { providers: this.providers, signsInByLink: options.signInByLink !== 'off' };
+    this.sessions = new Sessions({ ...options, ...ways, people: this.#people, tokens });
     this.#limits = new AccountLimits(options);
     const parts = { ...options, people: this.#people, sessions: this.sessions, limits: this.#limits };
     this.#writer = new AccountWriter(parts);
     this.links = new MailedLinks({ ...parts, writer: this.#writer });
+    this.signInLinks = new SignInLinks({ ...parts, writer: this.#writer, links: this.links, tokens });
   }
 
   /** The names of the providers of OpenID Connect. */
@@ -331,11 +338,40 @@ export class Accounts implements ModuleService {
     create: CreatePerson,
   ): Promise<SignedIn> {
     const [name, { identity, issuedAtMs, stated }] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
-    this.#limits.countSignUp(caller.address);
     const change = { newIdentity: identity, password: noPassword, session: issuedAtMs };
-    const { person } = await this.#create(caller, { name, properties, stated, change }, create);
+    return this.#signUpWithTicket(caller, { name, properties, stated, change }, create);
+  }
+
+  async signUpWithLink(
+    caller: Caller,
+    { code, properties }: { readonly code: string; readonly properties: PropertyChanges },
+    create: CreatePerson,
+  ): Promise<SignedIn> {
+    const [name, { email, issuedAtMs }] = [this.#nameIn(properties), await this.signInLinks.readTicket(code)];
+    const { subject, subjectField: field } = this.#options;
+    if (subject.isEmail && !isSameEmail(name, email))
+      throw new GraphError('BAD_INPUT', `${field} must be the address to which the link was sent`, { field });
+    const change = { password: noPassword, session: issuedAtMs };
+    const account = { name, properties, stated: { email, isVerified: true }, change };
+    return this.#signUpWithTicket(caller, account, create).catch(async (error: unknown) => {
+      if (error instanceof GraphError && error.code === 'CONFLICT') await this.signInLinks.refuseIfTaken(email);
+      throw error;
+    });
+  }
+
+  /** `type`: the name of the input of a new person. */
+  async describeLink(code: string, known: KnownDefinitions, type: string): Promise<LinkDescription> {
+    const link = await this.signInLinks.describe(code);
+    if (link.purpose !== 'sign-up') return link;
+    const email = this.#options.subject.isEmail ? link.email : null;
+    return { ...link, input: signUpInput(known, { type, subject: this.#options.subjectField, email }) };
+  }
+
+  async #signUpWithTicket(caller: Caller, account: NewAccount, create: CreatePerson): Promise<SignedIn> {
+    this.#limits.countSignUp(caller.address);
+    const { person } = await this.#create(caller, account, create);
     // The number comes from the ticket. So a retry gets the first session of the account, and never a later one.
-    const session = { person, number: issuedAtMs, name };
+    const session = { person, number: account.change.session, name: account.name };
     await this.sessions.confirm(session);
     return this.sessions.begin(session);
   }

@@ -30,7 +30,7 @@ export function emailsOf(person: Entity | null, subject: SubjectProperty): Email
   return { confirmed, pending: requested ?? pendingName, claimable: account.operates ? null : pendingName };
 }
 
-/** The account without a former address, and without the codes of resets that were sent to one. */
+/** The account without a former address, and without the codes of resets and sign-ins that were sent to one. */
 export function currentAccount(person: Entity | null, subject: SubjectProperty): Account | null {
   const account = accountOf(person);
   if (account === null) return null;

@@ -53,7 +53,7 @@ test('the link leads to the public URL, whichever host was asked', async () => {
   const { deliveries, post } = await serve();
   await post(forgot('ada'), {}, { host: 'n2.example:4001', origin: 'https://shop.example' });
   const code = deliveries[0]?.secret;
-  const link = `http://127.0.0.1:4000/#reset-password=${code}`;
+  const link = `http://127.0.0.1:4000/account-link/#reset-password=${code}`;
   expect(deliveries[0]?.input).toEqual({
     purpose: 'reset-password',
     name: 'ada',
@@ -152,5 +152,5 @@ test('the key of a reset signs in only with its code and the present password', 
 test('a link leads to the site URL if there is one', async () => {
   const { data, deliveries, signUp } = await serveWithAccounts({ siteUrl: 'https://graph.example' });
   await data(setEmail('ada@example.org'), await signUp('ada'));
-  expect(deliveries[0]?.input['link']).toMatch('https://graph.example/#confirm-email=');
+  expect(deliveries[0]?.input['link']).toMatch('https://graph.example/account-link/#confirm-email=');
 });

@@ -1,29 +1,29 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { LinkDescription } from '#schema/account-links.ts';
+import type { Config } from '#server/config/config.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
 import type { ModuleHost } from '#server/gateway/context/module-services.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { accountOf, nameOfPerson, type AccountChange } from './account.ts';
+import { accountOf, nameOfPerson, noPassword, type AccountChange } from './account.ts';
 import type { AccountLimits } from './account-limits.ts';
 import type { AccountWriter, Caller } from './account-writer.ts';
 import { changeOfEmail, checkedEmail, currentAccount, emailsOf } from './emails.ts';
-import { codeOf, findCode, hashOfCode, newSecret, type StoredCode } from './one-time-codes.ts';
+import { linkWithCode, returnPage, type LinkPages } from './link-pages.ts';
+import { codeOf, findCode, hashOfCode, newSecret, personOfCode, type StoredCode } from './one-time-codes.ts';
 import type { People, PeopleOptions } from './people.ts';
 import type { Sessions } from './sessions.ts';
 
-export interface LinkSettings extends Pick<ModuleHost, 'deliver'> {
-  /** Links begin with it. No part of a request may decide where a link leads, or its sender could get the code. */
-  readonly siteUrl: string;
-}
+export interface LinkSettings extends Pick<ModuleHost, 'deliver'>, LinkPages, Required<Pick<Config, 'signInByLink'>> {}
 
-interface LinksOptions extends LinkSettings, PeopleOptions {
+export interface LinksOptions extends LinkSettings, PeopleOptions {
   readonly limits: AccountLimits;
   readonly people: People;
   readonly sessions: Sessions;
   readonly writer: AccountWriter;
 }
 
-type Link = Pick<StoredCode, 'claims' | 'email' | 'purpose'>;
+type Link = Pick<StoredCode, 'claims' | 'email' | 'purpose' | 'returnTo'>;
 
 /** The link of a sign-up. */
 interface FirstLink {
@@ -36,7 +36,10 @@ interface FirstLink {
 /** The pauses between the looks for a new account, while it is unknown whether its sign-up is committed. */
 const lookPausesMs = [250, 1_000, 2_000, 5_000, 15_000, 60_000];
 
-/** Sends the links with one-time codes that confirm an address or reset a password. */
+/** The other ways into an account may be those of somebody who has stolen it, or has taken its name first. */
+export const withoutOtherWays = { removesPasskeys: true, identity: null } as const;
+
+/** Sends the links with one-time codes that confirm an address, reset a password or sign in. */
 export class MailedLinks {
   readonly #options: LinksOptions;
 
@@ -48,12 +51,13 @@ export class MailedLinks {
     const email = checkedEmail(text);
     this.#options.limits.countLink(caller.address);
     this.#options.limits.countRecipient({ address: caller.address, email });
-    await this.#send(caller, person, { purpose: 'confirm-email', email });
+    await this.#send(caller, person, { purpose: 'confirm-email', email, returnTo: this.#askingPage(caller) });
   }
 
   /** It is sent also if the address is taken, which only its reader learns. `session`: the number of the new account. */
   firstLink(caller: Caller, email: string, session: number): FirstLink {
-    const [secret, link] = [newSecret(), { purpose: 'confirm-email', email } as const];
+    const link = { purpose: 'confirm-email', email, returnTo: this.#askingPage(caller) } as const;
+    const secret = newSecret();
     const hash = hashOfCode(secret);
     const send: FirstLink['send'] = async (find) => {
       const isSettled = async (): Promise<boolean> => {
@@ -76,15 +80,21 @@ export class MailedLinks {
     await writer.commit(caller, person.id, { usedCode: hash, ...changeOfEmail(person, email, subject) });
   }
 
-  /** It makes one commit and gives the same answer, whether or not a link is sent. `text`: a name or an address. */
+  /** `text`: a name or an address. */
   async requestReset(caller: Caller, text: string): Promise<void> {
-    const { limits, people, subject, writer } = this.#options;
+    const { limits, people } = this.#options;
     limits.countLink(caller.address);
     const [person = null] = await people.meantBy(text);
+    await this.sendToOwner(caller, person, { purpose: 'reset-password', returnTo: this.#askingPage(caller) });
+  }
+
+  /** Mails a link that opens the account. It makes one commit and gives the same answer, whether or not a link is sent. */
+  async sendToOwner(caller: Caller, person: Entity | null, asked: Pick<Link, 'purpose' | 'returnTo'>): Promise<void> {
+    const { subject, writer } = this.#options;
     const { claimable, confirmed } = emailsOf(person, subject);
     const email = confirmed ?? claimable;
     if (person === null || email === null) return writer.commitNothing(caller);
-    const link = { purpose: 'reset-password', email, ...(confirmed === null && { claims: true }) } as const;
+    const link = { ...asked, email, ...(confirmed === null && { claims: true }) };
     await this.#send(caller, person, link).catch((error: unknown) => {
       if (!(error instanceof GraphError) || !['LIMIT_EXCEEDED', 'NOT_FOUND'].includes(error.code)) throw error;
     });
@@ -94,8 +104,21 @@ export class MailedLinks {
   changeOfReset(person: Entity | null, code: string): AccountChange {
     const account = currentAccount(person, this.#options.subject);
     const { claims = false, email, hash } = findCode(account, code, 'reset-password');
-    // The other ways into the account may be those of somebody who has stolen it, or has taken its name first.
-    return { usedCode: hash, removesPasskeys: true, identity: null, ...(claims && { email }) };
+    return { usedCode: hash, ...withoutOtherWays, ...(claims && { email }) };
+  }
+
+  /** Throws BAD_INPUT unless the code is valid. */
+  async describe(code: string): Promise<LinkDescription> {
+    const { people, subject } = this.#options;
+    const person = await people.latest(personOfCode(code));
+    const account = currentAccount(person, subject);
+    const { claims: takesOver = false, email, purpose, returnTo = null } = findCode(account, code, null);
+    const hasPassword = account?.password !== noPassword;
+    return { purpose, email, name: nameOfPerson(person, subject), hasPassword, takesOver, returnTo };
+  }
+
+  #askingPage({ origin }: Caller): string | null {
+    return returnPage(origin, null, this.#options);
   }
 
   async #welcome(caller: Caller, person: Entity, link: Link, secret: string): Promise<void> {
@@ -107,32 +130,36 @@ export class MailedLinks {
     // A member that has not reported yet has no version.
     if (service.clusterState().members.some(({ report: { version } }) => version === '' || version.startsWith('0.6.')))
       await this.#store({ ...caller, session: null, idempotency: undefined }, person, link, code).catch(() => null);
-    this.#deliver(caller, person, link, code);
+    this.deliver(caller, person, link, code);
   }
 
   async #send(caller: Caller, person: Entity, link: Link): Promise<void> {
     const code = codeOf(person.id, newSecret());
     const { index } = await this.#store(caller, person, link, code).catch((error: unknown) => {
       // The code may be stored. A retry then sends nothing, since only this attempt knows it.
-      if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN') this.#deliver(caller, person, link, code);
+      if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN') this.deliver(caller, person, link, code);
       throw error;
     });
     if (hasCode(await this.#options.people.here(person.id, index), hashOfCode(code)))
-      this.#deliver(caller, person, link, code);
+      this.deliver(caller, person, link, code);
   }
 
   async #store(caller: Caller, person: Entity, link: Link, code: string): Promise<Commit> {
     const { sessions, writer } = this.#options;
     const newCode = { ...link, hash: hashOfCode(code), session: sessions.of(person).number };
     // `mutationStatus` would show a refusal, and so that the account has an address.
-    return writer.commit(caller, person.id, { newCode, ifRoom: link.purpose === 'reset-password' });
+    return writer.commit(caller, person.id, { newCode, ifRoom: link.purpose !== 'confirm-email' });
   }
 
-  #deliver({ address }: Caller, person: Entity, { email, purpose }: Link, code: string): void {
-    const { deliver, siteUrl, subject } = this.#options;
+  deliver(
+    { address }: Caller,
+    person: Entity | null,
+    { email, purpose }: Pick<LinkDescription, 'email' | 'purpose'>,
+    code: string,
+  ): void {
+    const { deliver, subject } = this.#options;
     const name = nameOfPerson(person, subject) ?? email;
-    // Browsers send a fragment to no server, so the code is in no log of a proxy.
-    const link = `${siteUrl}/#${purpose}=${code}`;
+    const link = linkWithCode(purpose, code, this.#options);
     const [input, line] = [{ purpose, email, name, link, code }, `Link for ${name} <${email}>: ${link}`];
     deliver({ function: 'sendAccountLink', client: address, input, secret: code, line });
   }

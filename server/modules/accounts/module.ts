@@ -33,6 +33,8 @@ export const accounts: Module = {
         declarations.entities.get(subject.type)?.properties.get(subject.property)?.renamed ?? subject.property,
       openId,
       siteUrl,
+      linkPage: config.linkPage,
+      signInByLink: config.signInByLink ?? 'off',
       limits,
       verifiedTokensMax: verifiedTokensFor(limits.cacheBytesMax),
       isAllowedOrigin,

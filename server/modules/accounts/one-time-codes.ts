@@ -3,18 +3,20 @@ import { hash, randomBytes } from 'node:crypto';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 
-export type Purpose = 'reset-password' | 'confirm-email';
+export type Purpose = 'reset-password' | 'confirm-email' | 'sign-in';
 
 export type StoredCode = {
   readonly hash: string;
   readonly purpose: Purpose;
   /** Where it was sent. */
   readonly email: string;
+  /** The page of the app that has asked for it. */
+  readonly returnTo?: string | null;
   readonly untilMs: number;
   /** It ends with the sessions of this number. */
   readonly session: number;
   /**
-   * A reset that was sent to the name of the account, an address that is not confirmed. It outlasts the sessions: otherwise somebody who has
+   * A reset or sign-in that was sent to the name of the account, an address that is not confirmed. It outlasts the sessions: otherwise somebody who has
    * taken that name could end every code of its owner by signing out.
    */
   readonly claims?: boolean;
@@ -26,7 +28,7 @@ export type CodeChange = {
   readonly ifRoom?: boolean;
   /** For mixed nodes of 0.6.0, which add the first code after the sign-up: it is left out if the account has one. */
   readonly ifFirst?: boolean;
-  /** The hash of a code that must still be valid. The other codes of the account end. */
+  /** The hash of a code that must still be valid. The other codes end, but a sign-in leaves those of other purposes. */
   readonly usedCode?: string;
 };
 
@@ -37,7 +39,7 @@ interface Holder {
   readonly codes?: readonly StoredCode[];
 }
 
-const codeMs = 30 * 60_000;
+export const codeMs = 30 * 60_000;
 /** For each purpose. A further one is refused: if it replaced the oldest, anybody could end the code that a person is about to use. */
 const codesMax = 3;
 
@@ -62,12 +64,12 @@ export function personOfCode(code: string): EntityId {
   return id as EntityId;
 }
 
-/** Throws BAD_INPUT unless the account has this code, and it is valid. */
-export function findCode(holder: Holder | null, code: string, purpose: Purpose): StoredCode {
+/** Throws BAD_INPUT unless the account has this code, and it is valid. `purpose` null: any. */
+export function findCode(holder: Holder | null, code: string, purpose: Purpose | null): StoredCode {
   // The code of a sign-up is stored before its person has an id, so its hash is that of the secret alone.
   const wanted = new Set([code, code.replace(/^\d+-/, '')].map(hashOfCode));
   const found = holder && validCodes(holder, Date.now()).find((each) => wanted.has(each.hash));
-  if (found?.purpose !== purpose) throw wrongCode();
+  if (!found || (purpose !== null && found.purpose !== purpose)) throw wrongCode();
   return found;
 }
 
@@ -81,6 +83,7 @@ export function changedCodes(
   if (usedCode !== undefined) {
     const used = valid.find((each) => each.hash === usedCode);
     if (used === undefined) throw wrongCode();
+    if (used.purpose === 'sign-in' && !used.claims) return valid.filter(({ purpose }) => purpose !== 'sign-in');
     // A reset through another address leaves the name unconfirmed, so its owner's codes stay.
     return used.purpose === 'reset-password' && !used.claims ? valid.filter(({ claims }) => claims) : [];
   }

@@ -21,6 +21,7 @@ import { listsAlong } from './lists-along.ts';
 import { Accounts, type AccountSettings, type Created, type OpenIdRequest, type Proof } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
+import type { LinkRequest } from './sign-in-links.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
 import { payloadEntity } from '#server/gateway/resolvers/graph-mutation.ts';
 import type {
@@ -33,6 +34,10 @@ import type {
 
 interface Password {
   readonly password: string;
+}
+
+interface Code {
+  readonly code: string;
 }
 
 interface PasskeySite {
@@ -53,7 +58,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   const person = personOperations(known);
   const resolver = person && mutations[person.create];
   const create = resolver?.readInput;
-  if (create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
+  if (!person || create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
   const resolvers = besideApp<Resolver>(known, {
     Query: { ...ownQueries, ...operatorQueries },
     Mutation: {
@@ -61,6 +66,10 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       ...openIdMutations,
       deleteAccount,
       signUpWithOpenId: forVisitors(signUpWith(create)),
+      signUpWithLink: forVisitors(signUpWith(create)),
+      describeAccountLink: forVisitors(
+        accountMutation((accounts, _caller, { code }: Code) => accounts.describeLink(code, known, person.createInput)),
+      ),
       signUp: forVisitors(signUpWith(create)),
       signIn: forVisitors(
         accountMutation((accounts, caller, { name, password }: Password & { readonly name: string }) =>
@@ -156,17 +165,23 @@ const linkMutations: FieldResolvers = {
     accounts.requestEmailConfirmation(caller, args),
   ),
   confirmEmail: forVisitors(
-    accountChange((accounts, caller, { code, password = null }: Pick<Proof, 'password'> & { readonly code: string }) =>
+    accountChange((accounts, caller, { code, password = null }: Pick<Proof, 'password'> & Code) =>
       accounts.confirmEmail(caller, code, password),
     ),
   ),
   requestPasswordReset: forVisitors(
     accountChange(({ links }, caller, { name }: { readonly name: string }) => links.requestReset(caller, name)),
   ),
-  resetPassword: forVisitors(
-    accountMutation((accounts, caller, args: Password & { readonly code: string }) =>
-      accounts.resetPassword(caller, args),
+  requestSignInLink: forVisitors(
+    accountChange(({ signInLinks }, caller, args: LinkRequest) => signInLinks.request(caller, args)),
+  ),
+  signInWithLink: forVisitors(
+    accountMutation(async ({ sessions, signInLinks }, caller, { code }: Code) =>
+      sessions.begin(await signInLinks.use(caller, code)),
     ),
+  ),
+  resetPassword: forVisitors(
+    accountMutation((accounts, caller, args: Password & Code) => accounts.resetPassword(caller, args)),
   ),
 };
 
@@ -220,7 +235,7 @@ function idempotencyOf(
 function signUpWith(read: ReadInput): Resolver {
   return (
     _,
-    { input, ...proof }: (Password | { readonly ticket: string }) & { readonly input: object },
+    { input, ...proof }: (Password | Code | { readonly ticket: string }) & { readonly input: object },
     context,
     info,
   ) =>
@@ -231,7 +246,8 @@ function signUpWith(read: ReadInput): Resolver {
       if (first?.kind !== 'create-entity') throw new GraphError('BAD_INPUT', 'the input creates nobody');
       const create = async (properties: PropertyChanges, actor: string): Promise<Created> => {
         // The hash of the password differs in each attempt, so it is no part of the intent.
-        const intent = ['ticket' in proof ? proof.ticket : null, hashCommand({ operations })];
+        const ticket = 'ticket' in proof ? proof.ticket : null;
+        const intent = ['code' in proof ? proof.code : ticket, hashCommand({ operations })];
         const command = { operations: [{ ...first, properties }, ...others], actor, intent };
         const { commit, results } = await context.mutate(info, command, null).catch((error: unknown) => {
           throw errorOfInput(error);
@@ -245,6 +261,7 @@ function signUpWith(read: ReadInput): Resolver {
         callerOf(context),
         { ...proof, properties: first.properties },
       ];
+      if ('code' in given) return accounts.signUpWithLink(caller, given, create);
       return 'ticket' in given
         ? accounts.signUpWithOpenId(caller, given, create)
         : accounts.signUp(caller, given, create);

@@ -16,7 +16,7 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
     operationsText(person, session),
     sessionText(person.type, session),
     stateText(person.type, freeName('AccountState', known)),
-    linksText(session),
+    linksText(person, session),
     openIdText(person, session),
     deletionText,
   ];
@@ -86,7 +86,7 @@ const proofText = `
   "As for \`signInWithOpenId\`."
   answer: String`;
 
-function linksText(session: string): string {
+function linksText(person: PersonOperations, session: string): string {
   return `
     type Query {
       "The confirmed address of one's own account."
@@ -105,6 +105,14 @@ function linksText(session: string): string {
       requestPasswordReset("The address or the name of the account." name: String!): Boolean
       "Sets a new password, and signs in. All other sessions and ways to sign in end."
       resetPassword("The code of the link." code: String! "The new password." password: String!): ${session}
+      "Sends a link that signs in or up, if the app has turned that on. The answer is the same for every address."
+      requestSignInLink("The address." email: String! "The page to return to. Default: the origin of the request." returnTo: String): Boolean
+      "Signs in. If the address was not confirmed, all other sessions and ways to sign in end."
+      signInWithLink("The code of the link." code: String!): ${session}
+      "Creates a ${person.type} with an account that has the address of the link and no password, and signs in."
+      signUpWithLink("The new ${person.type}." input: ${person.createInput}! "The code of the link." code: String!): ${session}
+      "Returns the \`purpose\`, \`email\` and \`returnTo\` of a mailed link, and does not use it up."
+      describeAccountLink("The code of the link." code: String!): JSON
     }`;
 }
 
@@ -217,6 +225,8 @@ function sessionText(person: string, session: string): string {
       expiresAt: DateTime!
       "The argument of \`renewSession\`, for the next token."
       renewal: String!
+      "A renewal that ends after two minutes, to pass the session to another page."
+      shortRenewal: String!
       "The name of the account."
       name: String!
       "Who has signed in, as they see themselves."

@@ -20,6 +20,7 @@ export interface SignedIn {
   readonly token: string;
   readonly expiresAt: number;
   readonly renewal: string;
+  readonly shortRenewal: string;
   readonly name: string;
   readonly person: EntityId;
 }
@@ -35,11 +36,13 @@ interface SessionsOptions extends Pick<PeopleOptions, 'service' | 'subject'> {
   readonly verifiedTokensMax: number;
   /** The names of the providers of OpenID Connect. */
   readonly providers: readonly string[];
+  readonly signsInByLink: boolean;
 }
 
 const tokenSeconds = 10 * 60;
 /** How long a person stays signed in without opening the page. */
 const renewalSeconds = 30 * 24 * 3_600;
+const shortRenewalSeconds = 2 * 60;
 
 const operator: KnownClient = {
   name: 'operator',
@@ -60,10 +63,11 @@ export class Sessions implements SessionCheck {
     this.#options = options;
     // With `max`, the start would allocate all entries.
     this.#known = new LRUCache({ maxSize: options.verifiedTokensMax, sizeCalculation: () => 1 });
-    const { providers, subject } = options;
+    const { providers, signsInByLink, subject } = options;
     // For clients of 0.5.0: `provider`.
     this.greeting = {
       accounts: true,
+      ...(signsInByLink && { signsInByLink }),
       ...(subject.isEmail && { isNamedByEmail: true }),
       ...(providers.length > 0 && { providers, provider: providers[0] }),
     };
@@ -78,6 +82,7 @@ export class Sessions implements SessionCheck {
       token: await sign('requests', tokenSeconds),
       expiresAt: (nowSeconds + tokenSeconds) * 1_000,
       renewal: await sign('renewal', renewalSeconds),
+      shortRenewal: await sign('renewal', shortRenewalSeconds),
       name,
       person,
     };

@@ -98,6 +98,10 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   confirmEmail: ['(code: "x")'],
   resetPassword: [`(code: "4096-${'0'.repeat(64)}", password: "battery staple") { token }`],
   requestPasswordReset: ['(name: "ada")'],
+  requestSignInLink: ['(email: "ada@example.org")'],
+  signInWithLink: [`(code: "4096-${'0'.repeat(64)}") { token }`],
+  signUpWithLink: ['(input: { handle: "dan", name: "Dan" }, code: "x") { token }'],
+  describeAccountLink: [`(code: "4096-${'0'.repeat(64)}")`],
   openIdRequest: ['(returnTo: "http://127.0.0.1:4000/")'],
   signInWithOpenId: ['(attempt: "x", answer: "") { token }'],
   signUpWithOpenId: ['(input: { handle: "dan", name: "Dan" }, ticket: "x") { token }'],
@@ -114,6 +118,8 @@ const ofOneself = new Set(['changePassword', 'signOutEverywhere', 'removePasskey
 const otherAnswers: Readonly<Record<string, string>> = {
   confirmEmail: 'BAD_INPUT',
   resetPassword: 'BAD_INPUT',
+  signUpWithLink: 'BAD_INPUT',
+  describeAccountLink: 'BAD_INPUT',
   openIdRequest: 'BAD_INPUT',
   requestPasswordReset: 'done',
 };

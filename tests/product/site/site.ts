@@ -112,6 +112,7 @@ export class Site {
       INSTAFACE_ARCHIVE: join(folder, 'archive'),
       INSTAFACE_SOCIAL: this.#app.isSocial ? '1' : '0',
       INSTAFACE_ACCOUNTS: this.#app.hasAccounts ? '1' : '0',
+      INSTAFACE_SIGN_IN_BY_LINK: 'all',
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
       INSTAFACE_RESPONSE_CACHE: this.setup.cachesAnswers ? '1' : '0',
       // Not every mutation can be repeated: `start()` sends no key, and some end the session of their sender.

@@ -227,7 +227,7 @@ function begin(run: Run, tag: string, password: string, result: GraphResult): Se
   return session;
 }
 
-function creationOf({ app }: Run, draws: Draws, handle: string): Change {
+export function creationOf({ app }: Run, draws: Draws, handle: string): Change {
   const tag = draws.newTag();
   const values = {
     handle,

@@ -13,7 +13,9 @@ export interface Person {
   readonly renewal: string;
 }
 
-interface Options extends Partial<Pick<GatewayConfig, 'allowedOrigins' | 'openId' | 'siteUrl' | 'trustedDocuments'>> {
+interface Options extends Partial<
+  Pick<GatewayConfig, 'allowedOrigins' | 'linkPage' | 'openId' | 'signInByLink' | 'siteUrl' | 'trustedDocuments'>
+> {
   /** Added to the built-in types. */
   readonly types?: string;
   /** False leaves the social graph out, so that `types` can have the `@subject`. */
