@@ -31,11 +31,11 @@ const schema = `
     type: Role! title: String due: DateTime size: Int! @computed(count: "records") subject: Entity @association(type: "about")
     records: [Record!]! @association(type: "holds", properties: "Place")
   }
-  input Reference { amounts: [Int!] @constraint(min: 1, maxItems: 2) others: [Reference!] }
-  extend type Mutation { copy: List! give(reference: Reference, cents: Int @constraint(min: 1)): Boolean }`;
+  input Reference { amounts: [Int!] @constraint(min: 1, maxItems: 2) others: [Reference!] times: Int! = 1 }
+  extend type Mutation { copy: List! give(reference: Reference, cents: Int @constraint(min: 1), tip: Int! = 2): Boolean }`;
 const functions = `
   import type { Functions, ListEntity } from './instaface.types.ts';
-  export const give: Functions['give'] = () => {};
+  export const give: Functions['give'] = ({ reference, tip }) => void [tip.toFixed(), reference?.times.toFixed()];
   export const tidy = async () => {};
   export const copy: Functions['copy'] = (_, graph): ListEntity => {
     const list = graph.createList({ type: 'ADMIN', due: new Date(0) });

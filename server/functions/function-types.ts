@@ -68,6 +68,8 @@ class FunctionTypes {
   readonly #references: ReadonlyMap<string, unknown>;
   /** The inputs and results that the text needs, by their names. */
   readonly #inputs = new Map<string, string>();
+  /** Whether functions only receive the inputs that are added from now on. GraphQL has filled in their defaults. */
+  #hasDefaults = false;
   readonly #declarations: Declarations;
 
   constructor(typeDefs: DocumentNode, modules: readonly GatewayModule[], declarations: Declarations) {
@@ -102,6 +104,7 @@ class FunctionTypes {
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
     const person = '{ readonly person: Reference | null }';
     const trials = this.#operations.map((each) => this.#trials(each, person)).join('');
+    this.#hasDefaults = true;
     const calls = this.#calls.map((field) => this.#call(field)).join('');
     const triggers = this.#operations
       .map(
@@ -347,7 +350,7 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
     return shown
       .map((field) => {
         const { defaultValue, name, type } = field;
-        const isRequired = type.kind === Kind.NON_NULL_TYPE && defaultValue === undefined;
+        const isRequired = defaultValue === undefined ? type.kind === Kind.NON_NULL_TYPE : this.#hasDefaults;
         return `${described(field)}  readonly ${name.value}${isRequired ? '' : '?'}: ${this.#value(type, isGiven)}${orNull(type)};\n`;
       })
       .join('');
