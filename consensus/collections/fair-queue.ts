@@ -31,6 +31,16 @@ export class FairQueue<Item> {
     this.#size += 1;
   }
 
+  /** Removes an item, if it still waits. */
+  remove(client: string, item: Item): void {
+    const line = this.#lines.get(client);
+    const position = line?.items.indexOf(item, line.next) ?? -1;
+    if (line === undefined || position < 0) return;
+    line.items.splice(position, 1);
+    this.#size -= 1;
+    if (line.items.length === line.next) this.#lines.delete(client);
+  }
+
   /** Removes and returns the oldest item of the client whose turn it is. One that `mayTake` rejects keeps its place. */
   take(mayTake?: (client: string) => boolean): Item | undefined {
     for (const [client, line] of this.#lines) {

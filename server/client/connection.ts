@@ -13,7 +13,7 @@ export interface NodeReport {
   readonly warming?: boolean;
   /** The commit that an event belongs to. */
   readonly commit?: string;
-  /** In a pong: the answers that the live queries have got include all commits up to this one. */
+  /** The commit up to which this live answer is complete, or in a pong all answers so far. */
   readonly shown?: string;
 }
 
@@ -378,7 +378,7 @@ export class Connection {
     stream.hasFailed = result.data === undefined && this.#mayGoOn(stream, result.errors ?? []);
     if (stream.hasFailed) return;
     stream.failures = 0;
-    const { commit, index } = reportOf(result);
+    const { commit, index, shown = index } = reportOf(result);
     if (commit !== undefined) {
       // A document that names a commit itself starts there on each connection.
       if (stream.arrived > 0 && Number(commit) < Number(stream.commit)) return;
@@ -387,7 +387,7 @@ export class Connection {
       stream.arrived = stream.sent;
     }
     this.see(index);
-    stream.shown = Number(index ?? this.#seen);
+    stream.shown = Number(shown ?? this.#seen);
     stream.sink.next(result);
   }
 

@@ -71,21 +71,27 @@ export class Calls {
     const [id, running] = [randomUUID(), { caller, mayMutate, index: caller.atLeast }];
     this.#running.set(id, running);
     const outcome = await this.#runner
-      .runOnce({ ...given, function: name, key, client: caller.client, caller: { id, me: caller.me } })
+      .runOnce({
+        ...given,
+        function: name,
+        key,
+        client: caller.client,
+        caller: { id, me: caller.me, isLive: isLive(caller) },
+      })
       .finally(() => this.#running.delete(id));
     if (outcome.kind === 'done') return { result: outcome.result, index: running.index };
     if (outcome.kind === 'failed') throw this.#failure(call, outcome.error);
     throw new GraphError('OUTCOME_UNKNOWN', `the node has stopped while ${name} was running`);
   }
 
-  /** One client gets a quarter of the room, and all clients that may not write get half. */
+  /** One client gets a quarter of the room. All clients that may not write get half, and so do all live queries. */
   #checkRoom(caller: Caller): void {
     const { atOnceMax } = this.#options;
     const callers = [...this.#running.values()].map((each) => each.caller);
     const isFull =
       callers.length >= atOnceMax ||
       callers.filter(({ client }) => client === caller.client).length >= atOnceMax / 4 ||
-      (isVisitor(caller) && callers.filter(isVisitor).length >= atOnceMax / 2);
+      [isVisitor, isLive].some((isOfGroup) => isOfGroup(caller) && callers.filter(isOfGroup).length >= atOnceMax / 2);
     if (isFull || this.#isClosed || !this.#runner.isReadyFor(caller.client))
       throw new GraphError('OVERLOADED', 'this node cannot run another function for this client now: try again');
   }
@@ -116,4 +122,8 @@ export class Calls {
 
 function isVisitor({ role }: Caller): boolean {
   return role === null || role === 'read';
+}
+
+function isLive({ liveRun }: Caller): boolean {
+  return liveRun !== undefined;
 }

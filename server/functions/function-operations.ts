@@ -1,7 +1,9 @@
 import { OperationTypeNode, type GraphQLError } from 'graphql';
 import * as is from '#consensus/collections/checks.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
+import { CallReads } from '#server/gateway/context/call-reads.ts';
 import type { Caller, CallerCheck } from '#server/gateway/context/caller.ts';
+import { hasPassingError } from '#server/gateway/execution/live-queries.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
@@ -11,6 +13,8 @@ import { mutateOnce, type Receipts } from './job-receipts.ts';
 
 /** How long an operation of a function may take, since nobody can cancel it. */
 const deadlineMs = 60_000;
+/** A function may catch a temporary error, whose end no commit shows. Its live query runs again after this time. */
+const retryMs = 1_000;
 const operator = { client: 'the jobs of the app', owner: 'jobs', role: 'operate' } as const;
 const none = 0 as LogIndex;
 const isReport = is.fields({ index: is.string });
@@ -58,7 +62,12 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
     const added = new Map<string, MutationAnswer>();
     const client = isOfCaller ? call?.caller : operator;
     if (!client?.role) return refused('UNAUTHENTICATED', 'the caller has no valid token');
-    const checkCaller = async () => (isOfCaller && call ? access?.refusalOf(call.caller) : null);
+    const reads = CallReads.of(call?.caller.liveRun);
+    const checkCaller = async () => {
+      const refusal = isOfCaller && call ? await access?.refusalOf(call.caller) : null;
+      if (refusal) reads?.outdateAt(Date.now() + retryMs);
+      return refusal;
+    };
     const before = await checkCaller();
     if (before) return refused(before.code, before.message);
     const request = engine.prepare(
@@ -74,6 +83,7 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
         requestId: call?.caller.requestId ?? requestIds.next(),
         signal: AbortSignal.timeout(deadlineMs),
         aroundMutation: (mutation, mutate) => mutateOnce(mutation, mutate, { known, added }),
+        ...(reads && { onRead: reads.note }),
       },
     );
     const isMutation = 'operation' in request && request.operation.type === OperationTypeNode.MUTATION;
@@ -81,6 +91,7 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
       return refused('FUNCTION_FAILED', 'the function of a query cannot execute a mutation');
     const result =
       'errors' in request ? { ...request, data: null, extensions: undefined } : await engine.answer(request, 'one');
+    if (hasPassingError(result)) reads?.outdateAt(Date.now() + retryMs);
     // A node that is behind may learn only during a query that the session has ended. The leader checks mutations.
     const after = isMutation ? null : await checkCaller();
     if (after) return refused(after.code, after.message);

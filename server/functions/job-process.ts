@@ -8,6 +8,7 @@ import { format, inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { createBirpc } from 'birpc';
 import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
+import { BusyTime } from './busy-time.ts';
 import { resultAsJson } from './given-values.ts';
 import { importCode } from './import-code.ts';
 import { executeWith, refusalIn, type JobError, type SendOperation, type SentByJob } from './job-client.ts';
@@ -25,7 +26,7 @@ export interface JobCall {
   /** The client that has asked for it. */
   readonly client?: string;
   /** Who waits for the result. `id`: that of this attempt. */
-  readonly caller?: { readonly id: string; readonly me: string | null };
+  readonly caller?: { readonly id: string; readonly me: string | null; readonly isLive?: boolean };
   /** A route gets it instead of the input. */
   readonly request?: SentRequest;
 }
@@ -37,6 +38,8 @@ export interface JobEnd {
   readonly result?: string | SentResponse | undefined;
   /** The process should get no further job: this one cannot be stopped, or the file cannot be loaded. */
   readonly spoilsProcess: boolean;
+  /** For a live query: the CPU time that the function has taken after its start and after its operations. Otherwise 0. */
+  readonly busyMs: number;
 }
 
 /** What the process may call at its node. `id`: the key of a job, or the id of a call. */
@@ -100,15 +103,16 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   };
   const timer = setTimeout(() => fail(new Error(`it took more than ${msMax / 1_000} s`)), msMax);
   const sent = new Set<Promise<unknown>>();
+  const busy = caller?.isLive === true ? new BusyTime() : null;
   const send: SendOperation = (operation) => {
-    const answer = leader.execute(caller?.id ?? key, operation);
+    const answer = leader.execute(caller?.id ?? key, operation).finally(() => busy?.resume());
     sent.add(answer);
     return answer.finally(() => sent.delete(answer));
   };
   const call = async (): Promise<void> => {
     const called = (await app)[name];
     // `load` is answered before a function can block the process.
-    await nextTick();
+    await (busy?.resume() ?? nextTick());
     state.isLoaded = true;
     if (typeof called !== 'function') throw new TypeError(`the file of the functions exports no ${name}`);
     const apply = (...given: unknown[]): unknown => Reflect.apply(called, undefined, given);
@@ -125,7 +129,7 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   await nextTick();
   clearTimeout(timer);
   state.hasEnded = true;
-  return { error: state.error, result, spoilsProcess: state.isRunning || !state.isLoaded };
+  return { error: state.error, result, spoilsProcess: state.isRunning || !state.isLoaded, busyMs: busy?.ms ?? 0 };
 }
 
 async function resultOf(

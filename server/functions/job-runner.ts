@@ -29,6 +29,8 @@ const stopped = 'it was stopped';
 const processesMax = 4;
 /** If a process does not answer within this time, the jobs of other clients get a new one. */
 const blockedMs = 500;
+/** A live query runs again and again, so its client is a suspect once a run has taken this much CPU time. */
+const busyMsMax = 100;
 /** For how long, and for how many clients, it is remembered that their job may have blocked or ended a process. */
 const suspicion = { ttl: 5 * 60_000, max: 1_000 };
 /** A process reports the time limit of a job itself. If it has not after this much longer, it is blocked. */
@@ -236,7 +238,7 @@ class JobProcess {
     const end = await this.#calls.run(job, msMax).catch(() => null);
     cancel();
     this.clients.splice(this.clients.indexOf(client), 1);
-    if (end === null ? this.#end?.reason !== stopped : end.spoilsProcess) onSuspect(client);
+    if (end === null ? this.#end?.reason !== stopped : end.spoilsProcess || end.busyMs > busyMsMax) onSuspect(client);
     if (end === null || end.spoilsProcess || !this.takesJobs) this.retire();
     // The next attempt must not begin while this one still runs.
     const isRetried = job.caller === undefined;

@@ -145,11 +145,12 @@ export class GatewayThreads {
     await Promise.allSettled(this.#threads.values().map(({ calls }) => calls.onFunctions(routes)));
   }
 
-  /** Executes an operation of the app's async functions in one of the threads. Rejects if that thread ends. */
-  readonly execute: ExecuteOperation = async (...given) => {
-    const [thread] = this.#threads.values();
+  /** Executes an operation of the app's async functions in the thread of their live query, or else in the first. Rejects if that thread ends. */
+  readonly execute: ExecuteOperation = async (operation, known, call) => {
+    const wanted = call?.caller.liveRun?.threadId;
+    const [, thread] = this.#threads.entries().find(([{ threadId }]) => threadId === (wanted ?? threadId)) ?? [];
     if (thread === undefined) throw new Error('no gateway thread runs at the moment');
-    return thread.calls.execute(...given);
+    return thread.calls.execute(operation, known, call);
   };
 
   /** What an operator should know, although the node serves. */

@@ -179,14 +179,18 @@ describePage('docs/functions.md', (page) => {
 
   test('a checkout answers, a signed webhook counts once, and a migration fills a property', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', `extend schema @strict extend type User @subject ${page.take('type Checkout')}`);
+    machine.write(
+      'instaface.graphql',
+      `extend schema @strict extend type User @subject ${page.take('type Checkout')} ${page.take('largestRecentOrder: Order')}`,
+    );
     const here = { 'https://pay.example/sessions': 'data:,{"url":"there"}' };
     machine.write('checkout.ts', page.take('export const checkout', here));
+    machine.write('largest.ts', page.take('export const largestRecentOrder'));
     machine.write('paid.ts', page.take('export const routes'));
     machine.write('fill.ts', page.take('export const migrations'));
     machine.write(
       'instaface.functions.ts',
-      ['checkout', 'paid', 'fill'].map((name) => `export * from './${name}.ts';`).join('\n'),
+      ['checkout', 'largest', 'paid', 'fill'].map((name) => `export * from './${name}.ts';`).join('\n'),
     );
     machine.write(
       'typed.ts',
@@ -207,7 +211,10 @@ describePage('docs/functions.md', (page) => {
     ).toEqual({
       checkout: { url: 'there', order: { cents: 5 } },
     });
+    const largest = machine.follow('query @live { largestRecentOrder { cents } }');
+    await largest.prints('"cents":5');
     const order = await machine.create('Order', { cents: 7, currency: 'CHF' });
+    await largest.prints('"cents":7');
     const body = JSON.stringify({ id: 'event-1', order });
     for (const [secret, status] of [
       ['wrong', '401'],

@@ -19,6 +19,7 @@ import { filteredListSteps } from './steps/filtered-lists.ts';
 import { answerSteps, functionSteps, guardSteps, visitorSteps } from './steps/functions.ts';
 import { keySteps } from './steps/keys.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
+import { liveFunctionSteps } from './steps/live-functions.ts';
 import { lostFileSteps } from './steps/lost-files.ts';
 import { myDataSteps } from './steps/my-data.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
@@ -71,6 +72,7 @@ const closingSteps = {
   ...slowTriggerSteps,
   ...lostFileSteps,
   ...signInLinkSteps,
+  ...liveFunctionSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -192,6 +194,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...signInLinkSteps,
     ...onlyAtEnd,
     ...lostFileSteps,
+    ...liveFunctionSteps,
     ...undeclaredPropertySteps,
     ...keySteps,
     ...triggerSteps,

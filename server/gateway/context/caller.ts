@@ -3,6 +3,7 @@ import type { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Actor } from '../rules/actors.ts';
+import type { LiveRun } from './call-reads.ts';
 
 /** The client for whom an async function runs. The operations of the function are executed as if this client had sent them. */
 export interface Caller {
@@ -22,6 +23,8 @@ export interface Caller {
   readonly atLeast: LogIndex;
   readonly address: string;
   readonly requestId: string;
+  /** The run of a live query that has made the call. */
+  readonly liveRun?: LiveRun | undefined;
 }
 
 export interface SentToken {

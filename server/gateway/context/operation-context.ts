@@ -21,6 +21,7 @@ import { VisibleChanges } from '../rules/visible-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
 import { admitCaller } from '../rules/admit-caller.ts';
 import type { AsyncFunctions } from './async-functions.ts';
+import type { CallReads } from './call-reads.ts';
 import type { Caller, CallerCheck } from './caller.ts';
 import type { ListPlans } from './list-plans.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
@@ -45,6 +46,8 @@ export interface RequestDetails {
   readonly atLeast?: LogIndex;
   /** A function of the app has sent it, so its document is trusted. */
   readonly isOfFunction?: true;
+  /** For a run of a live query: it collects what the functions of its async fields read. */
+  readonly callReads?: CallReads | undefined;
   /** The client gets the data as objects, and may change them. */
   readonly ownsData?: true;
   /** The key of the client's address (`clientAt`), and the header `Origin` of its request. */
@@ -214,6 +217,12 @@ export class OperationContext {
     return this.#options;
   }
 
+  /** For the call of a function. Its answer is never cached, but keeps its dependencies, since `callReads` adds the rest. */
+  get #forCall(): ContextOptions {
+    this.#options.reader.limitReuse(reuses.outsideGraph);
+    return this.#options;
+  }
+
   get service(): NodeService {
     return this.#outsideGraph.service;
   }
@@ -224,14 +233,19 @@ export class OperationContext {
   }
 
   get asyncFunctions(): AsyncFunctions {
-    const { asyncFunctions } = this.#outsideGraph;
+    const { asyncFunctions } = this.#forCall;
     if (asyncFunctions === undefined) throw new GraphError('FUNCTION_FAILED', 'this node runs no functions');
     return asyncFunctions;
   }
 
+  /** See `RequestDetails`. */
+  get isOfFunction(): boolean {
+    return this.#forCall.request.isOfFunction === true;
+  }
+
   /** The client as the caller of an async field, such as `Query.weather`. Rejects if it may not call it. */
   admitCaller(field: string): Promise<Caller> {
-    const options = this.#outsideGraph;
+    const options = this.#forCall;
     const {
       actor,
       address = '',
@@ -249,7 +263,8 @@ export class OperationContext {
     ) as LogIndex;
     const sent = options.request.access === undefined ? null : { token: options.request.token };
     const caller = { actor, address, atLeast, client, owner, requestId, role, sent, session, subject };
-    return admitCaller({ ...options, sessions: this.sessions }, caller, field);
+    const liveRun = options.request.callReads?.run;
+    return admitCaller({ ...options, sessions: sessionsOf(options.moduleServices) }, { ...caller, liveRun }, field);
   }
 
   /**
@@ -367,12 +382,15 @@ export class OperationContext {
   }
 
   /** Calls `act` only once per operation, however often the operation is run: for a mutation, or a request to another node. */
-  once<Value>(
-    { path: responsePath }: Pick<GraphQLResolveInfo, 'path'>,
-    act: () => Promise<Value>,
-  ): MaybePromise<Value> {
+  once<Value>(info: Pick<GraphQLResolveInfo, 'path'>, act: () => Promise<Value>): MaybePromise<Value> {
     this.#options.reader.readsMore();
-    const path = pathText(responsePath);
+    return this.callOnce(info, act);
+  }
+
+  /** The same for the call of an async function, which a live query can follow. */
+  callOnce<Value>(info: Pick<GraphQLResolveInfo, 'path'>, act: () => Promise<Value>): MaybePromise<Value> {
+    this.#options.reader.limitReuse(reuses.outsideGraph);
+    const path = pathText(info.path);
     const settled = this.#settled.get(path);
     if (settled?.kind === 'failed') throw settled.error;
     // The same path is the same field of the same document, so the value is of the same type.

@@ -536,7 +536,7 @@ interface Part {
 }
 
 /** The dependencies that one run of an operation has read. */
-class ReadDependencies {
+export class ReadDependencies {
   readonly #dependencies = new Set<Dependency>();
   #isLost = false;
 

@@ -45,6 +45,7 @@ interface RootField {
   readonly role: ClientRole;
   readonly readsGraph: boolean;
   readonly isAsync: boolean;
+  readonly canBeLive: boolean;
   /** `__typename`, or a field of introspection. */
   readonly isMeta: boolean;
 }
@@ -73,9 +74,10 @@ export class CompiledOperation {
     this.rootFields = [...rootFields(definition.selectionSet, node)].map((field) => {
       // `executableSchema` has put our resolvers there.
       const { resolve, subscribe = resolve } = fields[field.name.value] ?? {};
-      const { role = usualRole, readsGraph = true, isAsync = false } = (subscribe ?? {}) as FieldTraits;
+      const traits = (subscribe ?? {}) as FieldTraits;
+      const { role = usualRole, readsGraph = true, isAsync = false, canBeLive = readsGraph && !isAsync } = traits;
       const isMeta = field.name.value.startsWith('__');
-      return { responseKey: responseKeyOf(field), role, readsGraph: readsGraph && !isMeta, isAsync, isMeta };
+      return { responseKey: responseKeyOf(field), role, readsGraph: readsGraph && !isMeta, isAsync, canBeLive, isMeta };
     });
     this.asyncFields = new Set(this.rootFields.flatMap(({ isAsync, responseKey }) => (isAsync ? responseKey : [])));
     const needs = (role: ClientRole): boolean => this.rootFields.some((field) => field.role === role);

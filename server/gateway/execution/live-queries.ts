@@ -1,14 +1,17 @@
 import { hash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Kind, OperationTypeNode, getArgumentValues, type ExecutionResult, type GraphQLSchema } from 'graphql';
+import { growingPauseMs } from '#consensus/collections/retry.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
+import { CallReads } from '../context/call-reads.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inBackground, inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { JsonText, dataJson } from './answer-parts.ts';
+import type { CallTurns } from './call-turns.ts';
 import { badRequest } from './client-errors.ts';
 import { LiveSharing, type Holders } from './live-sharing.ts';
 import { directiveValues, type LiveProgress, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
@@ -28,6 +31,11 @@ const passing: ReadonlySet<unknown> = new Set<ErrorCode>([
 const retryMs = 500;
 /** After this many failures in a row, the client gets the errors. By then an election is over, if one was the reason. */
 const hiddenFailuresMax = 10;
+/** Errors of a function that may end without a commit: another function has crashed its process, or a service is down. */
+const failuresOfCalls: ReadonlySet<unknown> = new Set<ErrorCode>(['FUNCTION_FAILED', 'OUTCOME_UNKNOWN']);
+/** The client gets an error that may be an accident only when so many runs in a row have had one. */
+const accidentsMax = 3;
+const pausesAfterFailedCall = { firstMs: retryMs, maxMs: 30_000 };
 /** If the dependencies of an answer are not watched, any commit wakes the query. It then polls: it looks for changes at most once in this time. */
 const pollMs = 1_000;
 const shortAnswerLength = 16_384;
@@ -38,6 +46,9 @@ interface LiveQueryOptions extends LiveOptions {
   readonly execute: (request: OperationRequest) => MaybePromise<ExecutionResult>;
   readonly request: OperationRequest;
   readonly holders: Holders;
+  readonly callTurns: CallTurns;
+  /** The live queries with async fields. Each adds and removes itself. */
+  readonly withCalls: Set<{ runAgain(): void }>;
 }
 
 /**
@@ -51,9 +62,11 @@ export function liveStream(options: LiveQueryOptions): ResultStream<ExecutionRes
   const stream = new ResultStream(ended, () => query.next());
   const { liveQueries } = options.request;
   liveQueries?.add(query);
+  if (options.request.operation.asyncFields.size > 0) options.withCalls.add(query);
   stream.onEnd(() => {
     sharing.leave();
     liveQueries?.delete(query);
+    options.withCalls.delete(query);
   });
   return stream;
 }
@@ -69,7 +82,10 @@ class LiveQuery implements LiveProgress {
   #sentDigest = '';
   #period: { readonly atMs: number | undefined; readonly ended: AbortController } | null = null;
   #madeAtMs = 0;
+  #mustRunAgain = false;
   #failures = 0;
+  /** The runs in a row in which a function has failed, or has read outdated values before an error. */
+  #accidents = 0;
 
   constructor(options: LiveQueryOptions, ended: AbortController, sharing: LiveSharing) {
     this.#options = options;
@@ -82,16 +98,39 @@ class LiveQuery implements LiveProgress {
     const { signal } = this.#ended;
     while (!signal.aborted) {
       const read = this.#read;
-      if (read !== null) await this.#untilChanged(read, this.#signalUntil(read.outdatedAtMs));
-      const answer = () => (signal.aborted ? null : this.#answer());
-      // The client waits for the first answer as for that of any request.
-      const result = await (read === null ? answer() : inBackground(this.#options.request.client, answer));
+      if (read !== null && !this.#mustRunAgain) await this.#untilChanged(read, this.#signalUntil(read.outdatedAtMs));
+      const result = await this.#answerInTurn();
       if (result === null || signal.aborted) continue;
       // The request was rejected before its execution, and would be rejected again.
       if (result.data === undefined) this.#ended.abort();
       return result;
     }
     return null;
+  }
+
+  /** Makes it run without a change of the graph, also if a run is under way. */
+  runAgain(): void {
+    this.#mustRunAgain = true;
+    this.#period?.ended.abort();
+  }
+
+  #answerInTurn(): MaybePromise<ExecutionResult | null> {
+    const { signal } = this.#ended;
+    const { client, operation } = this.#options.request;
+    const answer = (calls?: CallReads) => {
+      const make = () => (signal.aborted ? null : this.#answer(calls));
+      // The client waits for the first answer as for that of any request.
+      return this.#read === null ? make() : inBackground(client, make);
+    };
+    if (operation.asyncFields.size === 0) return answer();
+    return this.#options.callTurns.run(client, signal, async () => {
+      const calls = new CallReads();
+      try {
+        return await answer(calls);
+      } finally {
+        calls.close();
+      }
+    });
   }
 
   /** Aborts at that time, or with the stream. It is kept for all answers of one period, since the node keeps the dependencies of a signal between its waits. */
@@ -110,6 +149,11 @@ class LiveQuery implements LiveProgress {
 
   async #untilChanged({ dependencies, trueSince: after }: WhatWasRead, signal: AbortSignal): Promise<void> {
     if (this.#failures > 0) return this.#pause(retryMs);
+    if (this.#accidents > 0) {
+      // The pauses differ, so that the function which has crashed a process does not meet the same others again.
+      await this.#pause(retryMs * (0.5 + Math.random()));
+      if (this.#accidents < accidentsMax) return;
+    }
     const { service, counters, throttleMs: restMs } = this.#options;
     const { client } = this.#options.request;
     // The client has taken the last answer, or had it already.
@@ -131,23 +175,45 @@ class LiveQuery implements LiveProgress {
   }
 
   /** The next answer to send. Null if the client has this answer already, or a failure is likely to pass. */
-  async #answer(): Promise<ExecutionResult | null> {
+  async #answer(callReads?: CallReads): Promise<ExecutionResult | null> {
     this.#madeAtMs = performance.now();
+    this.#mustRunAgain = false;
     this.#read = { reuse: reuses.untracked, dependencies: null, trueSince: 0 as LogIndex };
-    const result = await this.#options.execute(this.#sharing.nextRequest((read) => void (this.#read = read)));
-    const hasFailed = result.errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
+    const request = this.#sharing.nextRequest((read) => void (this.#read = read));
+    const result = await this.#options.execute(callReads ? { ...request, callReads } : request);
+    const hasFailed = hasPassingError(result);
     this.#failures = hasFailed ? this.#failures + 1 : 0;
     if (hasFailed && this.#failures < hiddenFailuresMax) return null;
+    if (callReads && this.#holdsBack(result, this.#read, callReads)) return null;
     const digest = await digestOf(result, this.#options.request.client);
     if (digest === this.#sentDigest) return null;
     this.#sentDigest = digest;
     return result;
   }
 
+  /**
+   * Counts an error that may be an accident, and returns whether to try again before the client gets it. For example,
+   * a function returns an entity that is deleted a moment later. An error would end the client's loop over the answers.
+   */
+  #holdsBack({ errors = [] }: ExecutionResult, read: WhatWasRead, { isOutdated }: CallReads): boolean {
+    const hasFailed = errors.some(({ extensions }) => failuresOfCalls.has(extensions['code']));
+    this.#accidents = hasFailed || (isOutdated && errors.length > 0) ? this.#accidents + 1 : 0;
+    if (hasFailed) {
+      const retryAtMs = Date.now() + growingPauseMs(this.#accidents - 1, pausesAfterFailedCall);
+      this.#read = { ...read, outdatedAtMs: Math.min(retryAtMs, read.outdatedAtMs ?? retryAtMs) };
+    }
+    // A first call fails at once, as that of any query does.
+    return this.#accidents > 0 && this.#accidents < accidentsMax && (isOutdated || this.#sentDigest !== '');
+  }
+
   async #pause(ms: number): Promise<void> {
     // It ends early, without an error, if the stream ends.
     if (ms > 0) await pause(ms, undefined, { signal: this.#ended.signal }).catch(() => undefined);
   }
+}
+
+export function hasPassingError({ errors }: Pick<ExecutionResult, 'errors'>): boolean {
+  return errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
 }
 
 const digestOfText = oncePer(({ text }: JsonText) => hash('sha1', text));
@@ -187,13 +253,13 @@ export function liveOptionsOf(request: OperationRequest): LiveOptions | null {
     throw badRequest(
       `\`throttle\` must be between ${throttleMs.min} and ${throttleMs.max} milliseconds, not ${throttle}`,
     );
-  const outside = request.operation.rootFields.find(
-    ({ isAsync, isMeta, readsGraph }) => isAsync || (!readsGraph && !isMeta),
-  )?.responseKey;
-  if (outside !== undefined)
+  const outside = request.operation.rootFields.find(({ canBeLive }) => !canBeLive);
+  if (outside !== undefined) {
+    const reason = outside.readsGraph ? 'is not declared with `@async(live: true)`' : 'is not in the graph';
     throw badRequest(
-      `\`${outside}\` is not in the graph, so a live query cannot follow it: ask for it in another query`,
+      `\`${outside.responseKey}\` ${reason}, so a live query cannot follow it: ask for it in another query`,
     );
+  }
   return { throttleMs: throttle };
 }
 

@@ -18,6 +18,7 @@ import { CompiledDocument } from '../documents/compiled-document.ts';
 import { ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 import { ResultStream, type Results } from './result-stream.ts';
 import { liveOptionsOf, liveStream } from './live-queries.ts';
+import { CallTurns } from './call-turns.ts';
 import { badRequest, requestError } from './client-errors.ts';
 import { answerInParts } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
@@ -64,6 +65,8 @@ export class OperationEngine {
   readonly #actors: Actors;
   readonly #streams = new Set<ResultStream<ExecutionResult>>();
   readonly #liveHolders = new Map<ResponseCacheKey, number>();
+  readonly #liveWithCalls = new Set<{ runAgain(): void }>();
+  readonly #callTurns: CallTurns;
   readonly #subscribed: OpenLimit;
   #clusterId: string | null = null;
 
@@ -88,6 +91,7 @@ export class OperationEngine {
       kind: 'subscriptions',
       row: thread?.position ?? 0,
     });
+    this.#callTurns = new CallTurns(thread?.clients.connections.length ?? 1);
     const { answers } = cacheParts(limits.cacheBytesMax);
     this.#responseCache = new ResponseCache(limits.responseCache === 0 ? 0 : answers.max);
     const resize = (): void => this.#responseCache.resize(answers.min + service.freeCacheBytes());
@@ -113,7 +117,7 @@ export class OperationEngine {
 
   /**
    * Whether a client may keep its subscriptions after its role has changed. Every role may subscribe, but not with every document, and
-   * rules bind all clients except operators. Only these get plans.
+   * rules bind all clients except operators. Only these get plans. A function is called with the role of its request.
    */
   mayKeep(
     subscriptions: ReadonlySet<OperationRequest>,
@@ -123,6 +127,7 @@ export class OperationEngine {
     return [...subscriptions].every(
       (request) =>
         isSameActor(request.actor, actor) &&
+        (request.operation.asyncFields.size === 0 || request.role === client.role) &&
         (request.wantsPlans !== true || maySeePlans(client)) &&
         this.#trusted.mayRun(request.operation.document.text, client.role),
     );
@@ -210,6 +215,8 @@ export class OperationEngine {
         service,
         counters,
         holders: this.#liveHolders,
+        callTurns: this.#callTurns,
+        withCalls: this.#liveWithCalls,
         execute: (again) => this.#execute(again),
         request,
       });
@@ -260,6 +267,11 @@ export class OperationEngine {
       leaderHeardMs,
       ...(isWarming && { warming: true }),
     };
+  }
+
+  /** Runs the live queries with async fields again. Call it when the functions of the app have been replaced. */
+  renewFunctions(): void {
+    for (const query of this.#liveWithCalls) query.runAgain();
   }
 
   get streams(): number {

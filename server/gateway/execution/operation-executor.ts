@@ -393,27 +393,22 @@ export class OperationExecutor {
 
   #finish(execution: Execution, result: ProgramResult): ExecutionResult {
     const { counters, log, costMax } = this.#options;
-    const { failure, dependencies } = execution.reader;
+    const { failure } = execution.reader;
     const { requestId, operation } = execution.request;
     const isRefused = isTooLarge(execution);
     const errors = isRefused
       ? [clientError(failure, log)]
       : fittingErrors(result.errors.map((error) => clientError(error, log, requestId)));
     const errorsLeftOut = isRefused ? 0 : result.errorsLeftOut + result.errors.length - errors.length;
-    const { session, runs, startedMs, plan } = execution;
-    execution.request.onRead?.({
-      reuse: execution.context.reuse,
-      outdatedAtMs: execution.context.outdatedAtMs,
-      // A rule that waits for a backfill changes without a change of what was read.
-      dependencies: this.#rules.isWaiting ? null : dependencies && [...dependencies],
-      trueSince: session?.index() ?? none,
-    });
+    const { runs, startedMs, plan } = execution;
+    const shown = this.#tellReads(execution);
     const totalMs = performance.now() - startedMs;
     counters.operation(operation.type, totalMs);
     counters.runs(runs);
     for (const error of errors) counters.error(String(error.extensions['code']));
+    const report = this.#report(execution, totalMs, errorsLeftOut);
     const extensions = {
-      instaface: this.#report(execution, totalMs, errorsLeftOut),
+      instaface: shown === undefined ? report : { ...report, shown: String(shown) },
       cost: { estimated: plan.cost, max: costMax },
     };
     if (isRefused) return { errors, data: null, extensions };
@@ -425,6 +420,21 @@ export class OperationExecutor {
     const text = parts?.textOf(data) ?? JSON.stringify(data);
     this.#cache(execution, text);
     return { data: parts === null || data instanceof JsonText ? data : new JsonText(text), extensions };
+  }
+
+  /** Calls `onRead`. For a live query with async fields, it returns the log index of the earliest read. */
+  #tellReads({ context, reader, request, session }: Execution): LogIndex | undefined {
+    if (request.onRead === undefined) return undefined;
+    const own = {
+      reuse: context.reuse,
+      outdatedAtMs: context.outdatedAtMs,
+      // A rule that waits for a backfill changes without a change of what was read.
+      dependencies: this.#rules.isWaiting ? null : reader.dependencies && [...reader.dependencies],
+      trueSince: session?.index() ?? none,
+    };
+    const all = request.callReads?.completeWith(own, session);
+    request.onRead(all === undefined ? own : { ...own, ...all });
+    return all?.trueSince;
   }
 
   /** What the client may learn of the execution. If that was slow, all of it is also logged. */

@@ -1,9 +1,9 @@
 import { GraphQLError, OperationTypeNode, getDirectiveValues } from 'graphql';
 import type { ClientRole } from '#server/config/config.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { Dependency } from '#server/graph/dependencies.ts';
 import type { Consistency } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import type { TrackedRead } from '../context/call-reads.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import type { RequestDetails } from '../context/operation-context.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
@@ -58,14 +58,9 @@ export interface LiveProgress {
   readonly shownIndex: number;
 }
 
-/** The dependencies that an answer was read from. The answer stays true until an entry after `trueSince` touches one of them. */
-export interface WhatWasRead {
+/** What an answer was read from, and who may get it from the cache. */
+export interface WhatWasRead extends TrackedRead {
   readonly reuse: Reuse;
-  /** When the answer changes without a commit, by the wall clock. Undefined: never. */
-  readonly outdatedAtMs?: number | undefined;
-  /** What the answer depends on. Null if the answer may change without an entry touching its dependencies, or there are too many dependencies. */
-  readonly dependencies: readonly Dependency[] | null;
-  readonly trueSince: LogIndex;
 }
 
 /** How to execute a request. It is determined before the operation runs. */

@@ -10,6 +10,8 @@ export interface ResponseReport {
   readonly term: number;
   /** The log index that the answer is true at, as a decimal string. */
   readonly index: string;
+  /** For a live query with async fields: the log index of its earliest read. The answer may lack later commits. */
+  readonly shown?: string;
   /** The commit that an event of a subscription is about. Left out in other answers. */
   readonly commit?: string;
   /** Time since this node last heard from the leader: how stale a LOCAL answer may be. 0 on the leader; null: never. */

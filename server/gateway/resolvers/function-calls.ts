@@ -2,7 +2,7 @@
 import { Kind, print, type FieldDefinitionNode, type InputValueDefinitionNode, type TypeNode } from 'graphql';
 import { memberTypes } from '#server/declarations/expand-interfaces.ts';
 import { inputConstraintProblem, numbersIn } from '#server/declarations/property-constraint.ts';
-import { directiveOf, namedType } from '#server/declarations/type-nodes.ts';
+import { directiveOf, directiveValue, namedType } from '#server/declarations/type-nodes.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import { checkConstraint } from '#server/graph/evaluation/validate-properties.ts';
@@ -20,6 +20,11 @@ export function ownMutations(known: KnownDefinitions, answered: FieldResolvers):
 
 export function isAsync(field: FieldDefinitionNode): boolean {
   return directiveOf(field, 'async') !== undefined;
+}
+
+export function canBeLive(field: FieldDefinitionNode): boolean {
+  const live = directiveValue(directiveOf(field, 'async'), 'live');
+  return live?.kind === Kind.BOOLEAN && live.value;
 }
 
 export function functionCalls(known: KnownDefinitions, answered: ResolverMap): ResolverMap {
@@ -76,9 +81,9 @@ function nullable(type: TypeNode): TypeNode {
 function asyncCallOf(field: FieldDefinitionNode, known: KnownDefinitions, type: FieldCall['type']): Resolver {
   const name = field.name.value;
   const resolver: Resolver = (_, { idempotencyKey, ...input }: PropertyChanges, context, info) => {
-    const called = context.once(info, async () => {
+    const called = context.callOnce(info, async () => {
       checkConstraints(input, field.arguments ?? [], { known, path: '' });
-      if (context.request.isOfFunction)
+      if (context.isOfFunction)
         throw new GraphError(
           'BAD_INPUT',
           `a function cannot execute the async field ${name}: call its function directly`,
@@ -100,7 +105,12 @@ function asyncCallOf(field: FieldDefinitionNode, known: KnownDefinitions, type: 
     return andThen(called, (show) => show(context.reader));
   };
   return withTraits(
-    { callsFunction: true, isAsync: true, role: directiveOf(field, 'visitors') ? 'read' : 'write' },
+    {
+      callsFunction: true,
+      isAsync: true,
+      canBeLive: canBeLive(field),
+      role: directiveOf(field, 'visitors') ? 'read' : 'write',
+    },
     resolver,
   );
 }

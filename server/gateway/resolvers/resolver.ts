@@ -34,8 +34,10 @@ export interface FieldTraits {
   readonly callsFunction?: true;
   /** The resolver itself finds out whom `id: { isMe }` stands for. */
   readonly bindsCaller?: true;
-  /** The root field waits for work outside the graph (`context.once`). That is done before the first run of a query, which cannot be live. */
+  /** The root field waits for work outside the graph (`context.once`). That is done before the first run of a query. */
   readonly isAsync?: true;
+  /** Whether a live query can follow the root field. Default: if it reads the graph and is not async. */
+  readonly canBeLive?: boolean;
 }
 
 /** The traits of an operator's field that is about the cluster or the schema, and not the graph. */

@@ -8,7 +8,7 @@ import {
 import { accessOf, directiveOf } from '#server/declarations/type-nodes.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { connectionResolvers } from './connections.ts';
-import { isAsync } from './function-calls.ts';
+import { canBeLive, isAsync } from './function-calls.ts';
 import { computedTypeIn } from './function-results.ts';
 import type { FieldResolvers, ResolverMap } from './resolver.ts';
 
@@ -79,6 +79,8 @@ function asyncErrors(
   return fields.filter(isAsync).flatMap((field) => {
     if (!resolvers[name.value]?.[field.name.value]?.callsFunction)
       return new GraphQLError("@async must be at one of the app's own fields of Query or Mutation", { nodes: field });
+    if (name.value !== 'Query' && canBeLive(field))
+      return new GraphQLError('only a query can be live: remove `live` from this @async', { nodes: field });
     const computed = computedTypeIn(field, new KnownDefinitions(typeDefs.definitions), resolvers);
     if (computed === null) return [];
     return new GraphQLError(`a function cannot return ${computed}: use entities, lists and plain types of your own`, {

@@ -1,5 +1,6 @@
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import { CallReads } from '../context/call-reads.ts';
 import type { Caller } from '../context/caller.ts';
 import type { SessionCheck } from '../context/module-services.ts';
 import { readAtOneIndex } from '../context/read-at-one-index.ts';
@@ -23,9 +24,13 @@ export async function admitCaller(
 ): Promise<Caller> {
   const { service, declarations, sessions } = admission;
   const { actor, atLeast, session } = client;
-  await Promise.all([session && sessions?.confirm(session), action && authorizeAction(admission, actor, action)]);
+  const reads = CallReads.of(client.liveRun);
+  await Promise.all([
+    session && sessions?.confirm(session),
+    action && authorizeAction(admission, actor, action, reads),
+  ]);
   const person = actor ?? { subject: client.subject, ...(session && { person: session.person }) };
   if (person.subject === null) return { ...client, me: null };
   const read = await service.openRead({ consistency: 'SESSION', atLeast });
-  return { ...client, me: await readAtOneIndex(read, (reader) => idOfCaller(person, reader, declarations)) };
+  return { ...client, me: await readAtOneIndex(read, (reader) => idOfCaller(person, reader, declarations), reads) };
 }

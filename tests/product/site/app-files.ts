@@ -45,6 +45,7 @@ export function schemaOf(app: App): string {
 
 /** A `Mark` tells a subscriber that it has got all earlier commits. The mutations are those of `functions.mjs`. */
 const fixedPart = `type Mark @entity { text: String, next: [Mark!]! @association(type: "marks") }
+extend type Query { relayLive(request: JSON!, asOperator: Boolean!): JSON @async(live: true) @visitors }
 type Counted { count: Int!, entities: [Entity!]! }
 extend type Mutation {
   callForValue(calls: JSON!): Counted!

@@ -42,6 +42,14 @@ export async function relay({ request, asOperator }, client) {
   return true;
 }
 
+/** Answers with the data of a query, also if a part of it has failed. */
+export async function relayLive({ request, asOperator }, client) {
+  const data = await (asOperator ? client.operator : client)
+    .execute(request.query, request.variables)
+    .catch((error) => error.data);
+  return data?.it ?? null;
+}
+
 export const routes = { executeAll: { method: 'GET', path: '/api/execute' } };
 
 /** Executes documents with the rights of its caller, and answers the data of the last one. */

@@ -211,7 +211,7 @@ async function readRanking(run: Run, draws: Draws, client: Client): Promise<void
   if (query.kind === 'list' && query.order?.isMissingGreatest === true) run.saw('missing values as the greatest');
 }
 
-function answerIn(graph: Graph, client: Client, query: Query): unknown {
+export function answerIn(graph: Graph, client: Client, query: Query): unknown {
   return sorted(new View(graph, client().actor).answer(query));
 }
 
@@ -289,7 +289,7 @@ export async function checkLive(run: Run): Promise<void> {
 }
 
 /** A change by an operator that leads to such a graph. */
-function findChange(
+export function findChange(
   run: Run,
   draws: Draws,
   isWanted: (after: Graph, change: Change) => boolean,
