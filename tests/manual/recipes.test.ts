@@ -1,8 +1,11 @@
 // Goal: each recipe has the effect that it promises. Method: one node for each, with the common schema and the blocks of that recipe only.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { buildSchema } from 'graphql';
 import { expect, test } from 'vitest';
 import { openPage } from '#tests/e2e/chromium.ts';
 import { browserOn } from './copied-app.ts';
+import { root } from './examples.ts';
 import { newMachine, type Machine, type Variables } from './machine.ts';
 import { describePage, type Page } from './page.ts';
 
@@ -97,6 +100,13 @@ describePage('docs/recipes.md', (page) => {
     await ada.send(page.take('mutation MarkRead'), { me: ada.id, ...feed.pageInfo });
     const { readUpTo } = await ask(null);
     expect((await ask(readUpTo)).feed.unread).toBe(1);
+  });
+
+  test('leaves the recipes with live queries and limits to a test in one process', () => {
+    for (const chapter of ['An inbox', 'What is nearby', 'At most five posts an hour']) {
+      expect(readFileSync(join(root, 'tests/manual/function-recipes.ci.test.ts'), 'utf8')).toContain(chapter);
+      for (const language of ['graphql', 'ts']) page.takeAll(chapter, language);
+    }
   });
 
   test('muting boosts is secret, and keeps the posts that arrive in another way', async () => {
