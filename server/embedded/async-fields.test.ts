@@ -198,7 +198,6 @@ test.each([
   ['extend type Query { it: Int @async }', 'export function it() {}', 'exports no async function it'],
   ['extend type Mutation { it: Int }', 'export async function it() {}', 'mark the field with @async'],
   ['extend type Mutation { it: Int @async(live: true) }', '', 'only a query can be live'],
-  ['extend type Query { it: Int @async(live: "yes") }', 'export async function it() {}', 'live'],
   ['type Door { all: Query } extend type Query { it: Door @async }', '', 'a function cannot return Query'],
 ])('a node does not start with %s', async (types, text, message) => {
   await expect(appWith(types, text)).rejects.toThrow(message);

@@ -105,7 +105,7 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   const sent = new Set<Promise<unknown>>();
   const busy = caller?.isLive === true ? new BusyTime() : null;
   const send: SendOperation = (operation) => {
-    const answer = leader.execute(caller?.id ?? key, operation).finally(() => busy?.resume());
+    const answer = leader.execute(caller?.id ?? key, operation).then((made) => busy?.resume().then(() => made) ?? made);
     sent.add(answer);
     return answer.finally(() => sent.delete(answer));
   };
