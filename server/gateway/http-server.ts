@@ -141,6 +141,7 @@ class Gateway {
   /** Call it when the functions of the app have been replaced. */
   renewFunctions(routes: readonly FunctionRoute[]): void {
     this.#routesOfApp = routes;
+    this.engine.renewFunctions();
   }
 
   /** Makes a proxy turn to the other nodes. All requests are still served. */

@@ -142,6 +142,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (http === null || port === null || webFiles === null) {
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
+    functions?.whenReplaced(() => engine.renewFunctions());
     await executeWith(operationsAt({ engine }, nodeId));
     return { service, functions, engine, url: null, stop };
   }

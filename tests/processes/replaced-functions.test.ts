@@ -12,7 +12,7 @@ import { waitFor } from '#tests/support/wait.ts';
 
 const schema = `
 type Note @entity { text: String! stamp: Int links: [Note!]! @association(type: "links") }
-extend type Query { asked: Int! @async  slow: Int! @async }
+extend type Query { asked: Int! @async(live: true)  slow: Int! @async }
 extend type Mutation { write: Note!  queue: Boolean  crash: Boolean @async }`;
 
 const first = `
@@ -81,9 +81,12 @@ test.for([
     return () => latest;
   };
   const notes = follow('{ notes(first: 1000) { nodes { text } } }');
+  const asked = follow('{ asked }');
+  await expect.poll(asked, patiently).toBe('{"asked":1}');
   const logs = async () =>
     JSON.stringify(await Promise.all(urls.map((each) => askForData(each, '{ declared { functionLog { text } } }'))));
   const expectVersion = async (version: number): Promise<void> => {
+    await expect.poll(asked, patiently).toBe(`{"asked":${version}}`);
     for (const each of urls) {
       const note = { text: `mutation ${version}`, stamp: version };
       expect(await askForData(each, 'mutation { write { text stamp } }')).toEqual({ write: note });
