@@ -71,6 +71,7 @@ withSchemaOptions(program.command('up'))
   .option('--database <url>', 'mysql://user:password@host:port/schema (default: SQLite in the data folder)')
   .option('--redis <url>', 'Redis that holds members and addresses')
   .addOption(allowedOriginsOption())
+  .addOption(pagesOption())
   .option('--bot-rate <rate>', 'mutations per second of the bot', wholeNumber(1, 500), 5)
   .addOption(linkPageOption())
   .addOption(signInByLinkOption())
@@ -85,6 +86,7 @@ withSchemaOptions(program.command('up'))
   .action(async (options) => {
     // The nodes inherit it, also those that are added later.
     if (options.allowedOrigins !== undefined) process.env['INSTAFACE_ALLOWED_ORIGINS'] = options.allowedOrigins;
+    if (options.pages !== undefined) process.env['INSTAFACE_PAGES'] = options.pages;
     if (options.jobs !== '') process.env['INSTAFACE_JOBS'] = options.jobs;
     if (options.linkPage !== undefined) process.env['INSTAFACE_LINK_PAGE'] = options.linkPage;
     if (options.signInByLink !== undefined) process.env['INSTAFACE_SIGN_IN_BY_LINK'] = options.signInByLink;
@@ -263,6 +265,7 @@ function withNodeOptions(command: Command): Command {
     .option('--redis <url>', 'Redis that holds members and addresses')
     .option('--cluster <name>', 'the name of the cluster in Redis')
     .addOption(noJobsOption())
+    .addOption(pagesOption())
     .option('--trusted-network <flag>', '1: everybody who reaches the client port may do everything')
     .option('--trusted-proxies <list>', '10.0.0.0/8,…: proxies whose X-Forwarded-For is trusted')
     .addOption(allowedOriginsOption())
@@ -336,6 +339,10 @@ function ignoreSessionsOption(): Option {
     '--ignore-sessions',
     'go on although others, such as a lost machine, have sessions in the MySQL database',
   ).default(false);
+}
+
+function pagesOption(): Option {
+  return new Option('--pages <folder>', 'the built pages of your app, to serve at /; the web client is then at /_/');
 }
 
 function allowedOriginsOption(): Option {

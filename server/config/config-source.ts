@@ -44,6 +44,7 @@ export const textSettings = {
   schema: 'INSTAFACE_SCHEMA',
   ...switchVariables,
   functions: 'INSTAFACE_FUNCTIONS',
+  pages: 'INSTAFACE_PAGES',
   jobs: 'INSTAFACE_JOBS',
   archive: 'INSTAFACE_ARCHIVE',
   archiveHours: 'INSTAFACE_ARCHIVE_HOURS',

@@ -83,6 +83,8 @@ export interface Config {
   readonly linkPage?: string | undefined;
   /** Who can sign in by a mailed link. `existing`: only those who have an account. */
   readonly signInByLink?: 'off' | 'all' | 'existing';
+  /** The folder of the app's built pages, which are served at `/`. The web client is then at `/_/`. Absent: it is at `/`. */
+  readonly pages?: string;
   /** A second port for clients, which is open only while the node is ready. */
   readonly readyPort?: number | undefined;
   /** Where the other nodes reach this one; differs from `peerListen` behind a wildcard or a container's network. */

@@ -27,6 +27,7 @@ import { checkDates, readPeerTls } from './credentials/peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
 import { planMemory } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
+import { readPagesFolder } from './pages-folder.ts';
 import { readTokens } from './credentials/token-file.ts';
 import { readTraces } from './traces.ts';
 import { readTrustedDocuments } from './read-trusted-documents.ts';
@@ -96,10 +97,11 @@ export function readConfig(input: ConfigInput): Config {
     ignored: source.ignored,
   };
   const pictures = readPictures(source, config);
+  const pages = readPagesFolder(source, { ...config, ...pictures });
   checkDates(source, config.peerTls);
   checkTogether(source, config);
   if (source.problems.length > 0) throw new ConfigError('BAD_CONFIG', source.problems);
-  return Object.freeze({ ...config, ...pictures });
+  return Object.freeze({ ...config, ...pictures, ...pages });
 }
 
 function readPictures(source: ConfigSource, { databaseUrl, dataFolder, peers }: Config): Pick<Config, 'pictures'> {
@@ -341,6 +343,7 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     social: config.schema.social,
     linkPage: config.linkPage ?? null,
     signInByLink: config.signInByLink,
+    pages: config.pages ?? null,
     doesJobs: config.doesJobs,
     archive: config.archive ?? null,
     pictureStore: config.pictures ? describePictureStore(config.pictures.store) : 'none',

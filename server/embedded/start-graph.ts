@@ -97,6 +97,7 @@ function inputOf(options: StartOptions, text: string | null): ConfigInput {
       schema: text === null ? schema : '',
       social: flagOf(social),
       accounts: flagOf(accounts),
+      pages: options.pages,
       logLevel,
     },
     // A DATABASE_URL in the environment is often that of the program. A graph in memory does not use it.
@@ -157,6 +158,7 @@ const allowed: Readonly<Record<keyof StartOptions, readonly [what: string, accep
   data: ['the path of a folder', isFilledText],
   memory: ['true or false', isBoolean],
   port: ['0 to 65535 (0: any that is free)', (value) => typeof value === 'number' && isPort(value)],
+  pages: ['the path of a folder', isFilledText],
   log: ['a function that takes a line', (value) => typeof value === 'function'],
   logLevel: [logLevels.join(', '), (value) => logLevels.some((level) => level === value)],
   env: ['an object with strings, such as process.env', isEnvironment],

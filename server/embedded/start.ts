@@ -64,6 +64,8 @@ export interface StartOptions {
    * Default: no port is opened.
    */
   readonly port?: number | undefined;
+  /** The folder of your app's built pages, which `port` serves at `/`. The web client is then at `/_/`. Default: none. */
+  readonly pages?: string | undefined;
   /** Takes each line of the log, which is a JSON object with `time`, `level` and `msg`. Default: nothing is logged. */
   readonly log?: ((line: string) => void) | undefined;
   /** The least important lines that `log` gets. Default: `info`. */

@@ -13,6 +13,7 @@ type Settings =
   | 'openId'
   | 'linkPage'
   | 'signInByLink'
+  | 'pages'
   | 'pictures'
   | 'trustedDocuments'
   | 'siteUrl'
