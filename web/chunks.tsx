@@ -85,6 +85,7 @@ export const ActingPersonDialog = inChunk(later('ActingPersonDialog'), null);
 export const ChoiceElsewhere = inChunk(later('ChoiceElsewhere'), null, optional);
 export const Cost = inChunk(later('Cost'), <footer className="cost" />, optional);
 export const Help = inChunk(later('Help'), null);
+export const OperatorSignIn = inChunk(later('OperatorSignIn'), null);
 export const OwnTaskDialog = inChunk(later('OwnTaskDialog'), null);
 export const Palette = inChunk(later('Palette'), null);
 export const RightsChip = inChunk(later('RightsChip'), null, optional);

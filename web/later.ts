@@ -14,6 +14,7 @@ export { Cost } from './shell/cost.tsx';
 export { Help } from './shell/help.tsx';
 export { Palette } from './shell/palette.tsx';
 export { ToastLine } from './shell/toast-line.tsx';
+export { OperatorSignIn } from './shell/operator-sign-in.tsx';
 export { SignIn, TokenDialog } from './shell/token-dialog.tsx';
 export { ActingPersonDialog } from './social/actions/acting-person-dialog.tsx';
 export { Composer } from './social/actions/composer.tsx';

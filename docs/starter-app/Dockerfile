@@ -1,7 +1,17 @@
-# One image for all nodes: Instaface, the schema, the functions and their packages.
-FROM node:24-slim
+# One image for all nodes: Instaface, the schema, the functions and their packages, and the pages.
+FROM node:24-slim AS base
+# The folder that `npm run build` writes your pages to, such as "web/dist". Leave it empty if the app has no pages.
+ENV INSTAFACE_PAGES=""
 WORKDIR /app
 COPY package*.json *.tgz ./
+
+# This stage builds the pages. Its packages stay out of the image.
+FROM base AS build
+RUN [ -z "$INSTAFACE_PAGES" ] || npm install --include=dev --no-audit --no-fund
+COPY . .
+RUN [ -z "$INSTAFACE_PAGES" ] || { npm run build --if-present && ls "$INSTAFACE_PAGES/index.html" && rm -rf node_modules; }
+
+FROM base
 # `npm install` follows the lock file. Unlike `npm ci`, it also works without one, as in an app of pnpm or Yarn.
 # The optional packages of Instaface are the decoder of pictures, and a second Node, which the image does not need.
 # The folders are for volumes, which take over their owner.
@@ -19,6 +29,6 @@ HEALTHCHECK --interval=2s --timeout=10s --start-period=10m --retries=15 CMD ["ba
   "exec 3<>/dev/tcp/$INSTAFACE_HOST/$INSTAFACE_PORT && printf 'GET /health/ready HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3 && head -1 <&3 | grep 200"]
 ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "node_modules/instaface/dist/instaface.js"]
 CMD ["node"]
-COPY --chown=node:node . .
+COPY --from=build --chown=node:node /app .
 # The build fails if a node would not start with the schema and the functions.
 RUN instaface check

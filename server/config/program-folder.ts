@@ -17,6 +17,9 @@ function packageFolderOf(folder: string): string {
   return packageFolderOf(dirname(folder));
 }
 
+/** The folder of the built web client. */
+export const clientFolder = join(programFolder, 'web', 'dist');
+
 export function ownVersion(): string {
   const text = readFileSync(join(programFolder, 'package.json'), 'utf8');
   return (JSON.parse(text) as { readonly version: string }).version;

@@ -34,7 +34,7 @@ type Limits =
 
 /** The part of the node's configuration that the gateway needs. */
 export interface GatewayConfig extends Pick<Config, Settings> {
-  /** Modules measure the free space of its disk. */
+  /** It has the files of former pages. Modules measure the free space of its disk. */
   readonly dataFolder?: string;
   /** Modules sign tokens with it. */
   readonly clusterSecret?: string;

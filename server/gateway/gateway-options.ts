@@ -9,7 +9,6 @@ import type { ModuleHost } from './context/module-services.ts';
 import type { GatewayConfig } from './gateway-config.ts';
 import type { GatewayModule } from './gateway-module.ts';
 import type { ClientCounts } from './http/client-counts.ts';
-import type { StaticFiles } from './http/static-files.ts';
 
 /** Counts operations as they happen. None of these functions may fail. */
 export interface GatewayCounters {
@@ -44,7 +43,8 @@ export interface GatewayOptions {
   readonly counters: GatewayCounters;
   /** Where the gateway reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
-  readonly webFiles: StaticFiles;
+  /** The folder of the built web client. */
+  readonly clientFolder: string;
   /** Delivers what a module sends out, such as a mailed link. Absent if the gateway has no port, or nobody takes deliveries. */
   readonly deliver?: ModuleHost['deliver'];
   /** Shows a line in the terminal of `up`. */

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { checkPortIsFree } from '#server/config/address.ts';
@@ -36,9 +37,9 @@ import type { Exchange } from './http/reply.ts';
 import { RequestIds } from './http/request-ids.ts';
 import { dropBody, wholeBody } from './http/request-body.ts';
 import { untilAllRead } from './http/request-stages.ts';
-import { StaticFiles } from './http/static-files.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
 import { openModules } from './open-modules.ts';
+import { Site } from './pages/site.ts';
 import { lackOfRole } from './rules/roles.ts';
 
 /** How long running requests may still take when the node stops. */
@@ -59,11 +60,6 @@ export async function openPublicPort(
   if (config.readyPort !== undefined && !isShared) await checkPortIsFree({ ...config.listen, port: config.readyPort });
   const timeouts = { keepAliveTimeout: config.timings.keepAliveMs };
   return PublicPort.open({ listen: config.listen, isShared, log, timeouts }, waitingHandlers(node, waiting));
-}
-
-/** Reads the built web client into memory. If the folder does not exist, `/` answers that the client is not built. */
-export function readWebClient(folder: string): StaticFiles {
-  return new StaticFiles(folder);
 }
 
 /** Serves everything that clients see of a node, on its one public port. Rejects if the port is not available (EADDRINUSE). */
@@ -87,6 +83,7 @@ class Gateway {
   readonly #graphql: GraphqlRoute;
   readonly #routes: readonly Route[];
   readonly #functionRoutes: FunctionRoutes | undefined;
+  readonly #site: Site;
   readonly #webSockets: WebSocketEndpoint;
   readonly #slowConsumers = new SlowConsumers();
   readonly #requestIds: RequestIds;
@@ -117,6 +114,11 @@ class Gateway {
     this.#routesOfApp = options.routes ?? [];
     this.#functionRoutes =
       asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access: this.access, rate: this.#rate });
+    this.#site = new Site({
+      ...config,
+      clientFolder: options.clientFolder,
+      clientPolicy: () => clientPolicy(this.#origins.connectSources()),
+    });
     this.#webSockets = new WebSocketEndpoint({
       engine: this.engine,
       log,
@@ -233,7 +235,8 @@ class Gateway {
     const { headers, method } = request;
     await untilAllRead();
     if (this.#isOfPage(exchange)) return;
-    if (isPageVisit(request)) return reply(exchange, { status: 302, headers: { location: `${root}playground` } });
+    if (isPageVisit(request))
+      return reply(exchange, { status: 302, headers: { location: root + this.#site.playground } });
     if (isForgeable(request)) {
       const message =
         'send POST requests with content-type application/json; some other types could come from a foreign page without a preflight';
@@ -351,16 +354,12 @@ class Gateway {
     reply(exchange, { status: 200, headers: { 'content-type': metrics.contentType }, body: await metrics.metrics() });
   }
 
-  #onFile(exchange: Exchange, path: string): void {
-    const policy = (): string => clientPolicy(this.#origins.connectSources());
-    if (this.#options.webFiles.serve(exchange, path, policy)) return;
-    if (path !== '/' && path !== '/playground')
-      return refuse(exchange, { status: 404, code: 'NOT_FOUND', message: 'not found' });
-    reply(exchange, {
-      status: 404,
-      headers: { 'content-type': 'text/html; charset=utf-8' },
-      body: '<!doctype html><title>Instaface</title><p>The web client is not built: <code>npm run build</code>.</p>\n',
-    });
+  async #onFile(exchange: Exchange, path: string): Promise<void> {
+    const { response } = exchange;
+    // A pipelined request waits for its turn, so a connection holds one file at a time.
+    if (response.socket === null) await once(response, 'socket');
+    this.#watchPace(response, downloadBehindMsMax);
+    await this.#site.serve(exchange, path);
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
@@ -415,7 +414,7 @@ function endSlow(response: ServerResponse): void {
   setTimeout(() => response.destroy(), farewellMs).unref();
 }
 
-/** The path of the request line. It is not percent-decoded, since no file of the client needs that. */
+/** The path of the request line. It is not percent-decoded. */
 function pathOf(request: IncomingMessage): string {
   // Some clients and proxies end every path with a slash.
   if (request.url?.startsWith('/graphql/')) request.url = request.url.replace(/^\/graphql\/(?=$|\?)/, '/graphql');

@@ -1,12 +1,11 @@
 // A thread that serves the clients of a node: a gateway, and a read view that follows the log of the member in the thread of the consensus.
-import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '#server/cluster/clock.ts';
 import { openRemoteReadView } from '#server/cluster/read-view/remote-member.ts';
 import { cacheParts } from '#server/config/memory.ts';
 import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
-import { programFolder } from '#server/config/program-folder.ts';
-import { openPublicPort, readWebClient, startGateway } from '#server/gateway/http-server.ts';
+import { clientFolder } from '#server/config/program-folder.ts';
+import { openPublicPort, startGateway } from '#server/gateway/http-server.ts';
 import { unhandledRejection } from '#server/gateway/execution/unhandled-rejections.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { createLogger } from '#server/observability/logger.ts';
@@ -46,7 +45,6 @@ const own: Partial<ThreadCalls> = {
 };
 const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
 const schema = readNodeSchema({ ...config.schema, isQuiet: true });
-const webFiles = readWebClient(join(programFolder, 'web', 'dist'));
 const tracing = await tracingOf(config, log, version);
 
 const { readView, service } = await openRemoteReadView({
@@ -82,7 +80,7 @@ const gateway = await startGateway(
     tracing,
     counters: metrics.gateway,
     metrics: { contentType: metrics.registry.contentType, metrics: () => host.metrics() },
-    webFiles,
+    clientFolder,
     // Without the other thread, this one ends anyway.
     say: (line) => void host.say(line).catch(() => undefined),
     deliver: (delivery) => void host.deliver(delivery).catch(() => undefined),

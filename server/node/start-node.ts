@@ -9,10 +9,11 @@ import type { Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
 import type { OpenedConfig } from '#server/config/open-config.ts';
 import { watchPeerTls } from '#server/config/credentials/peer-certificates.ts';
-import { programFolder } from '#server/config/program-folder.ts';
+import { clientFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/credentials/watch-credentials.ts';
 import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
+import { followBuilds } from '#server/gateway/pages/kept-assets.ts';
 import { pictureChecks } from '#server/modules/pictures/picture-checks.ts';
 import { PictureWatch } from '#server/modules/pictures/picture-watch.ts';
 import type { Log } from '#server/observability/logger.ts';
@@ -111,8 +112,6 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   opened.add(() => port?.close());
   const config = port === null ? options.config : withActualPort(options.config, port.number);
   if (options.lock !== null) opened.add(() => rmSync(pidFileOf(config), { force: true }));
-  // This takes long, so it comes before the node takes part in its cluster: a leader that is busy for that long is replaced.
-  const webFiles = http?.readWebClient(join(programFolder, 'web', 'dist')) ?? null;
   const certificates = watchPeerTls({ input, config, log });
   opened.add(certificates.stop);
   let threads: GatewayThreads | null = null;
@@ -139,13 +138,14 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);
   const parts = { ...schema, service, config, log, tracing, counters, ...forGateway };
   const stop = () => opened.close();
-  if (http === null || port === null || webFiles === null) {
+  if (http === null || port === null) {
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
     functions?.whenReplaced(() => engine.renewFunctions());
     await executeWith(operationsAt({ engine }, nodeId));
     return { service, functions, engine, url: null, stop };
   }
+  if (config.pages && options.lock) opened.add(followBuilds({ ...config, pages: config.pages }, log));
   if (count > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
     const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port, forGateway });
@@ -158,7 +158,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
     log.info({ url: config.publicUrl, port: config.listen.port, clusterId, threads: count }, 'listening');
     return { service, functions, engine: null, url: config.publicUrl, stop };
   }
-  const gateway = await http.startGateway({ ...parts, webFiles, metrics: metrics.registry }, port);
+  const gateway = await http.startGateway({ ...parts, clientFolder, metrics: metrics.registry }, port);
   opened.add(() => gateway.close());
   opened.add(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
   functions?.whenReplaced(() => gateway.renewFunctions(functions.loaded.routes));

@@ -46,6 +46,7 @@ const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
   codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
 const [create = ''] = blocks({ chapter: 'Create the app', language: 'sh' });
 const [up = '', status = '', doctor = ''] = blocks({ chapter: 'One machine', language: 'sh' });
+const [pagesLine = ''] = blocks({ chapter: 'Serve your pages', language: 'text' });
 const [build = '', replace = ''] = blocks({ chapter: 'Change the app', language: 'sh' });
 const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
 const [back = ''] = blocks({ chapter: 'Go back to the last image', language: 'sh' });
@@ -77,8 +78,10 @@ describeWithService('deploying an app', services, (s3: S3Program) => {
     expect(created).not.toContain('Attention');
     await app.run(`mv instaface.{graphql,functions.mts} .. && npm pkg set type=module
       cp node_modules/instaface/docs/photo-app/instaface.{graphql,functions.ts} .`);
+    await app.run(`mkdir -p web/dist && printf 'my page' > web/dist/index.html && touch web/dist/main.js
+      cp Dockerfile .. && sed -i 's|^ENV INSTAFACE_PAGES=.*|${pagesLine.trim()}|' Dockerfile`);
     await onOneMachine(app);
-    await app.run('rm instaface.functions.ts && mv ../instaface.* .');
+    await app.run('rm instaface.functions.ts && mv ../instaface.* ../Dockerfile .');
     await onThreeMachines(app, s3);
   });
 });
@@ -187,20 +190,20 @@ async function servePagesWithTls({ folder, run }: App): Promise<void> {
   const [port] = await freePorts(1);
   const site = `https://127.0.0.1:${port}`;
   const file = join(folder, 'nginx.conf');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('listen 8080;', `${tls?.text} ${quoted('location /app/')}`));
-  const volumes = [quoted('./dist:'), quoted('./secrets/tls:')];
+  writeFileSync(file, readFileSync(file, 'utf8').replace('listen 8080;', tls?.text ?? ''));
+  const volumes = [quoted('./secrets/tls:')];
   const ports = [quoted('0.0.0.0:443').replace('0.0.0.0:443', `127.0.0.1:${port}`)];
   writeFileSync(
     join(folder, 'docker-compose.override.yml'),
     JSON.stringify({ services: { proxy: { volumes, ports } } }),
   );
-  await run(`mkdir dist secrets/tls && printf 'my page' > dist/index.html && touch dist/main.js
+  await run(`mkdir secrets/tls
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=site -addext subjectAltName=IP:127.0.0.1 -keyout secrets/tls/site.key -out secrets/tls/site.crt
     docker compose up --detach --no-deps --wait proxy`);
   const curl = (path: string, options = ''): Promise<string> =>
     run(`curl -fsS --cacert secrets/tls/site.crt ${options} ${site}${path}`);
-  await expect.poll(() => curl('/app/photos/1'), { timeout: stepMsMax }).toBe('my page');
-  expect(await curl('/app/main.js', '--head')).toMatch(/^content-type: \w+\/javascript/im);
+  await expect.poll(() => curl('/photos/1'), { timeout: stepMsMax }).toBe('my page');
+  expect(await curl('/main.js', '--head')).toMatch(/^content-type: \w+\/javascript/im);
   const query = `-H 'Origin: ${site}' -H 'Content-Type: application/json' -d '{"query":"{ __typename }"}'`;
   expect(JSON.parse(await curl('/graphql', query))).toMatchObject({ data: { __typename: 'Query' } });
 }

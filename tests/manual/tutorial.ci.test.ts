@@ -1,7 +1,7 @@
 // Goal: the tutorial works as written, with npm and with pnpm. Method: follow it in an empty folder, from the packed file, as two people in a
 // real browser. With pnpm, all files are written before the cluster starts, which saves four rolling restarts.
 import { execFile } from 'node:child_process';
-import { copyFileSync, readFileSync, renameSync } from 'node:fs';
+import { copyFileSync, renameSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page as Tab } from 'playwright-core';
@@ -10,32 +10,17 @@ import { openPage } from '#tests/e2e/chromium.ts';
 import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { browserOn } from './copied-app.ts';
-import { root } from './examples.ts';
 import { newMachine, stepMsMax, systemPath, type Machine, type Terminal } from './machine.ts';
 import { describePage, type Page } from './page.ts';
+import { edits, pinned, submit, tutorial } from './tutorial-app.ts';
 
-const tutorial = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
 const patiently = { timeout: stepMsMax };
-
-const { devDependencies: versions } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-/** The exact versions of the clone in place of their major ones, so that a new release does not change this test. */
-const pinned = Object.fromEntries(
-  ['react', 'react-dom', 'vite', '@types/react', '@types/react-dom'].map((name) => [
-    ` ${name}@${Number.parseInt(versions[name], 10)}`,
-    ` ${name}@${versions[name]}`,
-  ]),
-);
 
 /** A text that the tutorial tells the reader to look for, or to type. */
 function quoted(text: string): string {
   expect(tutorial.replaceAll('\n', ' ')).toContain(`\`${text}\``);
   return text;
 }
-
-/** The blocks that go into files, in order, each with what the sentence before it says. */
-const edits = [...tutorial.matchAll(/(Create|Replace|Append to) `(\S+)`:\n\n```\w+\n([^]*?)^```$/gm)].map(
-  ([, verb, file = '', text = '']) => ({ appends: verb === 'Append to', file, text }),
-);
 
 class Reader {
   readonly #page: Page;
@@ -151,15 +136,6 @@ class Reader {
   }
 }
 
-/** Submits the first form with this button. */
-async function submit(tab: Tab, button: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
-  const form = tab.getByRole('form', { name: button }).first();
-  // React empties the fields when the action before has ended.
-  await form.getByRole('button', { disabled: false }).waitFor();
-  for (const [name, value] of Object.entries(fields)) await form.locator(`[name=${name}]`).fill(value);
-  await form.getByRole('button').click();
-}
-
 async function enter(tab: Tab, button: string, handle: string): Promise<void> {
   await submit(tab, button, { handle, password: quoted('a long enough phrase') });
   await tab.getByText(quoted(`Hello, ${handle}`)).waitFor();
@@ -188,6 +164,8 @@ async function followAda(bob: Tab): Promise<void> {
 describePage('docs/tutorial.md', (page) => {
   test('shows with npm what each step promises', async () => {
     page.notRun('every test of the manual uses its result', 'npm pack');
+    for (const part of ['ENV INSTAFACE_PAGES', 'docker compose up'])
+      page.runBy('tests/e2e/deployed-tutorial.test.ts', part);
     const reader = new Reader(page, await newMachine({ installed: false }), 'npx');
     await reader.createApp('npm init -y', systemPath);
     reader.editThrough('People here');

@@ -32,6 +32,7 @@ export const kinds = {
     'one node',
     'three nodes',
     'gateway threads',
+    'pages of the app',
     'ready ports',
     'a lagging database',
     'a tiny cache',

@@ -225,6 +225,7 @@ function drawSetup(draws: Draws, seed: number): Setup {
     isPreloaded,
     // A draw would change the runs of the fixed seeds.
     cachesAnswers: seed % 10 !== 6,
+    servesPages: seed % 2 === 1,
     usesReadyPorts: host === 'in process' && seed % 10 === 7,
     isWatched: isPreloaded || draws.chance(0.3),
   };
@@ -263,6 +264,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'one node': setup.nodes === 1,
     'three nodes': setup.nodes === 3,
     'gateway threads': setup.gatewayThreads > 0,
+    'pages of the app': setup.servesPages,
     'ready ports': setup.usesReadyPorts,
     'a lagging database': setup.lagMs > 0,
     'a tiny cache': setup.isCacheTiny,

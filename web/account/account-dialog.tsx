@@ -78,7 +78,7 @@ function ToSettings(): ReactNode {
   return null;
 }
 
-function SignInForm(): ReactNode {
+export function SignInForm(): ReactNode {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
   const signIn = () => graph.signIn(name.trim(), password);

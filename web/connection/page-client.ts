@@ -11,7 +11,15 @@ import {
 import { compareNodeNames } from '../parts/format.ts';
 import { keepExtensions } from './answer-order.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
-import { hasAccounts, isNamedByEmail, providers, sessionStore, signsInByLink } from './session.ts';
+import { isBesideApp } from './beside-app.ts';
+import {
+  hasAccounts,
+  isNamedByEmail,
+  operatorSessionStore,
+  providers,
+  sessionStore,
+  signsInByLink,
+} from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
 import { graphCache } from './urql-cache.ts';
 import { viewAs, viewedPerson } from './viewed-person.ts';
@@ -25,6 +33,9 @@ export const pageRoot = rootOf(document.querySelector<HTMLLinkElement>('link[rel
 
 /** The path of the client: empty, or `/graph`. */
 export const pagePath = new URL(pageRoot).pathname.replace(/\/$/, '');
+
+/** Where the routes of the node begin, such as `/graphql` and `/pictures`. */
+export const nodeRoot = isBesideApp ? pageRoot.replace(/\/_$/, '') : pageRoot;
 
 function rootOf(icon: HTMLLinkElement | null): string {
   if (icon === null) return location.origin;
@@ -92,13 +103,13 @@ function beginAnew(): void {
 }
 
 /** The client of the cluster that apps use, too. */
-export const graph = connect(pageRoot, {
+export const graph = connect(nodeRoot, {
   token: (isRefused) => {
     if (isRefused && viewedPerson !== null) viewAs(null);
     return isRefused ? waitForToken() : currentToken();
   },
   as: viewedPerson?.subject,
-  storage: sessionStore,
+  storage: isBesideApp ? operatorSessionStore : sessionStore,
   onOpen,
   atLeast: wantedIndex,
   patienceMs: QUERY_TIMEOUT_MS,
@@ -155,7 +166,7 @@ const transport = urqlTransport(graph);
 
 /** Queries, mutations and subscriptions with a cache of the graph. */
 export const urqlClient = new Client({
-  url: `${pageRoot}/graphql`,
+  url: `${nodeRoot}/graphql`,
   preferGetMethod: false,
   exchanges: [
     keepExtensions,

@@ -29,3 +29,10 @@ export const sessionStore: SessionStore = {
   },
   removeItem: (key) => localStorage.removeItem(key),
 };
+
+/** The storage beside an app, which has the same origin. The key differs from the app's, and the app's tabs cannot read it. */
+export const operatorSessionStore: SessionStore = {
+  getItem: (key) => sessionStorage.getItem(`${key}.operator`),
+  setItem: (key, text) => sessionStorage.setItem(`${key}.operator`, text),
+  removeItem: (key) => sessionStorage.removeItem(`${key}.operator`),
+};

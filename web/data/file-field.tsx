@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { GraphError, type FileOptions } from '#server/client/client.ts';
 import { labelIn } from '#server/client/file-label.ts';
-import { graph, pageRoot } from '../connection/page-client.ts';
+import { graph, nodeRoot } from '../connection/page-client.ts';
 import { SentShare } from '../parts/sent-share.tsx';
 import { Problem } from '../parts/states.tsx';
 import { useUpload, type Sent } from '../parts/use-upload.ts';
@@ -31,7 +31,7 @@ export function FileLinks({ value }: { readonly value: unknown }): ReactNode {
 
 /** The headers of a file have its name and size, so that every query of the page can stay as it is. */
 function FileLink({ address }: { readonly address: string }): ReactNode {
-  const url = `${pageRoot}/${address}`;
+  const url = `${nodeRoot}/${address}`;
   const [found, setFound] = useState<{ readonly label: string } | 'missing' | null>(null);
   useEffect(() => {
     const left = new AbortController();

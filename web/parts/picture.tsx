@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { connection, onConnected, pageRoot } from '../connection/page-client.ts';
+import { connection, onConnected, nodeRoot } from '../connection/page-client.ts';
 
 /** Whether the value of a property refers to a picture, whatever the schema declares it as. */
 export function isPicture(value: unknown): value is string {
@@ -16,7 +16,7 @@ interface PictureProps {
 export function Picture({ address, text }: PictureProps): ReactNode {
   return (
     <img
-      src={`${pageRoot}/${address}`}
+      src={`${nodeRoot}/${address}`}
       alt={text}
       loading="lazy"
       decoding="async"

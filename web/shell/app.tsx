@@ -9,15 +9,18 @@ import {
   ClusterPanel,
   Cost,
   Help,
+  OperatorSignIn,
   OwnTaskDialog,
   Palette,
   SignIn,
   TokenDialog,
   loadingPage,
 } from '../chunks.tsx';
+import { isBesideApp } from '../connection/beside-app.ts';
 import { connection, useEndpoints } from '../connection/page-client.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ownRole, tokenNeed, useMay } from '../connection/token.ts';
+import { viewedPerson } from '../connection/viewed-person.ts';
 import { personPrompt } from '../social/actions/acting-person.ts';
 import { ownTask } from '../social/actions/own-tools.ts';
 import { useOwnEdgeReports } from '../social/actions/own-actions.ts';
@@ -32,8 +35,15 @@ import { Rail } from './rail.tsx';
 import { ToastList } from './toast-list.tsx';
 import { TopBar } from './top-bar.tsx';
 
-/** The frame of every page. From 1,200 px on the cluster can stand beside the graph. */
 export function App(): ReactNode {
+  const role = useObservable(ownRole);
+  // Nodes let only operators connect as another person.
+  const isOperator = role === 'operate' || (role !== null && viewedPerson !== null);
+  return isBesideApp && !isOperator ? <OperatorSignIn /> : <Frame />;
+}
+
+/** The frame of every page. From 1,200 px on the cluster can stand beside the graph. */
+function Frame(): ReactNode {
   const { via, monitor } = useValidSearch(rootSearchOf);
   // Of the page that is shown: the address changes before it.
   const path = useMatches({ select: (matches) => matches.at(-1)?.pathname ?? '/' });

@@ -1,5 +1,6 @@
 import { useEffect, useState, type ReactNode } from 'react';
 import { connect } from '#server/client/client.ts';
+import { isBesideApp } from '../connection/beside-app.ts';
 import { connection, pageRoot } from '../connection/page-client.ts';
 import { currentToken, dismissToken, isTokenRefused, ownRole, takeToken, type Role } from '../connection/token.ts';
 import { Field } from '../parts/form-parts.tsx';
@@ -7,7 +8,7 @@ import { personPrompt } from '../social/actions/acting-person.ts';
 import { Modal } from '../parts/modal.tsx';
 
 /** Replaces the whole page if the cluster requires a token and has not accepted one from this page yet. */
-export function SignIn(): ReactNode {
+export function SignIn({ children }: { readonly children?: ReactNode }): ReactNode {
   useEffect(() => {
     document.title = 'Sign in · Instaface';
   }, []);
@@ -15,7 +16,7 @@ export function SignIn(): ReactNode {
     <main className="sign-in">
       <img src={`${pageRoot}/icon.svg`} width={40} height={40} alt="" />
       <h1>Sign in to Instaface</h1>
-      <TokenForm />
+      {children ?? <TokenForm />}
     </main>
   );
 }
@@ -41,11 +42,12 @@ const ALLOWED: Readonly<Record<Role, string>> = {
 
 function reasonToAsk(): string {
   const role = ownRole.get();
+  if (isBesideApp && currentToken() === null) return 'Enter a token with the role operate.';
   if (role !== null && !isTokenRefused()) return ALLOWED[role];
   return currentToken() === null ? 'This cluster needs an access token.' : 'Your token is no longer accepted.';
 }
 
-function TokenForm(): ReactNode {
+export function TokenForm(): ReactNode {
   const [written, setWritten] = useState('');
   const [isRefused, setIsRefused] = useState(false);
   const wasSent = currentToken() !== null;

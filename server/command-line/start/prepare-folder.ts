@@ -36,7 +36,7 @@ export async function prepareFolder(options: PrepareOptions, say: (line: string)
   const dataFolder = resolve(options.dataFolder);
   const { fresh } = options;
   const outline = outlineCluster(options, { secret: randomUUID(), env: {} });
-  const { databaseUrl, tokenRoles, jsonWebTokens, schema: ownSchema } = await checkNodes(outline, options);
+  const { databaseUrl, tokenRoles, jsonWebTokens, pages, schema: ownSchema } = await checkNodes(outline, options);
   // For clients that `up` runs itself, and never written anywhere. Null: the nodes need no tokens.
   const isOpen = tokenRoles === null && jsonWebTokens === null && !ownSchema.accounts;
   const token = isOpen ? null : randomBytes(32).toString('base64url');
@@ -61,7 +61,7 @@ export async function prepareFolder(options: PrepareOptions, say: (line: string)
   });
   // Each node locks its own folder.
   for (const nodeLock of nodeLocks) nodeLock.release();
-  return { plan, lock, token, ownSchema };
+  return { plan, lock, token, ownSchema, pages };
 }
 
 /** Checks the configuration of the first node. The others differ only in names and ports. */

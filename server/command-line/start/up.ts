@@ -35,7 +35,7 @@ export async function up(command: UpCommand): Promise<void> {
   // Writing to a closed terminal fails. That must not end this process before the nodes are stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   for (const line of loadDevelopmentSecrets(workingFolderOf(process.env), process.env)) say(line);
-  const { plan, lock, token, ownSchema } = await prepareFolder(command, say);
+  const { plan, lock, token, ownSchema, pages } = await prepareFolder(command, say);
   const { path, workingFolder } = ownSchema;
   const hasUsers = ownSchema.social;
   if (path !== null)
@@ -72,7 +72,7 @@ export async function up(command: UpCommand): Promise<void> {
     await supervisor.waitUntilReady(readyBoundMs);
     const urls = supervisor.nodes.map((node) => node.url);
     if (command.json) process.stdout.write(`${JSON.stringify(addressesOf(supervisor))}\n`);
-    else sayReady(supervisor, command.dataFolder, say);
+    else sayReady(supervisor, command.dataFolder, pages, say);
     if (ownSchema.accounts) say(operatorHint(relative(workingFolder, command.dataFolder)));
     if (command.watch ?? isWatchUsual(command)) follower.start();
     // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
@@ -126,13 +126,15 @@ function addressesOf({ nodes }: Supervisor) {
   };
 }
 
-function sayReady(supervisor: Supervisor, dataFolder: string, say: Say): void {
+function sayReady(supervisor: Supervisor, dataFolder: string, pages: string | undefined, say: Say): void {
   const [first] = supervisor.nodes;
   say('ready');
   for (const node of supervisor.nodes)
     say(`  ${node.options.id}  ${node.url}  (process ${node.pid}, log ${join(node.folder, 'node.log')})`);
+  if (pages !== undefined) say(`  open ${first?.url}/ for the pages in ${pages}`);
+  const client = `${first?.url}/${pages === undefined ? '' : '_/'}`;
   say(
-    `  open ${first?.url}/ for the client and ${first?.url}/playground for the playground; data in ${resolve(dataFolder)}; Ctrl-C stops`,
+    `  open ${client} for the client and ${client}playground for the playground; data in ${resolve(dataFolder)}; Ctrl-C stops`,
   );
 }
 

@@ -9,7 +9,7 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { Delivery } from '../context/module-services.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { PublicPort, waitingHandlers, type PublicPortOptions } from '../http/public-port.ts';
-import { readWebClient, startGateway } from '../http-server.ts';
+import { startGateway } from '../http-server.ts';
 import { MemoryNode } from './memory-node.ts';
 import { noCounters, recordingLog } from './test-gateway.ts';
 
@@ -71,7 +71,7 @@ export async function serveGateway(
     ...read,
     service,
     log,
-    webFiles: readWebClient(folder),
+    clientFolder: folder,
     metrics: { contentType: 'text/plain; version=0.0.4; charset=utf-8', metrics: async () => 'up 1\n' },
     counters: {
       ...noCounters,
@@ -87,6 +87,7 @@ export async function serveGateway(
   return {
     url,
     port: gateway.port,
+    clientFolder: folder,
     service,
     log,
     /** The codes of all counted errors, in order. */

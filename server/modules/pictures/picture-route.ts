@@ -1,16 +1,14 @@
-import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
 import { hasEntityTag } from '#server/gateway/http/entity-tags.ts';
 import { allowSlowBody, replyJson } from '#server/gateway/http/public-port.ts';
 import { rateLimitedMessage, type RateLimit } from '#server/gateway/http/rate-limit.ts';
-import { commonHeaders, refuse, reply, type Exchange } from '#server/gateway/http/reply.ts';
+import { replyFile } from '#server/gateway/http/reply-file.ts';
+import { refuse, reply, type Exchange } from '#server/gateway/http/reply.ts';
 import { dropBody } from '#server/gateway/http/request-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
-import { askedRange } from './byte-range.ts';
 import { exportHeaders, fileHeaders, sandbox } from './file-headers.ts';
 import { labelOf } from './file-limits.ts';
 import { PictureFiles, type PictureFile } from './picture-files.ts';
@@ -113,7 +111,7 @@ export class PictureRoutes implements ModuleService {
     const label = storedLabel(picture);
     const ofFile = label && fileHeaders(label, query.has('download'));
     return this.#downloads.hold(client, async () =>
-      replyFile(exchange, await this.#files.open(picture, size, client), { ...headers, ...ofFile }),
+      replyAndClose(exchange, await this.#files.open(picture, size, client), { ...headers, ...ofFile }),
     );
   }
 
@@ -129,7 +127,7 @@ export class PictureRoutes implements ModuleService {
     }
     const label = storedLabel(picture);
     const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...(label && exportHeaders(label)) };
-    return replyFile(exchange, await this.#files.open(picture, null, name), headers);
+    return replyAndClose(exchange, await this.#files.open(picture, null, name), headers);
   }
 
   /** Says whether an upload of `bytes` would be taken. A browser shows a page no answer before it has sent the whole body. */
@@ -228,48 +226,15 @@ function storedLabel(picture: PictureContent): FileLabel | null {
 
 type Headers = Readonly<Record<string, string>>;
 
-async function replyFile(
+async function replyAndClose(
   exchange: Exchange,
   file: PictureFile,
   own: Headers & { readonly etag: string },
 ): Promise<void> {
-  const { bytes, type } = file;
   try {
-    const range = askedRange(exchange.request, { bytes, etag: own.etag });
-    if (range === 'unsatisfiable') {
-      const headers = { 'content-range': `bytes */${bytes}`, 'cache-control': 'no-store' };
-      return refuse(exchange, { status: 416, code: 'BAD_INPUT', message: `the file has ${bytes} bytes`, headers });
-    }
-    const headers = {
-      ...pictureHeaders,
-      'content-type': type,
-      'content-length': String(range ? range.end - range.start + 1 : bytes),
-      ...(range && { 'content-range': `bytes ${range.start}-${range.end}/${bytes}` }),
-      ...own,
-    };
-    const [status, body] = [range ? 206 : 200, await file.read(range ?? undefined)];
-    if (Buffer.isBuffer(body)) return reply(exchange, { status, headers, body });
-    exchange.response.writeHead(status, { ...commonHeaders, ...headers });
-    await sendBody(exchange, body);
+    await replyFile(exchange, file, { ...pictureHeaders, 'content-type': file.type, ...own });
   } finally {
     file.close();
-  }
-}
-
-async function sendBody({ request, response }: Exchange, body: Readable): Promise<void> {
-  // A response that waits behind another on its connection is not told when that closes.
-  const { socket } = request;
-  const closed = Promise.withResolvers<unknown>();
-  socket.setMaxListeners(0).once('close', closed.resolve);
-  try {
-    if (request.method === 'HEAD' || socket.destroyed) response.end();
-    else await Promise.race([pipeline(body, response), closed.promise]);
-  } catch {
-    // The client has left, or sees by the length that the file is incomplete.
-    response.destroy();
-  } finally {
-    socket.off('close', closed.resolve);
-    body.destroy();
   }
 }
 

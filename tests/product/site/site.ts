@@ -27,6 +27,7 @@ export interface Setup {
   readonly lagMs: number;
   readonly isCacheTiny: boolean;
   readonly cachesAnswers: boolean;
+  readonly servesPages: boolean;
   /** Clients reach the nodes as a proxy does, at ports that are open only while a node is ready. */
   readonly usesReadyPorts: boolean;
   /** Otherwise the nodes have misses, however small the graph is. */
@@ -82,6 +83,10 @@ export class Site {
     this.#app = app;
     writeApp(this.folder, app);
     mkdirSync(join(this.folder, 'archive'));
+    mkdirSync(join(this.folder, 'pages/api'), { recursive: true });
+    // Routes must win over the files at their paths.
+    for (const name of ['index.html', 'graphql', 'my-data', 'api/execute'])
+      writeFileSync(join(this.folder, 'pages', name), name);
   }
 
   /** The last commit that any answer has named. */
@@ -124,6 +129,7 @@ export class Site {
       INSTAFACE_UNUSED_UPLOAD_BYTES_MAX: String(unusedUploadBytesMax),
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
       ...(this.#app.hasAccounts ? await this.#providerSettings() : {}),
+      ...(this.setup.servesPages && { INSTAFACE_PAGES: join(folder, 'pages') }),
       ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),
       ...(isPreloaded ? {} : { INSTAFACE_PRELOAD_PERCENT: '0' }),
     };

@@ -14,6 +14,7 @@ async function readByRoute(run: Run, draws: Draws): Promise<void> {
   const entity = draws.among(graph.all());
   if (entity === undefined) throw new NotApplicable();
   const url = draws.pick(site.urls);
+  if (site.setup.servesPages) deepStrictEqual(await (await fetch(`${url}/a/deep/link`)).text(), 'index.html');
   const call = (method: string, token: string | null, queries: readonly string[]) => {
     const address = `${url}/api/execute?${queries.map((query) => `query=${encodeURIComponent(query)}`).join('&')}`;
     const attempt = async () => {

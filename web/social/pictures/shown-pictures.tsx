@@ -2,7 +2,7 @@ import { useLocation, useRouter } from '@tanstack/react-router';
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { useId, useState, type KeyboardEvent, type ReactNode } from 'react';
 import type { PersonLineFragment, StatusCardFragment } from '../../generated/graphql.ts';
-import { pageRoot } from '../../connection/page-client.ts';
+import { nodeRoot } from '../../connection/page-client.ts';
 import { IconButton } from '../../parts/icon-button.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { isPicture, Picture } from '../../parts/picture.tsx';
@@ -79,7 +79,7 @@ export function PicturesInValue({ value, children }: PicturesInValueProps): Reac
   return (
     <span className="pictures-in-value">
       {addresses.map((address, index) => (
-        <a key={index} href={`${pageRoot}/${address}`} target="_blank" rel="noopener">
+        <a key={index} href={`${nodeRoot}/${address}`} target="_blank" rel="noopener">
           <Picture address={address} text={nameOf(index, addresses)} />
         </a>
       ))}

@@ -1,13 +1,8 @@
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
-import { StaticFiles } from './static-files.ts';
 
 let gateway: ServedGateway;
 beforeAll(async () => {
@@ -52,18 +47,9 @@ test('a script comes as its client can read it, and a cache between them tells t
 });
 
 test('a page names the files of the client from its own address, so a proxy may serve it below a path', async () => {
-  const folder = testFolder();
-  writeFileSync(join(folder, 'index.html'), '<link rel="icon" href="./icon.svg">');
-  const files = new StaticFiles(folder);
-  const server = createServer(
-    (request, response) => void files.serve({ request, response }, request.url ?? '', String),
-  );
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => {
-    server.close();
-  });
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { clientFolder, close, url } = await serveGateway();
+  onTestFinished(close);
+  writeFileSync(join(clientFolder, 'index.html'), '<link rel="icon" href="./icon.svg">');
   const tags = new Set<string | null>();
   for (const [path, root] of Object.entries({
     '/': './',

@@ -1,0 +1,120 @@
+import { basename, dirname, extname } from 'node:path/posix';
+import type { GatewayConfig } from '../gateway-config.ts';
+import { refuse, reply, type Exchange } from '../http/reply.ts';
+import { contentTypeOf, isHashed, isInAssets, possibleHash } from './file-names.ts';
+import { keptCopyOf } from './kept-assets.ts';
+import { findFile, isPublicPath, serveFile } from './static-files.ts';
+
+/** The app chooses its own content security policy. Maps and embedded videos need the usual referrer of browsers. */
+const appHeaders = { 'referrer-policy': 'strict-origin-when-cross-origin', 'x-frame-options': 'SAMEORIGIN' };
+/** Another node, or the next build, may have a missing file. */
+const uncached = { 'cache-control': 'no-store' };
+
+interface SiteOptions extends Pick<GatewayConfig, 'dataFolder' | 'pages'> {
+  /** The folder of the built web client. */
+  readonly clientFolder: string;
+  /** The content security policy of the web client. */
+  readonly clientPolicy: () => string;
+}
+
+/** Answers the paths that no route takes: with the app's pages and the web client under `/_/`, or with the web client alone. */
+export class Site {
+  /** The path of the playground, without the first slash. */
+  readonly playground: string;
+  readonly #options: SiteOptions;
+
+  constructor(options: SiteOptions) {
+    this.#options = options;
+    this.playground = options.pages === undefined ? 'playground' : '_/playground';
+  }
+
+  /** `path`: as in the request line, without the query. */
+  async serve(exchange: Exchange, path: string): Promise<void> {
+    const { pages } = this.#options;
+    if (pages === undefined) return this.#serveClient(exchange, path);
+    if (path === '/_') return addSlash(exchange, path);
+    if (path.startsWith('/_/')) return this.#serveClient(exchange, path.slice(2));
+    return this.#serveApp(exchange, path, pages);
+  }
+
+  async #serveClient(exchange: Exchange, path: string): Promise<void> {
+    const { clientFolder: folder, clientPolicy, pages } = this.#options;
+    if (path !== '/' && path !== '/index.html') {
+      if (await serveFile(exchange, { folder, path, isImmutable: path.startsWith('/assets/') })) return;
+      if (!isClientPage(exchange, path)) return refuseMissing(exchange);
+    }
+    const headers = { 'content-security-policy': clientPolicy(), 'cross-origin-opener-policy': 'same-origin' };
+    const edit = (text: string): string =>
+      relocated(pages === undefined ? text : text.replace('<html', '<html data-beside-app'), path);
+    if (await serveFile(exchange, { folder, path: '/index.html', headers, edit })) return;
+    replyNotBuilt(exchange, 404, 'The web client is not built: <code>npm run build</code>.');
+  }
+
+  async #serveApp(exchange: Exchange, sent: string, folder: string): Promise<void> {
+    const path = decoded(sent);
+    if (path === null || !isPublicPath(path)) return refuseMissing(exchange);
+    const { dataFolder } = this.#options;
+    const places = [
+      ...(path.endsWith('/') ? [`${path}index.html`] : [path, `${path}.html`]).map((path) => ({ folder, path })),
+      ...(dataFolder && possibleHash(path) ? [keptCopyOf(dataFolder, path)] : []),
+    ];
+    for (const place of places)
+      if (await serveFile(exchange, { ...place, isImmutable: isHashed(path), headers: appHeaders })) return;
+    if (await findFile(folder, `${path}/index.html`)) return addSlash(exchange, path);
+    if (!isDeepLink(exchange, path)) return refuseMissing(exchange);
+    const headers = { ...appHeaders, vary: 'Accept, Accept-Encoding' };
+    const edit = (text: string): string => relocated(text, sent);
+    if (await serveFile(exchange, { folder, path: '/index.html', headers, edit })) return;
+    replyNotBuilt(exchange, 503, 'The pages are not built: the folder of <code>--pages</code> has no index.html.');
+  }
+}
+
+/** Null if the encoding is invalid. */
+function decoded(path: string): string | null {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Makes the addresses in `index.html` relative to a deep link: at `/u/7`, `./main.js` becomes `../main.js`. Absolute
+ * paths would lead out of a node that a proxy serves below a path.
+ */
+function relocated(page: string, path: string): string {
+  const root = '../'.repeat(path.split('/').length - 2) || './';
+  return /<base\s/i.test(page) ? page : page.replaceAll(/(?<=\s(?:href|src)=")\.\//g, root);
+}
+
+/**
+ * Whether the request can be for a page of the web client. Below the top level only `/assets/` contains files, so other
+ * names there may have any ending: a handle may contain dots, and may well be `node.js`. So may a name after `/@`.
+ */
+function isClientPage({ request }: Exchange, path: string): boolean {
+  if (!/text\/html|\*\/\*/.test(request.headers.accept ?? '*/*')) return false;
+  if (/^\/(?:@|%40)[^/]+$/.test(path)) return true;
+  return /^\/[a-z]/i.test(path) && !path.startsWith('/assets/') && !(dirname(path) === '/' && contentTypeOf(path));
+}
+
+/** Whether a path without a file is for the app's router. With an ending, as in `/u/node.js`, the client must ask for HTML. */
+function isDeepLink({ request }: Exchange, path: string): boolean {
+  if (isInAssets(path) || /^\/(api|health|\.well-known)\//.test(path)) return false;
+  const { accept = '*/*' } = request.headers;
+  if (accept.includes('text/html')) return !(/^\/[^/@]+$/.test(path) && contentTypeOf(path));
+  return accept.includes('*/*') && extname(path) === '';
+}
+
+function addSlash(exchange: Exchange, path: string): void {
+  const query = exchange.request.url?.replace(/^[^?]*/, '') ?? '';
+  reply(exchange, { status: 302, headers: { location: `./${encodeURIComponent(basename(path))}/${query}` } });
+}
+
+function refuseMissing(exchange: Exchange): void {
+  refuse(exchange, { status: 404, code: 'NOT_FOUND', message: 'not found', headers: uncached });
+}
+
+function replyNotBuilt(exchange: Exchange, status: number, text: string): void {
+  const headers = { ...uncached, 'content-type': 'text/html; charset=utf-8' };
+  reply(exchange, { status, headers, body: `<!doctype html><title>Not built</title><p>${text}</p>\n` });
+}

@@ -1,0 +1,75 @@
+// Goal: beside an app's pages, the web client is under /_/ and only for operators. Method: Chromium at a graph of `start()`.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { updateClient } from '#server/command-line/start/prepare-folder.ts';
+import { start } from '#server/embedded/start.ts';
+import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
+import { describeWithService } from '../support/services/services.ts';
+import { axeViolations, findChromium, launch, openPage, type ChromiumService } from './chromium.ts';
+import { startBoundMs } from './served-client.ts';
+
+const password = 'correct horse battery';
+const schema = `type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
+  handle: String! }`;
+
+describeWithService('the web client beside an app', findChromium(), (chromium: ChromiumService) => {
+  it('lets only operators in, and leaves the session of the app alone', { timeout: startBoundMs }, async () => {
+    updateClient();
+    const pages = testFolder();
+    writeFileSync(join(pages, 'index.html'), `<script>localStorage['instaface.session'] = 'of the app'</script>`);
+    const { register, variables } = await serveProvider();
+    const env = variables('OWN');
+    await using graph = await start({ schema, pages, env, memory: true, accounts: true, social: false, port: 0 });
+    register(`${graph.url}/open-id/via/own/${graph.url.replace('://', '/')}/_/`);
+    for (const name of ['ada', 'bob'])
+      await graph.mutate(`mutation { createPerson(input: { handle: "${name}" }) { person { id } }
+        setAccount(name: "${name}", password: "${password}", operates: ${name === 'ada'}) }`);
+    const browser = await launch(chromium);
+    onTestFinished(() => browser.close());
+    const { page, troubles } = await openPage(browser);
+    const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+    const signIn = async (name: string): Promise<void> => {
+      await page.getByLabel('email address').fill(name);
+      await page.getByLabel('Password').fill(password);
+      await click('Sign in');
+    };
+    const showsOnly = async (text: string): Promise<void> => {
+      await page.getByText(text).waitFor();
+      expect(await page.locator('a, nav, table').count()).toBe(0);
+      expect(await axeViolations(page)).toEqual([]);
+    };
+
+    await page.goto(graph.url);
+    await page.goto(`${graph.url}/graphql`);
+    await showsOnly('This page is for operators.');
+    expect(page.url()).toBe(`${graph.url}/_/playground`);
+    await click('Sign in with Own');
+    await showsOnly('You have no account here.');
+    await click('Back');
+
+    await page.goto(`${graph.url}/_/data/Person`);
+    await signIn('bob');
+    await showsOnly('bob is not an operator.');
+    await click('Sign out');
+    await signIn('ada');
+    await page.getByRole('link', { name: 'bob' }).first().click();
+    await page.waitForURL(`${graph.url}/_/data/Person/*`);
+    await click('Viewing as operator');
+    await page.getByRole('dialog').getByRole('combobox').fill('bob');
+    await page.getByRole('option', { name: 'bob' }).click();
+    await click('Viewing as bob');
+    await Promise.all([page.waitForEvent('load'), click('View as operator again')]);
+    await page.getByRole('link', { name: 'Playground' }).click();
+    await page.locator('.graphiql-query-editor .view-lines').first().waitFor();
+    await page.locator('.graphiql-execute-button').click();
+    await page.locator('.graphiql-response').getByText('"data"').waitFor();
+    expect(await page.evaluate(`localStorage['instaface.session']`)).toBe('of the app');
+    expect(await page.evaluate('JSON.stringify(localStorage)')).not.toContain('renewal');
+    expect(troubles).toEqual([]);
+
+    await graph.mutate('mutation { setAccount(name: "ada", operates: false) }');
+    await page.getByText('This page is for operators.').waitFor();
+  });
+});

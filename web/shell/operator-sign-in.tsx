@@ -1,0 +1,58 @@
+import { useState, type ReactNode } from 'react';
+import { SignInForm } from '../account/account-dialog.tsx';
+import { arrival, setArrival } from '../account/arrival.ts';
+import { BackFromProvider } from '../account/open-id.tsx';
+import { graph } from '../connection/page-client.ts';
+import { useHasAccounts } from '../connection/session.ts';
+import { currentToken, ownRole, tokenNeed } from '../connection/token.ts';
+import { useObservable } from '../parts/observable.ts';
+import { Problem } from '../parts/states.tsx';
+import { SignIn, TokenForm } from './token-dialog.tsx';
+
+/** Replaces the whole page for everybody who is no operator, where the app has its own pages. */
+export function OperatorSignIn(): ReactNode {
+  const [role, need, isOfAccounts] = [useObservable(ownRole), useObservable(tokenNeed), useHasAccounts()];
+  if (role === null && need === 'none')
+    return (
+      <main className="sign-in">
+        <p className="faint">Connecting…</p>
+      </main>
+    );
+  return <SignIn>{isOfAccounts && currentToken() === null ? <AccountSignIn /> : <TokenForm />}</SignIn>;
+}
+
+function AccountSignIn(): ReactNode {
+  // The page is loaded again when this changes.
+  const [session] = useState(graph.session);
+  const [usesToken, setUsesToken] = useState(false);
+  const { purpose, code = '' } = useObservable(arrival) ?? {};
+  if (session !== null)
+    return (
+      <>
+        <Problem text={`${session.name} is not an operator.`} />
+        {button('Sign out', () => graph.signOut())}
+      </>
+    );
+  if (purpose === 'open-id' || purpose === 'sign-up')
+    return (
+      <>
+        {purpose === 'open-id' ? <BackFromProvider code={code} /> : <Problem text="You have no account here." />}
+        {button('Back', () => setArrival(null))}
+      </>
+    );
+  return (
+    <>
+      <p className="faint">This page is for operators.</p>
+      {usesToken ? <TokenForm /> : <SignInForm />}
+      {button(usesToken ? 'Use an account' : 'Use a token', () => setUsesToken(!usesToken))}
+    </>
+  );
+}
+
+function button(text: string, onClick: () => void): ReactNode {
+  return (
+    <button type="button" className="button" onClick={onClick}>
+      {text}
+    </button>
+  );
+}
