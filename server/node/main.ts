@@ -1,4 +1,5 @@
 import { flushCompileCache } from 'node:module';
+import { Worker } from 'node:worker_threads';
 import { unknownVariables } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { openConfig } from '#server/config/open-config.ts';
@@ -52,7 +53,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   const standby = standbySteps();
   // Before further code is loaded, since the compile cache holds only for the same flags of V8.
   paceCollections(readConfig(input).limits.memoryBytes);
-  if (standby !== null) await Promise.all([loadLaterParts(), standby.read]);
+  if (standby !== null) await Promise.all([warmUp(), standby.read]);
   const version = ownVersion();
   const { schema: ownSchema, logLevel: level, nodeId, clusterName, dataFolder } = readConfig(input);
   const schema = readNodeSchema(ownSchema);
@@ -89,8 +90,11 @@ async function startAndServe(flags: Flags): Promise<void> {
   process.exit(0);
 }
 
-/** Loads the largest parts of the program that a start imports only when it needs them. */
-async function loadLaterParts(): Promise<void> {
+/** What a standby can do before it knows its schema. */
+async function warmUp(): Promise<void> {
+  // Node compiles its own modules for the first thread, and keeps them for the later ones.
+  const usualImports = new URL('data:text/javascript,import "node:crypto"; import "node:util"; import "node:fs";');
+  new Worker(usualImports).on('error', () => undefined).unref();
   await Promise.all([import('#server/gateway/http-server.ts'), import('#server/functions/open-functions.ts')]);
 }
 
