@@ -46,7 +46,7 @@ function isAllowed(source: Source, layer: string, target: string): boolean {
   const rules = layers[layer];
   if (!rules) return false;
   const targetLayer = layerOf(target);
-  if (targetLayer !== null && /\.(ts|tsx|json|css|graphql|md)$/.test(target)) {
+  if (targetLayer !== null && /\.(ts|tsx|mjs|json|css|graphql|md)$/.test(target)) {
     // A test may import any layer. The code that it tests may not.
     return targetLayer === layer || rules.imports.includes(targetLayer) || source.isTest;
   }
