@@ -3,7 +3,7 @@ import { originReporter } from './refused-origins.ts';
 
 function reporting() {
   const [say, warn] = [vi.fn(), vi.fn()];
-  return { say, warn, report: originReporter({ say, log: { debug: vi.fn(), info: vi.fn(), warn, error: vi.fn() } }) };
+  return { say, warn, report: originReporter({ say, log: { warn } }) };
 }
 
 test('an origin is reported once, with the flag and without control characters', () => {

@@ -1,4 +1,9 @@
-import type { GatewayOptions } from '../gateway-options.ts';
+import type { Log } from '#server/observability/logger.ts';
+
+interface Outputs {
+  readonly log: Pick<Log, 'warn'>;
+  readonly say?: (line: string) => void;
+}
 
 /** Anybody can send an origin, so only this many are reported in each period. */
 const reportsMax = 10;
@@ -14,7 +19,7 @@ export function originAdvice(origin = ''): string {
 }
 
 /** Returns a function that reports a refused origin in the log and in the terminal. A browser hides our answer from such a page. */
-export function originReporter({ log, say }: Pick<GatewayOptions, 'log' | 'say'>): (origin: string) => void {
+export function originReporter({ log, say }: Outputs): (origin: string) => void {
   const reported = new Set<string>();
   let endsAtMs = 0;
   return (origin) => {
