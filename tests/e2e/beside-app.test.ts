@@ -1,5 +1,5 @@
 // Goal: beside an app's pages, the web client is under /_/ and only for operators. Method: Chromium at a graph of `start()`.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -7,34 +7,37 @@ import { updateClient } from '#server/command-line/start/prepare-folder.ts';
 import { start } from '#server/embedded/start.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { describeWithService } from '../support/services/services.ts';
+import { waitFor } from '../support/wait.ts';
 import { axeViolations, findChromium, launch, openPage, type ChromiumService } from './chromium.ts';
 import { startBoundMs } from './served-client.ts';
 
 const password = 'correct horse battery';
 const schema = `type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
   handle: String! }`;
+const functions = `import { writeFileSync } from 'node:fs';
+  export const sendAccountLink = async ({ link }) => writeFileSync(new URL('link', import.meta.url), link);`;
 
 describeWithService('the web client beside an app', findChromium(), (chromium: ChromiumService) => {
   it('lets only operators in, and leaves the session of the app alone', { timeout: startBoundMs }, async () => {
     updateClient();
-    const pages = testFolder();
+    const [pages, app] = [testFolder(), testFolder()];
+    writeFileSync(join(app, 'functions.mjs'), functions);
     writeFileSync(join(pages, 'index.html'), `<script>localStorage['instaface.session'] = 'of the app'</script>`);
     const { register, variables } = await serveProvider();
-    const env = variables('OWN');
+    const env = {
+      ...variables('OWN'),
+      INSTAFACE_SIGN_IN_BY_LINK: 'existing',
+      INSTAFACE_FUNCTIONS: join(app, 'functions.mjs'),
+    };
     await using graph = await start({ schema, pages, env, memory: true, accounts: true, social: false, port: 0 });
     register(`${graph.url}/open-id/via/own/${graph.url.replace('://', '/')}/_/`);
     for (const name of ['ada', 'bob'])
       await graph.mutate(`mutation { createPerson(input: { handle: "${name}" }) { person { id } }
-        setAccount(name: "${name}", password: "${password}", operates: ${name === 'ada'}) }`);
+        setAccount(name: "${name}", email: "${name}@app.example", password: "${password}", operates: ${name === 'ada'}) }`);
     const browser = await launch(chromium);
     onTestFinished(() => browser.close());
     const { page, troubles } = await openPage(browser);
     const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
-    const signIn = async (name: string): Promise<void> => {
-      await page.getByLabel('email address').fill(name);
-      await page.getByLabel('Password').fill(password);
-      await click('Sign in');
-    };
     const showsOnly = async (text: string): Promise<void> => {
       await page.getByText(text).waitFor();
       expect(await page.locator('a, nav, table').count()).toBe(0);
@@ -50,10 +53,17 @@ describeWithService('the web client beside an app', findChromium(), (chromium: C
     await click('Back');
 
     await page.goto(`${graph.url}/_/data/Person`);
-    await signIn('bob');
+    await page.getByLabel('email address').fill('bob');
+    await page.getByLabel('Password').fill(password);
+    await click('Sign in');
     await showsOnly('bob is not an operator.');
     await click('Sign out');
-    await signIn('ada');
+    await click('Use a mailed link');
+    await page.getByLabel('Email address').fill('ada@app.example');
+    await click('Send me a link');
+    await page.getByText('a link is on its way').first().waitFor();
+    await page.goto(await waitFor('the link', () => readFileSync(join(app, 'link'), 'utf8') || null, 60_000));
+    await page.getByRole('button', { name: /^Sign in/ }).click();
     await page.getByRole('link', { name: 'bob' }).first().click();
     await page.waitForURL(`${graph.url}/_/data/Person/*`);
     await click('Viewing as operator');

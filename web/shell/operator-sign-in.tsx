@@ -1,12 +1,14 @@
 import { useState, type ReactNode } from 'react';
 import { SignInForm } from '../account/account-dialog.tsx';
 import { arrival, setArrival } from '../account/arrival.ts';
+import { SignInLinkForm } from '../account/link-forms.tsx';
 import { BackFromProvider } from '../account/open-id.tsx';
 import { graph } from '../connection/page-client.ts';
-import { useHasAccounts } from '../connection/session.ts';
+import { signsInByLink, useHasAccounts } from '../connection/session.ts';
 import { currentToken, ownRole, tokenNeed } from '../connection/token.ts';
 import { useObservable } from '../parts/observable.ts';
 import { Problem } from '../parts/states.tsx';
+import { ToastList } from './toast-list.tsx';
 import { SignIn, TokenForm } from './token-dialog.tsx';
 
 /** Replaces the whole page for everybody who is no operator, where the app has its own pages. */
@@ -21,10 +23,13 @@ export function OperatorSignIn(): ReactNode {
   return <SignIn>{isOfAccounts && currentToken() === null ? <AccountSignIn /> : <TokenForm />}</SignIn>;
 }
 
+const FORMS = { 'a password': <SignInForm />, 'a mailed link': <SignInLinkForm />, 'a token': <TokenForm /> };
+
 function AccountSignIn(): ReactNode {
   // The page is loaded again when this changes.
   const [session] = useState(graph.session);
-  const [usesToken, setUsesToken] = useState(false);
+  const [way, setWay] = useState<keyof typeof FORMS>('a password');
+  const hasLinks = useObservable(signsInByLink);
   const { purpose, code = '' } = useObservable(arrival) ?? {};
   if (session !== null)
     return (
@@ -40,11 +45,15 @@ function AccountSignIn(): ReactNode {
         {button('Back', () => setArrival(null))}
       </>
     );
+  const offer = (other: typeof way): ReactNode => other !== way && button(`Use ${other}`, () => setWay(other));
   return (
     <>
       <p className="faint">This page is for operators.</p>
-      {usesToken ? <TokenForm /> : <SignInForm />}
-      {button(usesToken ? 'Use an account' : 'Use a token', () => setUsesToken(!usesToken))}
+      {FORMS[way]}
+      {offer('a password')}
+      {hasLinks && offer('a mailed link')}
+      {offer('a token')}
+      <ToastList />
     </>
   );
 }
