@@ -16,8 +16,9 @@ function addWithImports(texts: Record<string, string>, file: string): void {
   if (file in texts || basename(file) === functionTypesFile || !isFile(file)) return;
   const text = readFileSync(file, 'utf8');
   texts[file] = text;
-  for (const [, path = ''] of text.matchAll(/(?:from|import)[\s(]*['"](\.{1,2}\/[^'"]+)['"]/g))
-    addWithImports(texts, join(dirname(file), path));
+  for (const [, path = ''] of text.matchAll(/(?:from|import|require)[\s(]*['"](\.{1,2}\/[^'"]+)['"]/g))
+    // A native addon is no text.
+    if (!path.endsWith('.node')) addWithImports(texts, join(dirname(file), path));
 }
 
 function isFile(path: string): boolean {

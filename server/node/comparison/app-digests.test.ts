@@ -36,3 +36,14 @@ test('an index, accounts and an imported file make a difference', () => {
   expect(digestsWith({}, { INSTAFACE_ACCOUNTS: '1' }).schema).not.toBe(schema);
   expect(digestsWith({ 'limit.ts': 'export const limit = 2;\n' }).functions).not.toBe(functions);
 });
+
+test('a required file makes a difference, unless it is a native addon', () => {
+  const files = {
+    'limit.ts': "import './old.cjs';",
+    'old.cjs': "require('./limit.json'); require('./fast.node');",
+    'limit.json': '1',
+  };
+  const { functions } = digestsWith(files);
+  expect(digestsWith({ ...files, 'limit.json': '2' }).functions).not.toBe(functions);
+  expect(digestsWith({ ...files, 'fast.node': 'bytes' }).functions).toBe(functions);
+});
