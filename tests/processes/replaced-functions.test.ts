@@ -1,6 +1,6 @@
 // Goal: `up` replaces every kind of function without a restart, and loses nothing. Method: each function tells the
 // version in a file that it imports.
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -116,6 +116,12 @@ test.for([
   await save({}, 'Cannot find module');
   await expect(askForData(url, 'mutation { crash }')).rejects.toThrow('crash has failed');
   await expectVersion(2);
+
+  // The installation of a missing package needs no further save.
+  await save(versioned("5; import 'late'"), "Cannot find package 'late'");
+  mkdirSync(join(cwd, 'node_modules/late'), { recursive: true });
+  await save({ 'node_modules/late/index.js': '', 'package.json': '{ "type": "module" }' });
+  await expect.poll(notes, patiently).toContain('schedule 5');
 
   // The last save comes while the one before still loads.
   write(versioned(`3; ${loadingUntilSave}`));

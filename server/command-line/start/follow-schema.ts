@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
@@ -50,6 +50,8 @@ export class SchemaFollower {
   #files: AppFiles;
   /** Those that the nodes were last given, though they may have refused the functions. Null: a restart was not completed. */
   #given: AppFiles | null;
+  /** Set while the nodes refuse the files. These may import a missing package, so they are tried again when package.json changes. */
+  #refused: { readonly manifestAtMs: number | undefined } | null = null;
   #changingUntilMs = 0;
   #looks: NodeJS.Timeout | undefined;
   #settling: NodeJS.Timeout | undefined;
@@ -128,7 +130,12 @@ export class SchemaFollower {
 
   #look(): void {
     const files = filesOf(this.#options.ownSchema);
-    if (isDeepStrictEqual(files, this.#files)) return;
+    if (isDeepStrictEqual(files, this.#files)) {
+      if (this.#refused === null || this.#refused.manifestAtMs === this.#manifestAtMs()) return;
+      const given = this.#given;
+      if (given?.code) this.#given = { ...given, code: { ...given.code, texts: {} } };
+    }
+    this.#refused = null;
     const texts = textsOf(files);
     const hasGap = changedPaths(this.#files, files).some((path) => !texts[path]);
     this.#files = files;
@@ -143,6 +150,10 @@ export class SchemaFollower {
         });
     };
     this.#settling = setTimeout(onRested, hasGap ? restMs.withGap : restMs.usual);
+  }
+
+  #manifestAtMs(): number | undefined {
+    return statSync(join(this.#options.ownSchema.workingFolder, 'package.json'), { throwIfNoEntry: false })?.mtimeMs;
   }
 
   #endChange(): void {
@@ -226,6 +237,7 @@ export class SchemaFollower {
   }
 
   #sayRefused(names: string, errors: readonly string[]): void {
+    this.#refused = { manifestAtMs: this.#manifestAtMs() };
     this.#options.say(
       [`${names} changed, but nodes cannot use it. They go on with what they have.`, ...errors].join('\n'),
     );
