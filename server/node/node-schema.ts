@@ -1,5 +1,5 @@
 import type { DocumentNode } from 'graphql';
-import type { OwnSchema } from '#server/config/config.ts';
+import type { Config, OwnSchema } from '#server/config/config.ts';
 import { readDeclarations, type ReadOptions, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
@@ -32,8 +32,19 @@ export function readNodeSchema(
   return { ...readDeclarations({ ...schema, modules, functions, text, check }), modules };
 }
 
+/** The client and the page of a mailed link send these. An app's own mutation of the same name would replace ours. */
+const linkMutations = ['requestSignInLink', 'describeAccountLink', 'signInWithLink', 'signUpWithLink'];
+
+/** Throws SchemaError if the schema does not work with these settings. */
+export function checkFitsSettings(schema: NodeSchema, config: Pick<Config, 'databaseUrl' | 'signInByLink'>): void {
+  if (config.databaseUrl.startsWith('mysql:')) checkFitsMysql(schema);
+  const taken = linkMutations.find((name) => schema.functionFields.some(({ action }) => action === `Mutation.${name}`));
+  if (taken !== undefined && (config.signInByLink ?? 'off') !== 'off')
+    throw new SchemaError('schema', `--sign-in-by-link needs the name ${taken}: rename your own mutation`);
+}
+
 /** Throws SchemaError for a name that MySQL cannot store. The first commit with it would block all later ones. */
-export function checkFitsMysql({ declarations: { entities, associations } }: NodeSchema): void {
+function checkFitsMysql({ declarations: { entities, associations } }: NodeSchema): void {
   const properties = [...entities.values()].flatMap((entity) => [...entity.properties.values()]);
   const indexed = properties.filter(({ isIndexed }) => isIndexed).map(({ name }) => name);
   for (const name of [...entities.keys(), ...associations.keys(), ...indexed])

@@ -23,7 +23,7 @@ import { addressOf } from './node-address.ts';
 import { appDigestsOf } from './comparison/app-digests.ts';
 import { functionLog } from '#server/observability/function-log.ts';
 import { openAppFunctions } from './node-functions.ts';
-import { checkFitsMysql, type NodeSchema } from './node-schema.ts';
+import { checkFitsSettings, type NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
 import { operationsAt } from '#server/functions/function-operations.ts';
 import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
@@ -102,7 +102,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const tracing = await tracingOf(options.config, log, version);
   opened.add(() => tracing?.close());
   opened.add(() => directory?.close());
-  if (options.config.databaseUrl.startsWith('mysql:')) checkFitsMysql(schema);
+  checkFitsSettings(schema, options.config);
   const waits: Waits = { quarantine: null, waitsFor: () => null };
   const waiting = () => waits.quarantine ?? waits.waitsFor() ?? { reason: 'this node is starting' };
   // A graph that is only used by its own process does not load the HTTP server.

@@ -10,5 +10,5 @@ export function checkRole(needed: ClientRole, role: ClientRole): void {
 /** Why a client with this role may not do what needs another one. Null: it may. */
 export function lackOfRole(needed: ClientRole, role: ClientRole): string | null {
   if (clientRoles.indexOf(role) >= clientRoles.indexOf(needed)) return null;
-  return `this needs a token with the role ${needed}; your token has the role ${role}`;
+  return `this needs a token with the role ${needed}; you have the role ${role}`;
 }
