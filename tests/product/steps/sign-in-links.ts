@@ -22,8 +22,10 @@ export const signInLinkSteps = {
         );
         return mailedCode(run, change.tag, purpose);
       };
-      const signUp = `mutation ($input: Create${change.type}Input!, $code: String!) { it: signUpWithLink(input: $input, code: $code) { renewal } }`;
-      const joined = await send(run.site.translate(signUp), {
+      // Only the type is translated, since the app may have renamed a property `code`.
+      const input = run.site.translate(`Create${change.type}Input`);
+      const signUp = `mutation ($input: ${input}!, $code: String!) { it: signUpWithLink(input: $input, code: $code) { renewal } }`;
+      const joined = await send(signUp, {
         input: run.site.translated(change.values),
         code: await mailed('sign-up'),
       });
