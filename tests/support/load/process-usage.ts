@@ -10,8 +10,17 @@ export function cpuSeconds(pid: number): number {
 
 /** The same with all that the process has started, whether that still runs or not. */
 export function familyCpuSeconds(pid: number): number {
-  const children = spawnSync('pgrep', ['-P', String(pid)], { encoding: 'utf8' }).stdout.match(/\d+/g) ?? [];
-  return [...children].reduce((sum, child) => sum + familyCpuSeconds(Number(child)), secondsIn(pid, [11, 12, 13, 14]));
+  try {
+    const children = spawnSync('pgrep', ['-P', String(pid)], { encoding: 'utf8' }).stdout.match(/\d+/g) ?? [];
+    return [...children].reduce(
+      (sum, child) => sum + familyCpuSeconds(Number(child)),
+      secondsIn(pid, [11, 12, 13, 14]),
+    );
+  } catch (error) {
+    // A child may end while it is read.
+    if (error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ESRCH')) return 0;
+    throw error;
+  }
 }
 
 function secondsIn(pid: number, positions: readonly number[]): number {
