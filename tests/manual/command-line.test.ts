@@ -140,7 +140,13 @@ describePage('docs/command-line.md', (page) => {
     const machine = await newMachine();
     const { line, plain } = commandsOf(page, machine, used);
     machine.write('shop.graphql', 'type Customer @entity(key: "mail") @subject { mail: String! }');
-    const values = { DIR: 'shop', URL: 'sqlite:shop.db', PATH: 'shop.graphql', LIST: 'https://shop.example' };
+    const values = {
+      DIR: 'shop',
+      FOLDER: 'dist',
+      URL: 'sqlite:shop.db',
+      PATH: 'shop.graphql',
+      LIST: 'https://shop.example',
+    };
     const up = await machine.up(line(page.take('up [--nodes', values)));
     expect(await machine.data('{ customers { totalCount } }')).toEqual({ customers: { totalCount: 0 } });
     await up.stop();
