@@ -5,7 +5,7 @@ import { checkMessage } from '#consensus/driver/check-message.ts';
 import { isBootstrapRequest, type BootstrapRequest, type BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import type { Channel, Payload } from '#consensus/transport/links.ts';
-import type { UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
+import { searchIndexes, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { OnCommand } from './leader/leader-queue.ts';
@@ -292,10 +292,12 @@ export class InstafaceNode implements NodeService {
     this.#parts.monitor.changed();
   }
 
+  /** The indexes that other nodes use. If none tells of any, those that the schema's searches will need. */
   async #wantedIndexes(): Promise<readonly UsedIndexes[]> {
-    return this.#options.config.limits.memoryIndexes === 0
-      ? []
-      : this.#warmWait.indexesOfOthers(this.#raft.status().leader);
+    const { config, declarations } = this.#options;
+    if (config.limits.memoryIndexes === 0) return [];
+    const used = await this.#warmWait.indexesOfOthers(this.#raft.status().leader);
+    return used.length > 0 ? used : searchIndexes(declarations);
   }
 
   /** The indexes of the read views that serve clients. */

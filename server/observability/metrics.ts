@@ -247,7 +247,7 @@ const ofCache = {
   bytes: ['instaface_cache_bytes', 'Memory of the cache'],
   loading: [
     'instaface_cache_loading',
-    'Caches that are being preloaded; a node has one, and one for each gateway thread',
+    'Caches that are being preloaded, or build their first indexes; a node has one, and one for each gateway thread',
   ],
   indexBytes: ['instaface_cache_index_bytes', 'The memory of the indexes of sorted lists and searches'],
   whole: ['instaface_cache_whole', 'Caches that hold the whole graph'],

@@ -1,6 +1,7 @@
 // Goal: a cold node leaves clients and leadership to warm nodes, as long as there are any. Method: no node sends its cache, and the database holds
 // back the pages of preloading.
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { IndexBuilds } from '#server/cluster/read-view/index-builds.ts';
 import { TransferSender } from '#server/cluster/read-view/transfers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
@@ -63,4 +64,15 @@ test('cold nodes serve once the warm ones are gone, and go on when one comes bac
   const isBack = () => cold.clusterState().members.every(({ report }) => report.plugged && report.knownLeader !== null);
   await waitFor('the warm node', isBack, waitMsMax);
   expect([cold.health().ready, cold.cacheStats().loading]).toEqual([true, 1]);
+});
+
+test('a cluster that starts as a whole builds the indexes of its searches before anybody asks', async () => {
+  const cluster = await InProcessCluster.startSteady();
+  onTestFinished(() => cluster.close());
+  for (const id of cluster.ids) await cluster.stopNode(id);
+  using requested = vi.spyOn(IndexBuilds.prototype, 'build');
+  const nodes = await Promise.all(cluster.ids.map((id) => cluster.startNode(id)));
+  await waitFor('warm nodes', () => nodes.every((node) => node.report().isWarm), waitMsMax);
+  expect(requested.mock.calls.map(([{ shape }]) => shape.recipe)).toContainEqual({ kind: 'words', type: 'User' });
+  for (const node of nodes) expect(node.cacheStats()).toMatchObject({ loading: 0, whole: 1 });
 });

@@ -1,7 +1,8 @@
 /** Describes the indexes of a cache as plain data, so that a starting node can build the same ones. */
+import { isLongProperty, type Declarations } from '#server/graph/declarations.ts';
 import { ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
-import { searchedType } from '#server/graph/query/word-search.ts';
+import { searchedType, searchedTypes } from '#server/graph/query/word-search.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { publicShape } from './count-under-rules.ts';
 import { columnOf, documentsShape, edgesShape, sortedShape, tableShape, wordsShape } from './index-shapes.ts';
@@ -28,6 +29,16 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
     byShape.set(name, used);
   }
   return [...byShape.values()];
+}
+
+/** The indexes that the searches of a schema read. They take longest to build, and SQL is slowest without them. */
+export function searchIndexes(declarations: Pick<Declarations, 'entities'>): readonly UsedIndexes[] {
+  return searchedTypes(declarations).flatMap(({ type, properties, isRanked }) => {
+    const recipes: ShapeRecipe[] = [];
+    if (isRanked === true) recipes.push({ kind: 'documents', type });
+    if (!properties.some(isLongProperty)) recipes.push({ kind: 'words', type });
+    return recipes.map((recipe): UsedIndexes => ({ recipe, scopes: [{ kind: 'type' }] }));
+  });
 }
 
 /**

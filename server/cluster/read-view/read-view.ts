@@ -183,7 +183,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   /** The state of the cache, for metrics. */
   get cacheStats() {
     const { cache } = this.#options;
-    const isLoading = this.#preloader?.isLoading ?? false;
+    const isLoading = this.#preloader?.isLoading === true || this.warmUpProgress !== null;
     return {
       ...cache.stats(),
       ...this.fills.totals,

@@ -7,7 +7,7 @@ import type { Preloader } from './preloader.ts';
 export interface WarmUpOptions extends Pick<NodeCore, 'cache' | 'declarations' | 'log'> {
   readonly preloader: Pick<Preloader, 'loaded' | 'isStalled'>;
   readonly builds: Pick<IndexBuilds, 'build'>;
-  /** The indexes that other nodes use. */
+  /** The indexes that queries will probably need. */
   readonly wantedIndexes: () => Promise<readonly UsedIndexes[]>;
   readonly onWarm: () => void;
 }
@@ -22,7 +22,7 @@ export interface WarmUpProgress {
 /** Indexes are built ahead until they take this share of their memory. Further ones might evict the first. */
 const filledShare = 0.9;
 
-/** Makes a cache _warm_: waits until it is preloaded, and then builds the indexes that other nodes use. */
+/** Makes a cache _warm_: waits until it is preloaded, and then builds the indexes that queries will need. */
 export class WarmUp {
   readonly #options: WarmUpOptions;
   /** How many indexes are built. Null if the graph is still being loaded. */
@@ -54,7 +54,7 @@ export class WarmUp {
     const { log, onWarm, preloader } = this.#options;
     await preloader.loaded;
     await this.#buildIndexes().catch((error: unknown) => {
-      log.error({ err: error }, 'the indexes of other nodes could not be built, so queries build them');
+      log.error({ err: error }, 'the indexes could not be built ahead, so queries build them');
     });
     if (this.#isStopped) return;
     this.#isWarm = true;
