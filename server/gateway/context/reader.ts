@@ -4,7 +4,7 @@ import { cacheKeyText, fillWeightMax, portionsOf, weightOf } from '#server/graph
 import type { ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
@@ -506,7 +506,10 @@ function needText(need: Need): string {
 }
 
 /** All ways in which resolvers read the graph. `context.reader` shows them only data that the client may read. */
-export type GraphReader = Pick<Reader, 'entity' | 'unique' | 'association' | 'count' | 'list' | 'query'>;
+export interface GraphReader extends Pick<Reader, 'entity' | 'unique' | 'association' | 'count' | 'query'> {
+  /** See `Reader.list`. With `since`, it may act as if the list had no older edges. */
+  list(from: EntityId, type: AssociationType, length: number, since?: TimeMs | null): MaybePromise<ListPrefix>;
+}
 
 /** A new promise each time, because a single one would keep everything that ever waited for it. */
 function endless(): Promise<never> {

@@ -147,8 +147,10 @@ class AssociationList implements TwoWayList<Edge, ListPosition> {
     this.#args = args;
   }
 
-  forwards(first: number, after: ListPosition | null): MaybePromise<Page<Edge>> {
-    return readPage(this.#reader, this.#request(first, after));
+  forwards(first: number, after: ListPosition | null, end?: ListPosition): MaybePromise<Page<Edge>> {
+    const request = this.#request(first, after);
+    const endsEarlier = end !== undefined && end.time > (request.since ?? -Infinity);
+    return readPage(this.#reader, endsEarlier ? { ...request, since: end.time } : request);
   }
 
   backwards(first: number, after: ListPosition | null): MaybePromise<Page<Edge>> {

@@ -134,6 +134,22 @@ test('an empty list costs one look-up and no query', async () => {
   expect(shared.node.state.fills.flatMap(({ queries }) => queries).filter((query) => 'within' in query)).toEqual([]);
 });
 
+test('counting the entries before a cursor decides no rule for older ones', async () => {
+  const { shared, ask, lookups, write, room, people } = await startChat();
+  const count = async (): Promise<number> => {
+    const newest = /"cursor":("[^"]+")/.exec(await ask(shared, 'ada', ofRoom('first: 1')))?.[1];
+    await write('Create', 'Note', { room, rank: 0, author: people[0] });
+    const query = `{ rooms { nodes { notes { countBefore(cursor: ${newest}) } } } }`;
+    expect(await ask(shared, 'bob', query)).toContain('"countBefore":0');
+    expect(await ask(shared, 'ada', query)).toContain('"countBefore":1');
+    return lookups();
+  };
+  await write('Create', 'Note', { room, rank: 0, author: people[0] });
+  const withoutOlder = await count();
+  for (let nth = 0; nth < 10; nth++) await write('Create', 'Note', { room, rank: 0, author: people[0] });
+  expect(await count()).toBe(withoutOlder);
+});
+
 test('people share a row with «mine» unless they have an entry in it', async () => {
   const { shared, ask, write, room, people } = await startChat();
   const note = await write('Create', 'Note', { room, rank: 7 });

@@ -39,7 +39,9 @@ export interface PageRequest {
  */
 export function readPage(reader: GraphReader, request: PageRequest): MaybePromise<Page<Association>> {
   const { from, type, first, after, since = null, until = null } = request;
-  return andThen(reader.list(from, type, first + 1), ({ edges, complete }) => {
+  // A later page also needs the older edges, to tell whether there is a previous one.
+  const oldest = after === null && until === null ? since : null;
+  return andThen(reader.list(from, type, first + 1, oldest), ({ edges, complete }) => {
     const { start, end } = rangeOfPage(edges, request);
     const hasNextPage = start + first < end;
     if (complete || hasNextPage || end < edges.length)

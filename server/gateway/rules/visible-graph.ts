@@ -4,7 +4,7 @@
  */
 import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { denialsOf, isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import { firstQuestion, type ListQuestion } from '#server/graph/rules/list-questions.ts';
@@ -126,8 +126,9 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** An incomplete list has fewer than `length` edges only if the most were checked that may be. */
-  list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
-    return this.#isOpenList(from, type) ? this.#reader.list(from, type, length) : this.#lists.list(from, type, length);
+  list(from: EntityId, type: AssociationType, length: number, since: TimeMs | null = null): MaybePromise<ListPrefix> {
+    if (this.#isOpenList(from, type)) return this.#reader.list(from, type, length);
+    return this.#lists.list(from, type, length, since);
   }
 
   /** Returns those of a list's edges that the client may read. */

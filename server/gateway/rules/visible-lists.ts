@@ -8,11 +8,11 @@
 import { idsIn, withOnly, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
 import type { IndexedCountQuery, IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { pageOfList } from '#server/graph/query/page-of-list.ts';
+import { pageOfList, rangeOfPage } from '#server/graph/query/page-of-list.ts';
 import { listOrder } from '#server/graph/query/property-indexes.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import { ruleThresholds as limits, thresholds } from '#server/graph/query/thresholds.ts';
@@ -99,7 +99,7 @@ export class VisibleLists {
         this.#reader.holdsAll(toType);
       if (!isLoop || !this.#affords(cached * this.#lookupsOfEntry(toType, left)))
         return this.#graph.countUnderRules(from, type);
-      return andThen(this.#allVisible({ from, association: type }, left, cached), ({ length }) => length);
+      return andThen(this.#allVisible({ from, association: type }, left, cached, null), ({ length }) => length);
     });
   }
 
@@ -108,17 +108,17 @@ export class VisibleLists {
     return !this.#rights.listOf(type).opensByRemoval || this.#reader.isDeleting() === false;
   }
 
-  list(from: EntityId, association: AssociationType, length: number): MaybePromise<ListPrefix> {
+  list(from: EntityId, association: AssociationType, length: number, since: TimeMs | null): MaybePromise<ListPrefix> {
     return andThen(this.#graph.restrictionOfEdges(from, association), (left) => {
       if (left === null) return emptyPrefix;
-      const read = (wanted: number) => this.#reader.list(from, association, wanted);
       if (!isPlain(left)) {
         const [within, cached] = [{ from, association }, this.#reader.cachedCount(from, association) ?? Infinity];
-        if (cached > length || left.ofEdges.grants !== null)
-          return perform(this.#firstEdges(within, left, length, read, (all) => all));
-        return andThen(this.#allVisible(within, left, cached), (edges) => ({ edges, complete: true }));
+        if (cached <= length && left.ofEdges.grants === null)
+          return andThen(this.#allVisible(within, left, cached, since), (edges) => ({ edges, complete: true }));
+        const read = (wanted: number) => this.#storedSince(within, wanted, since);
+        return perform(this.#firstEdges(within, left, length, read, (all) => all));
       }
-      return andThen(read(length), (prefix) => {
+      return andThen(this.#reader.list(from, association, length), (prefix) => {
         if (prefix.edges.length === 0) return prefix;
         const ends = prefix.edges.slice(0, length).map(endOf);
         this.#graph.noteReadable(ends, this.#rights.listOf(association).toType);
@@ -138,11 +138,26 @@ export class VisibleLists {
   }
 
   /** Checks each entry of a list that has this length. */
-  #allVisible(within: IndexedList, left: Restriction, length: number): MaybePromise<readonly Association[]> {
+  #allVisible(
+    within: IndexedList,
+    left: Restriction,
+    length: number,
+    since: TimeMs | null,
+  ): MaybePromise<readonly Association[]> {
     const { toType: type } = this.#rights.listOf(within.association);
-    return andThen(this.#reader.list(within.from, within.association, Math.max(1, length)), ({ edges }) =>
+    return andThen(this.#storedSince(within, Math.max(1, length), since), ({ edges }) =>
       this.#visible({ type, within }, left, edges, endOf),
     );
+  }
+
+  /** The head of a list, with hidden edges. It ends at `since`, so that no rule is decided for older ones. */
+  #storedSince({ from, association }: IndexedList, length: number, since: TimeMs | null): MaybePromise<ListPrefix> {
+    const head = this.#reader.list(from, association, length);
+    if (since === null) return head;
+    return andThen(head, (prefix) => {
+      const { end } = rangeOfPage(prefix.edges, { after: null, since });
+      return end < prefix.edges.length ? { edges: prefix.edges.slice(0, end), complete: true } : prefix;
+    });
   }
 
   *query(query: StoreQuery): Waiting<StoreResult> {
