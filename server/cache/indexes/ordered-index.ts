@@ -159,12 +159,12 @@ export class OrderedIndex {
     for (const key of before) {
       if (kept?.has(key) === true) continue;
       this.#rows.delete({ key, id: signed }, touch && this.#touching(key, touch));
-      if (touch) this.#touchAbsentWord(key, touch);
+      if (touch && this.#isOfWords && this.firstKeyFrom(key) !== key) this.#touchMarks(key, touch);
     }
     for (const key of after) {
-      if (touch) this.#touchAbsentWord(key, touch);
       const row = { key, id: signed };
-      if (isWithin(this.#known, row)) this.#rows.add(row, touch && this.#touching(key, touch));
+      const isNewKey = !isWithin(this.#known, row) || this.#rows.add(row, touch && this.#touching(key, touch));
+      if (touch && this.#isOfWords && isNewKey) this.#touchMarks(key, touch);
     }
   }
 
@@ -212,8 +212,8 @@ export class OrderedIndex {
     return dependencyOnRows(this.serial, anyChunk, prefix);
   }
 
-  #touchAbsentWord(key: string, touch: OnDependency): void {
-    if (!this.#isOfWords || this.firstKeyFrom(key) === key) return;
+  /** A word has come or gone, which may change a search for typing errors. */
+  #touchMarks(key: string, touch: OnDependency): void {
     for (const mark of marksOf(wordOfKey(key))) touch(this.dependencyOnMark(mark));
   }
 

@@ -78,9 +78,12 @@ export class SortedRows {
     return this.#size * bytesOf.row + this.#chunkCount * bytesOf.chunk + this.#keyBytes;
   }
 
-  add(row: Row, onChange?: OnChange): void {
+  /** Returns whether it is the first row with its key. */
+  add(row: Row, onChange?: OnChange): boolean {
     const place = this.#placeToAdd(row);
+    const isFirst = !isBesideKey(place, row.key);
     if (!isAt(place.chunk, place.offset, row)) this.#insert(place, row.key, [row.id], onChange);
+    return isFirst;
   }
 
   /** Adds rows with one key, several times faster than one by one. The ids must ascend. */
@@ -294,6 +297,12 @@ function rowAt(chunk: Chunk, offset: number): Row {
 
 function isAt({ keys, ids }: Chunk, offset: number, row: Row): boolean {
   return offset < ids.length && ids[offset] === row.id && keys[offset] === row.key;
+}
+
+/** Whether a row before or after the place has this key, also in another chunk. */
+function isBesideKey({ chunk, offset }: Place, key: string): boolean {
+  const before = offset > 0 ? chunk.keys[offset - 1] : chunk.previous?.keys.at(-1);
+  return before === key || (offset < chunk.keys.length ? chunk.keys[offset] : chunk.next?.keys[0]) === key;
 }
 
 /** The equal key of a row beside this gap. */
