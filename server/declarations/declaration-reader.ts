@@ -162,7 +162,7 @@ export class DeclarationReader {
     if (kind === undefined) {
       // GraphQL itself already reports types that are not declared.
       const advice = this.#isEntity(type)
-        ? `declare it with @association(type: "…")`
+        ? 'only an entity can lead to another one'
         : `a property must be an enum or one of ${kinds.join(', ')}`;
       if (this.#typeNames.has(type)) this.#errors.add(field, `${name} is of type ${type}; ${advice}`);
       return null;

@@ -1,6 +1,6 @@
 /**
  * Turns the short form of the sources into the schema that clients see: a type with `@entity` gets the fields of `Entity`, and a list
- * with `@association` becomes a connection with its arguments, edge and connection types. Extensions are merged into what they extend.
+ * of associations becomes a connection with its arguments, edge and connection types. Extensions are merged into what they extend.
  */
 import { GraphQLError, Kind, parse, isTypeExtensionNode } from 'graphql';
 import type {
@@ -15,6 +15,7 @@ import type {
   TypeDefinitionNode,
   TypeExtensionNode,
 } from 'graphql';
+import { expandAssociations, type ExpansionListener } from './expand-associations.ts';
 import { inheritFields, expandInterfaces, isRepeated, withEntity } from './expand-interfaces.ts';
 import { directiveOf, namedType, locatedAt, isEntityType } from './type-nodes.ts';
 import { addOperations } from './typed/add-operations.ts';
@@ -28,25 +29,21 @@ import { expandThroughLists } from './typed/through-lists.ts';
 /** The lists that clients can read, by connection type, each with a location for the errors in the types that are generated for it. */
 type Lists = Map<string, ListTypes & { readonly location: Location | undefined }>;
 
-/** An error in the definition or the extension of a type. */
-interface TypeError {
-  readonly type: string;
-  readonly error: GraphQLError;
-}
-
-/** `onError`: called for each error that is found; what it concerns is left out. By default the first one is thrown. */
-export function expandEntities(
-  document: DocumentNode,
-  onError: (found: TypeError) => void = ({ error }) => {
+const throwing: ExpansionListener = {
+  onError: (_type, error) => {
     throw error;
   },
-): DocumentNode {
-  const definitions = mergeExtensions(document.definitions, (type, error) => onError({ type, error }));
-  const known = new KnownDefinitions(inheritFields(definitions));
+  onWarning: () => undefined,
+};
+
+/** By default the first error is thrown. */
+export function expandEntities(document: DocumentNode, listener = throwing): DocumentNode {
+  const definitions = mergeExtensions(document.definitions, listener.onError);
+  const known = new KnownDefinitions(expandAssociations(inheritFields(definitions), listener));
   const entityInterface = known.interface('Entity');
   if (entityInterface === undefined)
     throw new Error('The schema has no interface Entity, whose fields every @entity type gets.');
-  const operated = addOperations(known, (type, error) => onError({ type, error }));
+  const operated = addOperations(known, listener.onError);
   const lists: Lists = new Map();
   for (const { name } of operated) addList(lists, plainListTypes(name.value, known), name.loc);
   const expanded = known.all.map((definition) =>

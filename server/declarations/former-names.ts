@@ -9,6 +9,7 @@ import type {
   AssociationDeclaration,
   EntityDeclaration,
 } from '#server/graph/declarations.ts';
+import { inverseName, isDerivedName } from '#server/graph/derived-names.ts';
 import { storedValue } from '#server/graph/schema-names.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
@@ -41,6 +42,8 @@ type FormerName = Omit<Rename, 'path'> & { readonly name: string };
 interface Named {
   readonly name: string;
   readonly directive?: ConstDirectiveNode | undefined;
+  /** Only association types have it. It takes the place of the name in `directive`, and may have dots. */
+  readonly derived?: string;
 }
 
 /** `declared`: with the names in the schema, not the stored ones. */
@@ -78,9 +81,9 @@ export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors
 function checkedNames(named: readonly Named[], within: string, errors: SchemaErrors): readonly FormerName[] {
   const present = new Set(named.map(({ name }) => name));
   const found: FormerName[] = [];
-  for (const { name, directive } of named) {
+  for (const { name, directive, derived } of named) {
     if (directive === undefined) continue;
-    const was = directiveText(directive, 'name') ?? '';
+    const was = derived ?? directiveText(directive, 'name') ?? '';
     const other = found.find((each) => each.was === was)?.name;
     const path = `${within}${name}`;
     const wrong =
@@ -90,7 +93,7 @@ function checkedNames(named: readonly Named[], within: string, errors: SchemaErr
           ? `${path} cannot have been ${was}, because ${within}${was} is still declared`
           : other !== undefined
             ? `${path} cannot have been ${was}, because ${within}${other} was`
-            : /^(?!__)[A-Za-z_]\w*$/.test(was)
+            : derived !== undefined || /^(?!__)[A-Za-z_]\w*$/.test(was)
               ? null
               : `${path} cannot have been ${JSON.stringify(was)}, which is not a name`;
     if (wrong === null) found.push({ name, was, location: locationOf(directive) });
@@ -129,14 +132,20 @@ function refuseOthers(type: string, field: FieldDefinitionNode, errors: SchemaEr
   errors.add(directive, `${type}.${field.name.value} is not a property: nothing is stored under its name`);
 }
 
-/** All association types. Those that a field declares can be renamed there; those that are only named as an inverse cannot. */
+/** All association types. Those that a field declares can be renamed there. Of the others, only a derived one follows its inverse. */
 function associationNames(objects: readonly ObjectTypeDefinitionNode[], { associations }: Declared): readonly Named[] {
   const stated = new Map<string, ConstDirectiveNode | undefined>();
   for (const field of objects.flatMap(({ fields = [] }) => fields)) {
     const type = directiveText(directiveOf(field, 'association'), 'type');
     if (type !== null) stated.set(type, stated.get(type) ?? directiveOf(field, 'was'));
   }
-  return [...associations.keys()].map((name) => ({ name, directive: stated.get(name) }));
+  return [...associations.values()].map(({ type: name, inverse, field }) => {
+    const follows = field === undefined && inverse !== null && name === inverseName(inverse);
+    const directive = stated.get(follows ? inverse : name);
+    const was = directiveText(directive, 'name') ?? '';
+    if (isDerivedName(was)) return { name, directive, derived: follows ? inverseName(was) : was };
+    return { name, directive: follows ? undefined : directive };
+  });
 }
 
 function valuesByEnum({ definitions }: DocumentNode): ReadonlyMap<string, readonly Named[]> {

@@ -1,4 +1,5 @@
 import type { ObjectTypeDefinitionNode } from 'graphql';
+import { inverseName, isDerivedName, isInverseName } from '#server/graph/derived-names.ts';
 import { directiveOf, directiveText } from './type-nodes.ts';
 
 /** The lists that a client must query to see all entities of a type, and their associations. Each association is listed at one of its ends. */
@@ -57,10 +58,12 @@ export function associationFields(entity: ObjectTypeDefinitionNode): readonly As
 /**
  * Whether the association is read from this end. An end that lacks some associations is not. Otherwise one that a field declares is preferred, then
  * a list, since there are fewer such ends, then the name that comes first. Programs read exports by this rule, so it must not change.
+ * Of derived names, that of the field without `of` is chosen. The other field can be renamed without `@was`, and a file would then not fit.
  */
 function isChosen(claim: Claim, other: Claim | undefined): boolean {
   if (other === undefined || other.type === claim.type) return true;
   if (other.inverse !== claim.type) return false;
+  if (isDerivedName(claim.type) && other.type === inverseName(claim.type)) return isInverseName(other.type);
   const [hasField, hasOtherField] = [claim.hasField === true, other.hasField === true];
   if (hasField !== hasOtherField) return hasField;
   return claim.isList === other.isList ? (claim.name ?? claim.type) < (other.name ?? other.type) : claim.isList;

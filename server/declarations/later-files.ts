@@ -118,9 +118,13 @@ export function withPossiblePaths(definition: DefinitionNode, all: readonly Defi
   const objects = all.filter(
     (each) => each.kind === Kind.OBJECT_TYPE_DEFINITION || each.kind === Kind.OBJECT_TYPE_EXTENSION,
   );
+  const entities = new Set(all.filter(isEntityType).map(({ name }) => name.value));
+  const isAssociation = (field: FieldDefinitionNode): boolean =>
+    directiveOf(field, 'association') !== undefined ||
+    (entities.has(namedType(field.type).name.value) && directiveOf(field, 'through') === undefined);
   const follow = (type: string | undefined, step: string): string | undefined => {
     const fields = objects.flatMap((object) => (object.name.value === type && object.fields) || []);
-    const field = fields.find((each) => each.name.value === step && directiveOf(each, 'association'));
+    const field = fields.find((each) => each.name.value === step && isAssociation(each));
     return field && namedType(field.type).name.value;
   };
   const isPossible = (path: string): boolean =>
@@ -176,7 +180,8 @@ function declaredIn(definitions: readonly DefinitionNode[]): ReadonlySet<string>
       names.add(`${definition.name.value}.${field.name.value}`);
       const association = directiveOf(field, 'association');
       const former = directiveText(directiveOf(field, 'was'), 'name');
-      if (former !== null) names.add(association ? `@${former}` : `${definition.name.value}.${former}`);
+      const isLong = directiveText(association, 'type') !== null;
+      if (former !== null) names.add(isLong ? `@${former}` : `${definition.name.value}.${former}`);
       for (const argument of ['type', 'inverse']) {
         const type = directiveText(association, argument);
         if (type !== null) names.add(`@${type}`);

@@ -45,7 +45,7 @@ export interface ReadOptions extends SchemaOptions {
 
 /** Reads the built-in schema with the types of the app. Throws SchemaError, which lists all errors. */
 export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations {
-  const { document, errors, broken, ownDefinitions, sources } = parseSchema(options);
+  const { document, errors, warnings, broken, ownDefinitions, sources } = parseSchema(options);
   const scalars = [...scalarsOf(options.modules ?? []).keys()];
   const { errors: unanswered = [], calls = [] } = options.check?.(document) ?? {};
   const further = [...sdlErrors(document, broken, scalars), ...unanswered];
@@ -54,6 +54,7 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   if (options.path || options.text) checkTypes(typeDefs);
   const functionFields = functionFieldsIn(document, calls);
   const late = new SchemaErrors();
+  for (const { at, message } of warnings) late.warn(at, message);
   warnOfIdleDirectives(document, { sources, calls, errors: late });
   warnOfOpenFunctions(functionFields, declared.declarations, late);
   if (sources.size > 0 && !options.isQuiet) warnOfGains(document, declared.declarations, late);

@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { GraphQLError, isTypeDefinitionNode, isTypeExtensionNode, Kind, print, visit } from 'graphql';
 import type {
+  ASTNode,
   DefinitionNode,
   DirectiveDefinitionNode,
   DocumentNode,
@@ -61,16 +62,20 @@ export function parseSchema(options: SchemaOptions = {}) {
   // Without the interface Entity, of the built-in types, nothing can be expanded.
   if (broken.has('Entity') || (errors.length > 0 && files.every((file) => file.definitions.length === 0)))
     throw new AggregateError(errors, errors.map(String).join('\n\n'));
+  const warnings: { readonly at: ASTNode; readonly message: string }[] = [];
   const document = expandEntities(
     { kind: Kind.DOCUMENT, definitions: files.flatMap(({ definitions }) => definitions) },
-    ({ type, error }) => {
-      if (!broken.has(type)) errors.push(error);
+    {
+      onError: (type, error) => {
+        if (!broken.has(type)) errors.push(error);
+      },
+      onWarning: (at, message) => warnings.push({ at, message }),
     },
   );
   const extended = modules.reduce((typeDefs, module) => module.extendSchema?.(typeDefs) ?? typeDefs, document);
   const ownDefinitions = own.flatMap(({ definitions }) => definitions.map((definition) => print(definition)));
   const sources = new Set(own.flatMap(({ definitions }) => definitions.map(({ loc }) => loc?.source)));
-  return { document: extended, errors, broken, ownDefinitions, sources };
+  return { document: extended, errors, warnings, broken, ownDefinitions, sources };
 }
 
 /** `own`: the files of the app. */

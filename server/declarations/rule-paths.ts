@@ -2,6 +2,7 @@
 import { GraphQLError, Kind, parseConstValue } from 'graphql';
 import type { ConstObjectFieldNode, ConstValueNode, ObjectTypeDefinitionNode } from 'graphql';
 import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
+import { isDerivedName } from '#server/graph/derived-names.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { associated, ruleStepsMax } from '#server/graph/query/where.ts';
@@ -9,7 +10,7 @@ import type { Clause, SubjectProperty } from '#server/graph/rules/access-rules.t
 import { anyPerson } from '#server/graph/rules/callers.ts';
 import { isClient } from '#server/graph/rules/client-conditions.ts';
 import { stepsIn } from '#server/graph/rules/logic.ts';
-import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
+import { associationTypeName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { needsSubject, type RuleWhere } from './rule-where.ts';
 import { directiveOf, directiveText } from './type-nodes.ts';
 
@@ -121,7 +122,7 @@ export class RulePaths {
       const association =
         nth === 0 && namesStart ? undefined : (this.associationAt(toType, name) ?? this.#inverseAt(toType, name));
       if (association === null)
-        return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}`;
+        return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnWayBack(toType)}`;
       toType = association?.toType ?? toType;
       const where = conditions === undefined ? [] : this.#conditionsOfStep(conditions, toType);
       if (typeof where === 'string') return `has invalid conditions at ${name}: ${where}`;
@@ -169,6 +170,17 @@ export class RulePaths {
     });
     const [association, ...others] = new Set(found);
     return (others.length === 0 && association && typeNamed(declared.associations, association)) || null;
+  }
+
+  /** A step cannot name a derived type. So a path needs a field to go back along such an association. */
+  #adviceOnWayBack(types: string): string {
+    const { declared } = this.#options;
+    const fields = [...declared.associations.values()].flatMap(({ type, field, fromType, inverse }) => {
+      const other = declared.associations.get(inverse ?? '');
+      if (field !== undefined || other === undefined || !isDerivedName(type) || !isOneOf(fromType, types)) return [];
+      return `@association(of: "${other.field}") for ${associationTypeName(declared, other.type)}`;
+    });
+    return fields.length === 0 ? '' : `. To go backwards, declare a field with ${fields.join(', or with ')}`;
   }
 
   /** The other direction of an association may have no field. A step can name its type instead. */

@@ -7,6 +7,7 @@
 import { computedValue, accumulatorPrefix } from './computed/accumulator.ts';
 import { typesIn } from './declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
+import { isInverseName } from './derived-names.ts';
 import { credentialsProperty, importMarkProperty, type JsonValue, type Properties } from './entity.ts';
 import { oncePer } from './once-per.ts';
 import { GraphError } from './errors.ts';
@@ -63,12 +64,21 @@ const renamedTypes = oncePer(
     new Map([...declared.values()].flatMap((each) => (each.renamed === undefined ? [] : [[each.renamed, each]]))),
 );
 
-/** The entity or association type that the schema calls so now, or did formerly. */
+/** The entity or association type that the schema calls so now, or did formerly. It wins over a removed type that was stored under this name. */
 export function typeNamed<Declaration extends Typed>(
   declared: ReadonlyMap<string, Declaration>,
   name: string,
 ): Declaration | undefined {
-  return declared.get(name) ?? (renamedTypes(declared).get(name) as Declaration | undefined);
+  return (renamedTypes(declared).get(name) as Declaration | undefined) ?? declared.get(name);
+}
+
+/**
+ * Whether the schema declares this stored name, or has renamed a type to it. The name of a field with `of` does not
+ * count: what is stored under it is from a time when that field had no `of`, and belongs to a removed type.
+ */
+export function isOwnAssociationName({ associations }: Pick<Declarations, 'associations'>, name: string): boolean {
+  const found = typeNamed(associations, name);
+  return found !== undefined && (found.type === name || !isInverseName(found.type));
 }
 
 /** The properties by their names in the schema. */
