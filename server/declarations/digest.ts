@@ -70,13 +70,14 @@ function withoutNewest(key: string, value: unknown): unknown {
 }
 
 /** Equal for clauses that mean the same, however they are written. */
-export function clauseKey({ where, ofTarget = [], caller }: Clause): string {
+export function clauseKey({ where, ofTarget = [], caller, after }: Clause): string {
   const keysOf = (all: Conditions) => all.map((each) => JSON.stringify(each, withoutNewest)).toSorted();
   const isAtTarget = ofTarget.length > 0;
   const [first, second] = isAtTarget ? [ofTarget, where] : [where, ofTarget];
   const path = plainPathOf(first[0]);
   const rest = keysOf(path === null ? first : first.slice(1)).map((key) => (isAtTarget ? `target ${key}` : key));
-  return [isAtTarget, ...(path ?? ['*']), ...rest, ...keysOf(second), ...(caller ? [caller.key] : [])].join(' ');
+  const further = [...(caller ? [caller.key] : []), ...(after ? ['after', ...keysOf(after)] : [])];
+  return [isAtTarget, ...(path ?? ['*']), ...rest, ...keysOf(second), ...further].join(' ');
 }
 
 function textsOf({ grants, denials }: Rule): unknown {

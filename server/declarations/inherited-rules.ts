@@ -75,7 +75,9 @@ export class RuleExpander {
   expand({ grants, denials }: StatedRule, right: string, isSymmetric = false): Rule {
     if (grants === null) return { grants, denials };
     const expanded = grants.flatMap((grant) => this.#clausesOf(grant, right));
-    const rule = isSymmetric ? { grants: expanded.map(folded), denials } : withCommonDenials(expanded, denials);
+    // The denials of a rule also count after an update, and those that limit a grant with `after` do not.
+    const staysApart = isSymmetric || expanded.some(({ grant }) => grant.after !== undefined);
+    const rule = staysApart ? { grants: expanded.map(folded), denials } : withCommonDenials(expanded, denials);
     const openedBy = rule.grants.filter(isForAll);
     return right === 'read' && openedBy.length > 0 ? { ...rule, grants: null, openedBy } : rule;
   }
@@ -128,7 +130,9 @@ function inheritedBy(heir: Clause, limited: Limited, route: Inheritance): Limite
   return { grant: { ...moved, ...heir, where }, denials: denials.map((denial) => atStart(denial, route, heir)) };
 }
 
-function atStart({ text, location, origins = [], where, ...rest }: Clause, route: Inheritance, heir: Clause): Clause {
+function atStart(clause: Clause, route: Inheritance, heir: Clause): Clause {
+  // Whoever may update an entity in some way counts for `mayUpdate`.
+  const { text, location, origins = [], where, after: _, ...rest } = clause;
   const { associations, hasConditions, isFromTarget, leadingTo, path } = route;
   const alwaysHolds = where.length === 0 && !hasConditions && associations.every(({ required }) => required);
   const conditions: Conditions = alwaysHolds ? [] : leadingTo(where);

@@ -260,8 +260,9 @@ class RuleReader {
     const { directive, object, field } = statement;
     const { errors, builtIn, callers, isStrict } = this.#options;
     const isDenial = directive.name.value === 'deny';
-    const condition = this.#conditionOf(statement, ends);
+    const condition = this.#conditionOf(statement, ends, 'where');
     const ofCaller = callers.of(directive);
+    const ofUpdate = this.#afterOf(statement, ends);
     const isBuiltIn = builtIn.has(directive.loc?.source.name ?? '');
     stated.isBuiltIn ||= isBuiltIn;
     for (const right of rightsIn(directive)) {
@@ -269,7 +270,8 @@ class RuleReader {
       if (value === undefined || value.kind === Kind.NULL) continue;
       const only = isDenial || right === 'read' ? undefined : ends.only;
       const keys = (only ?? typesIn(ends.type)).map((type) => `${right} ${type}`);
-      const isUnconditional = !isDenial && condition.text + ofCaller.text === '';
+      const afterwards = right === 'update' ? ofUpdate : { text: '' };
+      const isUnconditional = !isDenial && condition.text + ofCaller.text + afterwards.text === '';
       if (isUnconditional && !isStrict && keys.some((key) => stated.unconditional.has(key)))
         errors.add(
           directive,
@@ -286,7 +288,7 @@ class RuleReader {
           return [];
         }
         const { inherits, ...route } = path;
-        const text = written + scope.text + ofCaller.text;
+        const text = written + scope.text + ofCaller.text + afterwards.text;
         return [
           {
             node,
@@ -294,6 +296,7 @@ class RuleReader {
             clause: {
               ...route,
               ...ofCaller,
+              ...afterwards,
               text,
               location: locationOf(node),
               where: [...route.where, ...scope.where],
@@ -313,10 +316,31 @@ class RuleReader {
     return { text, where: [{ kind: 'any', of: types.map((type) => [{ kind: 'type', type }]) }] };
   }
 
-  #conditionOf({ directive, object }: Statement, { type }: Ends): Pick<Clause, 'text' | 'where'> {
-    const value = directiveValue(directive, 'where');
+  /** What an update must lead to, if the statement has `after`. */
+  #afterOf(statement: Statement, ends: Ends): Pick<Clause, 'text' | 'after'> {
+    const { directive } = statement;
+    const value = directiveValue(directive, 'after');
+    if (value === undefined || value.kind === Kind.NULL) return { text: '' };
+    const rights = rightsIn(directive);
+    // Beside these two, it would seem to restrict new entities too.
+    if (!rights.includes('update') || rights.includes('write') || rights.includes('create')) {
+      const advice = 'state update in an @access without write and create; for new entities, use where';
+      this.#options.errors.add(value, `after is only about the right to update an entity: ${advice}`);
+      return { text: '' };
+    }
+    if (value.kind === Kind.OBJECT && value.fields.length === 0) return { text: ' after {}', after: [] };
+    const { text, where } = this.#conditionOf(statement, ends, 'after');
+    return { text, after: where };
+  }
+
+  #conditionOf(
+    { directive, object }: Statement,
+    { type }: Ends,
+    argument: 'where' | 'after',
+  ): Pick<Clause, 'text' | 'where'> {
+    const value = directiveValue(directive, argument);
     if (value === undefined || value.kind === Kind.NULL) return { text: '', where: [] };
-    const text = ` where ${print(value)}`;
+    const text = ` ${argument} ${print(value)}`;
     try {
       if (typesIn(type).length > 1)
         throw new GraphError(
@@ -326,7 +350,7 @@ class RuleReader {
       return { text, where: this.#options.where.read(value, object, type) };
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
-      this.#options.errors.add(value, `where of @${directive.name.value} is invalid: ${error.message}`);
+      this.#options.errors.add(value, `${argument} of @${directive.name.value} is invalid: ${error.message}`);
       return { text, where: [] };
     }
   }

@@ -48,7 +48,7 @@ export function directiveText(directive: ConstDirectiveNode | undefined, argumen
 
 /** The rights that an `@access` or a `@deny` states. */
 export function rightsIn({ arguments: stated = [] }: ConstDirectiveNode): readonly string[] {
-  return stated.map(({ name }) => name.value).filter((name) => !['field', 'where', 'caller'].includes(name));
+  return stated.map(({ name }) => name.value).filter((name) => !['field', 'where', 'after', 'caller'].includes(name));
 }
 
 /** The directives `@access` and `@deny` of a type or a field. */

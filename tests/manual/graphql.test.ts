@@ -284,6 +284,27 @@ describePage('docs/rules.md', (page) => {
     expect(await machine.run('node post.ts')).toBe(`false\n${'FORBIDDEN\n'.repeat(5)}`);
   });
 
+  test('lets an author submit a claim, and the owner of its team approve it', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Notice') + page.take('type Claim'));
+    machine.write(
+      'claim.ts',
+      `import { start } from 'instaface';
+      const graph = await start({ schema: 'instaface.graphql', memory: true });
+      const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+      const write = async (who, ...operations) => (await graph.as(who).mutate(batch, { operations })).batch.ids[0];
+      const [ada, bob] = await Promise.all(['ada', 'bob'].map((handle) => write(handle, { createPerson: { handle } })));
+      const team = await write('ada', { createTeam: { name: 'chess', owner: ada } });
+      const id = await write('bob', { createClaim: { state: 'DRAFT', cents: 100, author: bob, team } });
+      const attempt = (who, values) => write(who, { updateClaim: { id, ...values } }).then(() => 'done', ({ code }) => code);
+      console.log(await attempt('bob', { state: 'APPROVED' }), await attempt('bob', { state: 'SUBMITTED' }));
+      console.log(await attempt('bob', { cents: 900 }), await attempt('ada', { state: 'APPROVED', cents: 1 }));
+      console.log(await attempt('ada', { state: 'APPROVED' }));
+      await graph.stop();`,
+    );
+    expect(await machine.run('node claim.ts')).toBe('FORBIDDEN done\nFORBIDDEN FORBIDDEN\ndone\n');
+  });
+
   test('shows the articles of a private account in a feed after an approval, and until a block', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Article'));

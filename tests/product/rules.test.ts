@@ -25,10 +25,11 @@ import { shortened, sorted } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import { mutationRequest, queryRequest, typedOperation, withPositions, type Request } from './site/documents.ts';
 
-const [firstSeed, seeds] = [
-  Number(process.env['RULES_SEED'] ?? 4_000),
-  Number(process.env['RULES_SEEDS'] ?? scaled(100)),
-];
+const { RULES_SEED: chosen, RULES_SEEDS: count } = process.env;
+const seedsFrom = (first: number, usual: number): readonly number[] =>
+  Array.from({ length: Number(count ?? scaled(usual)) }, (_, nth) => first + nth);
+const seeds =
+  chosen === undefined ? [...seedsFrom(4_000, 100), ...seedsFrom(6_000, 40)] : seedsFrom(Number(chosen), 100);
 
 /** The features that have not decided an answer yet. */
 const unseen = {
@@ -37,7 +38,7 @@ const unseen = {
   vouching: new Set(['a change', 'a batch']),
 };
 
-test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', async (seed) => {
+test.for(seeds)('seed %i', async (seed) => {
   const draws = new Draws(seed, 0);
   const app = drawPlainApp(draws);
   const trial = new Trial(app);
@@ -55,7 +56,7 @@ test.for(Array.from({ length: seeds }, (_, nth) => firstSeed + nth))('seed %i', 
   expect((await trial.checkRights()).difference(rights)).toEqual(new Set());
 });
 
-if (isFullLength && process.env['RULES_SEED'] === undefined)
+if (isFullLength && chosen === undefined)
   test('each feature of roles has decided an answer', () => {
     expect([...unseen.reads.keys(), ...unseen.changes.keys(), ...unseen.vouching]).toEqual([]);
   });

@@ -4,9 +4,10 @@
  * another's name, or lose the right to one. These rights must not rest on the change itself (`founding.ts`). All consequences of an allowed deletion are allowed.
  */
 import { declaredAssociation, declaredInverse, owningEnds, type PropertyDeclaration } from '../declarations.ts';
-import { clausesOf, explained, isOpen, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
+import { clausesOf, explained, isOpen, nobody, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
 import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
+import { ruleAfterUpdate } from '../rules/after-update.ts';
 import { excludesSomebody } from '../rules/compiled-rules.ts';
 import type { Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
@@ -69,6 +70,8 @@ export class CommandAuthorization {
   readonly #operations: readonly Operation[];
   /** Entities that the command changes, as they were before it. */
   readonly #changed = new Map<EntityId, Entity>();
+  /** The rule that each of them must meet after the command. */
+  readonly #rulesAfter = new Map<EntityId, Rule>();
   readonly #edges: NamedEdge[] = [];
   /** The rights that are checked at the end. */
   readonly #claims: RefusableClaim[] = [];
@@ -291,7 +294,7 @@ export class CommandAuthorization {
   #change(reference: EntityReference, act: 'update' | 'delete', association?: string): void {
     const entity = this.#see(reference);
     if (entity === null) return;
-    if (act === 'update') this.#changed.set(entity.id, entity);
+    if (act === 'update') this.#noteChanged(entity);
     if (this.#may(act, entity) !== false) return;
     const reason =
       association === undefined
@@ -299,6 +302,12 @@ export class CommandAuthorization {
         : `, to which the association ${associationName(declaredAssociation(this.#draft.declarations, association))} belongs`;
     const verb = act === 'update' ? 'change' : act;
     this.#refuse(`${verb} ${this.#nameOf(entity)}${reason}`, this.#ruleOf(act, entity));
+  }
+
+  #noteChanged(entity: Entity): void {
+    const heldBefore = (rule: Rule): boolean => this.#allows(rule, entity.id) === true;
+    this.#changed.set(entity.id, entity);
+    this.#rulesAfter.set(entity.id, ruleAfterUpdate(this.#ruleOf('update', entity), heldBefore));
   }
 
   #changeProperties({ id, properties }: OperationOf<'update-entity'>): void {
@@ -410,12 +419,13 @@ export class CommandAuthorization {
     const { subject } = this.#rules;
     const isOther = (property: string): boolean => entity.properties[property] !== before.properties[property];
     if (entity.type === subject?.type && isOther(subject.property))
-      this.#refuse(`change the ${this.#subjectName} of ${this.#nameOf(entity)}, by which tokens find it`);
-    else
-      this.#claimAt(id, { right: 'update', rule: this.#ruleOf('update', entity) }, (remark) => {
-        const how = remark === '' ? 'such a way that you could not change it afterwards' : `this way${remark}`;
-        return `change ${this.#nameOf(entity)} in ${how}`;
-      });
+      return this.#refuse(`change the ${this.#subjectName} of ${this.#nameOf(entity)}, by which tokens find it`);
+    const rule = this.#rulesAfter.get(id) ?? nobody;
+    this.#claimAt(id, { right: 'update', rule }, (remark) => {
+      const isLost = remark === '' && rule === this.#ruleOf('update', entity);
+      const how = isLost ? 'such a way that you could not change it afterwards' : `this way${remark}`;
+      return `change ${this.#nameOf(entity)} in ${how}`;
+    });
   }
 
   #ruleOf(right: EntityRight, { type }: Entity): Rule {

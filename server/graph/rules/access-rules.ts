@@ -98,6 +98,8 @@ export interface Clause {
   readonly where: Conditions;
   /** For associations: the conditions on the entity at the other end. */
   readonly ofTarget?: Conditions;
+  /** For a grant to update: what must hold afterwards, in place of the grant itself (`after-update.ts`). */
+  readonly after?: Conditions;
   /** It is stated for `everybody` or `signedIn`, and not for a path. That matters only at a symmetric association. */
   readonly isToEverybody?: boolean;
   /** For an inherited grant: the denials that limit only this one. Its last conditions are their negations. Only explanations need them. */

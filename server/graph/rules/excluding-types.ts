@@ -20,7 +20,7 @@ export function typesOfDenial(denial: Clause): readonly AssociationType[] {
 }
 
 export function typesOfGrant(grant: Clause): readonly AssociationType[] {
-  return typesIn(negatedConditions(withCallers(grant)));
+  return typesIn(negatedConditions([...withCallers(grant), ...(grant.after ?? [])]));
 }
 
 function typesIn(where: Conditions): readonly AssociationType[] {

@@ -14,7 +14,7 @@ import { withFields, withoutStatements, withRules } from '../model/features.ts';
 import { newNames } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
-import { withMemberships } from './draw-roles.ts';
+import { withConditionsAfter, withMemberships } from './draw-roles.ts';
 import { drawCallRule, withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
@@ -58,6 +58,7 @@ export function drawApp(draws: Draws): App {
       guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
     }));
   if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
+  if (draws.hasConditionsAfter && app.hasMemberships) app = withConditionsAfter(draws.aside, app);
   return { ...app, namesakes: drawNamesakes(draws.aside, app) };
 }
 
@@ -110,6 +111,7 @@ export function withSingle(app: App, field: string): App {
     rule?.map((each) => ({
       ...each,
       where: each.where && adapted(each.where),
+      after: each.after && adapted(each.after),
       caller: each.caller && adapted(each.caller),
     })),
   )(single);

@@ -1,5 +1,13 @@
 /** Groups with roles. A tool is the group, a loan is the membership of its owner, and the shade of the loan is the role. */
-import { fieldsOf, type App, type Condition, type EntityType, type Rule, type Statement } from '../model/app.ts';
+import {
+  fieldsOf,
+  ruleOf,
+  type App,
+  type Condition,
+  type EntityType,
+  type Rule,
+  type Statement,
+} from '../model/app.ts';
 import type { Change } from '../model/changes.ts';
 import { withFields } from '../model/features.ts';
 import type { Actor, Graph } from '../model/graph.ts';
@@ -45,6 +53,28 @@ export function withRoles(draws: Draws, app: App, type: string, rules: EntityTyp
     read: draws.maybe(0.7, () => draws.pick([drawn(), [{ paths: ['signedIn'] }]])) ?? rules.read,
     write: draws.maybe(0.8, drawn) ?? rules.write,
   };
+}
+
+/** Lets some grants to update a loan or a tool ask for something else afterwards, such as another role. */
+export function withConditionsAfter(draws: Draws, app: App): App {
+  const anything: Condition = { kind: 'and', of: [] };
+  const withAfter = ({ name, rules }: EntityType): EntityType['rules'] => {
+    const roles = Object.values(stepConditions);
+    const isMine: Condition = {
+      kind: 'leadsTo',
+      field: `${name.toLowerCase()}Owner`,
+      to: { kind: 'isMe', value: true },
+    };
+    const ofGroup: Condition = { kind: 'some', field: 'loanParentOf', to: draws.pick(roles) };
+    const ofParent: Condition = { kind: 'leadsTo', field: 'loanParent', to: ofGroup };
+    const choices = [anything, ...roles, isMine, name === 'Loan' ? ofParent : ofGroup];
+    const update = ruleOf(app, name, 'update').map((each) =>
+      each.isDenial || each.paths.length === 0 ? each : { ...each, after: draws.maybe(0.7, () => draws.pick(choices)) },
+    );
+    return { read: rules.read, create: ruleOf(app, name, 'create'), update, delete: ruleOf(app, name, 'delete') };
+  };
+  const isDrawn = ({ name }: EntityType): boolean => ['Loan', 'Tool'].includes(name) && draws.chance(0.7);
+  return { ...app, types: app.types.map((type) => (isDrawn(type) ? { ...type, rules: withAfter(type) } : type)) };
 }
 
 /** Changes for one commit that the rules allow in the graph after it. It prefers those that only this commit would allow. */

@@ -4,6 +4,7 @@ import { Random } from '#tests/simulation/random.ts';
 const combinationsSeedMin = 3_000;
 const rolesSeedMin = 4_000;
 const questionsSeedMin = 5_000;
+const conditionsAfterSeedMin = 6_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -48,6 +49,11 @@ export class Draws extends Random {
   /** Whether functions ask questions all through a run, and not only at its end. */
   get hasQuestions(): boolean {
     return this.#seed >= questionsSeedMin;
+  }
+
+  /** Whether grants to update may have `after`. */
+  get hasConditionsAfter(): boolean {
+    return this.#seed >= conditionsAfterSeedMin;
   }
 
   newTag(): string {

@@ -17,6 +17,8 @@ export type Condition =
 export interface Statement {
   readonly paths: readonly string[];
   readonly where?: Condition | undefined;
+  /** For a grant to update: what must hold afterwards, in place of the statement. An empty `and` asks for nothing. */
+  readonly after?: Condition | undefined;
   /** About the person who acts. */
   readonly caller?: Condition | undefined;
   readonly isDenial?: boolean;

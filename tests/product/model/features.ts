@@ -82,6 +82,7 @@ export const withoutForRoleReads = {
 } satisfies Record<string, Without>;
 
 export const withoutForRoleChanges = {
+  'an update by a condition for afterwards': withRules((rule) => rule?.map((each) => ({ ...each, after: undefined }))),
   'a change by isMe': withoutStatements((right, each) => right !== 'read' && hasIsMe(each)),
   'a change by a step with a condition': withoutStatements(
     (right, each) => right !== 'read' && pathsOf(each).some(hasConditions),

@@ -122,6 +122,11 @@ export class Graph {
     );
   }
 
+  /** Whether a statement about a type holds at an entity. */
+  holds(actor: Actor, statement: Statement, entity: Entity): boolean {
+    return this.#applies(actor, statement, [entity, entity]);
+  }
+
   mayCall(actor: Actor): boolean {
     const names = (path: string): boolean => path === 'everybody' || this.personOf(actor) !== undefined;
     const applies = (each: Statement): boolean => this.concerns(actor, each) && each.paths.some(names);

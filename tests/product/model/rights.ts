@@ -1,5 +1,5 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
-import { fieldOf, permits, propertyOf, type Field, type Statement } from './app.ts';
+import { fieldOf, permits, propertyOf, ruleOf, type Field, type Statement } from './app.ts';
 import { isFounded, type Claims } from './founding.ts';
 import type { Actor, Entity, Graph } from './graph.ts';
 import { isFromTarget } from './inheritance.ts';
@@ -73,11 +73,20 @@ function takesBack(commit: Commit, from: string, link: Link): boolean {
   return (own === before.personOf(actor) || before.may(actor, 'update', own)) && mayLink(commit, from, link);
 }
 
-/** The right is needed before and after the change. New entities need the right to create instead. */
+/** The right is needed before and after the change, unless its grant has `after`. New entities need the right to create instead. */
 function mayUpdate(commit: Commit, tag: string): boolean {
-  const old = commit.before.entities.get(tag);
-  const may = (graph: Graph, entity: Entity): boolean => graph.may(commit.actor, 'update', entity);
-  return old === undefined || (may(commit.before, old) && claim(commit, tag, may));
+  const { actor, before } = commit;
+  const old = before.entities.get(tag);
+  if (old === undefined || actor === 'operator') return true;
+  const rule = ruleOf(before.app, old.type, 'update');
+  const held = rule.filter((each) => !each.isDenial && before.holds(actor, each, old));
+  const counts = (graph: Graph, entity: Entity, each: Statement): boolean => {
+    if (each.after !== undefined) return held.includes(each) && graph.meets(actor, entity, each.after);
+    return (each.isDenial || held.some(({ after }) => after === undefined)) && graph.holds(actor, each, entity);
+  };
+  const mayAfterwards = (graph: Graph, entity: Entity): boolean =>
+    graph.canChange(actor) && permits(rule, (each) => counts(graph, entity, each), true);
+  return before.may(actor, 'update', old) && claim(commit, tag, mayAfterwards);
 }
 
 /** The rule of a property is only asked if the property gets another value than it had, or than its default. */

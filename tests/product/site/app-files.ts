@@ -177,10 +177,12 @@ function access(rules: Readonly<Record<string, Rule>>, field?: string): string {
   const statements = Object.entries(rules).flatMap(([right, rule = []]) => rule.map((each) => ({ ...each, right })));
   const about = field === undefined ? '' : `field: "${field}", `;
   const argument = (name: string, value?: Condition) => (value ? `${name}: ${literal(filterOf(value))}, ` : '');
+  const afterOf = (after?: Condition) =>
+    after?.kind === 'and' && after.of.length === 0 ? 'after: {}, ' : argument('after', after);
   const directives = Map.groupBy(
     statements,
-    ({ isDenial, where, caller }) =>
-      ` @${isDenial ? 'deny' : 'access'}(${about}${argument('where', where)}${argument('caller', caller)}`,
+    ({ isDenial, where, after, caller }) =>
+      ` @${isDenial ? 'deny' : 'access'}(${about}${argument('where', where)}${afterOf(after)}${argument('caller', caller)}`,
   );
   const texts = [...directives].map(([beginning, shared]) => {
     const rights = [...Map.groupBy(shared, ({ right }) => right)];
