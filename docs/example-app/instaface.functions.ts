@@ -26,14 +26,6 @@ export const Loan: Functions['Loan'] = (loan, before, graph) => {
   if (loan !== null && before === null) graph.later(tellOwner, { loan: loan.id });
 };
 
-/** Only those who have borrowed a tool can review it. */
-export const Review: Functions['Review'] = (review) => {
-  if (review === null) return;
-  const { author, tool } = review;
-  if (!tool.loans.first(100).some(({ borrower }) => borrower.id === author.id))
-    throw new Error(`${author.name} has not borrowed ${tool.name}`);
-};
-
 /** Sends a message through the service at MAIL_URL. If that fails, it is tried again with the same key. */
 export async function tellOwner(input: { loan: string }, client: Client) {
   const { loan } = await client.execute(

@@ -46,7 +46,7 @@ test('borrowers give one to five stars, and nobody else does', async (context) =
   await borrow(bob, drill);
   const review = (person: Neighbour, stars: number) =>
     person.mutate(AddReviewDocument, { input: { tool: drill, author: person.id, stars } });
-  await assert.rejects(review(cyd, 5), { code: 'REFUSED', message: 'Cyd has not borrowed Drill' });
+  await assert.rejects(review(cyd, 5), { code: 'FORBIDDEN' });
   await assert.rejects(review(bob, 6), { code: 'BAD_INPUT' });
   await review(bob, 5);
   await review(bob, 4);

@@ -1038,12 +1038,20 @@ export type EntityRights = {
   readonly add: ReadonlyArray<Scalars['String']['output']>;
   /** Whether it may delete the entity. */
   readonly delete: Scalars['Boolean']['output'];
+  /** Whether it has a right that the type of the entity states with `@right`. Operators have them all. */
+  readonly may: Scalars['Boolean']['output'];
   /** The same for removing them. */
   readonly remove: ReadonlyArray<Scalars['String']['output']>;
   /** The properties that it may not read. They are null. */
   readonly unreadable: ReadonlyArray<Scalars['String']['output']>;
   /** Whether it may change the entity. */
   readonly update: Scalars['Boolean']['output'];
+};
+
+
+/** What the rules of the schema let a client do with an entity. A token may allow less by its role. */
+export type EntityRightsMayArgs = {
+  right: Scalars['String']['input'];
 };
 
 /** A page of the Entity entities at the ends of some paths. */
@@ -1117,7 +1125,7 @@ export type ExplainedRight = {
   readonly property: Maybe<Scalars['String']['output']>;
   /** One sentence that says what has decided. Its wording may change. */
   readonly reason: Scalars['String']['output'];
-  /** `read`, `create`, `update`, `delete`, `add` or `remove`; `write` for a property of a new entity. */
+  /** `read`, `create`, `update`, `delete`, `add`, `remove`, or the name of a `@right`; `write` for a property of a new entity. */
   readonly right: Scalars['String']['output'];
   /** The grants and denials of the right. */
   readonly rules: ReadonlyArray<ExplainedRule>;

@@ -70,3 +70,17 @@ test('every function has a row, with the denials of all changes', () => {
     'but not everybody if the caller has {isBanned: {eq: true}}',
   ]);
 });
+
+test('named rights have a table, and the rules that use them keep their texts', () => {
+  const types = `
+    extend type User @subject @right(name: "close", who: ["self", "friends"]) @access(read: ["may(close)"])
+    extend type Status @access(read: [], create: ["author and may(close, author)"], update: [], delete: [])
+  `;
+  expect(describeRules(readNodeSchema(own, types)).map((line) => line.replaceAll(/ {2,}/g, ' | '))).toEqual(
+    expect.arrayContaining([
+      'named right | who has it',
+      'close of User | self, friends',
+      'Status | nobody | author and may(close, author) | nobody | nobody',
+    ]),
+  );
+});

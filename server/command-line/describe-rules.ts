@@ -61,8 +61,14 @@ export function describeRules({
       widest: readersOf(type),
     })),
   );
+  const ofNamed = [...(rules.named ?? [])].flatMap(([type, byName]) =>
+    [...byName].map(([name, rule]): Row => ({
+      name: `${name} of ${entityTypeName(declarations, type)}`,
+      rules: [rule],
+    })),
+  );
   const ofActions = actionRows(rules, functionFields);
-  const clauses = [...ofLists, ...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) =>
+  const clauses = [...ofNamed, ...ofLists, ...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) =>
     row.rules.flatMap(clausesOf),
   );
   if (subject === null && clauses.length + properties.size + associations.size + lists.size === 0)
@@ -71,6 +77,7 @@ export function describeRules({
   return [
     '',
     `${subject ? `Clients act as the ${person} whose ${nameOf(subject.type, subject.property)} is the subject of their token. ` : ''}Operators may do everything.`,
+    ...table(['named right', 'who has it'], ofNamed, ''),
     ...table(['type', ...entityRights], ofTypes, person ? `every ${person}` : 'everybody'),
     ...table(['property', ...propertyRights], ofProperties, 'who may change it'),
     ...(ofProperties.length > 0 ? ['Of these, only those count who may also read or update the entity.'] : []),

@@ -86,7 +86,7 @@ function textsOf({ grants, denials }: Rule): unknown {
 }
 
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
-function canonicalRules({ subject, types, properties, associations, actions, isStrict }: AccessRules): unknown {
+function canonicalRules({ subject, types, properties, associations, actions, named, isStrict }: AccessRules): unknown {
   const ifStated = (rule: Rule): readonly unknown[] => (isOpen(rule) ? [] : [textsOf(rule)]);
   const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
     entries.toSorted(([left], [right]) => (left < right ? -1 : 1));
@@ -97,6 +97,10 @@ function canonicalRules({ subject, types, properties, associations, actions, isS
   };
   const ofProperties = [...properties].flatMap(([type, byName]) =>
     [...byName].map(([name, { read, write }]) => [`${type}.${name}`, textsOf(read), ...ifStated(write)] as const),
+  );
+  // Functions and pages ask for a named right, so it counts even if no rule uses it.
+  const ofNamed = [...(named ?? [])].flatMap(([type, byName]) =>
+    [...byName].map(([name, rule]) => [`${type}.${name}`, textsOf(rule)] as const),
   );
   return [
     subject?.space ?? null,
@@ -113,5 +117,6 @@ function canonicalRules({ subject, types, properties, associations, actions, isS
     ...(ofProperties.length === 0 ? [] : [sorted(ofProperties)]),
     ...(actions === undefined ? [] : [sorted([...actions].map(([name, rule]) => [name, textsOf(rule)]))]),
     ...(isStrict ? ['strict'] : []),
+    ...(named === undefined ? [] : [{ named: sorted(ofNamed) }]),
   ];
 }

@@ -21,6 +21,7 @@ const samples: Readonly<Record<string, readonly [given: string, type: string]>> 
   index: ['', 'String'],
   intended: ['(who: "self", may: ["read Box"])', 'String'],
   propertiesOf: ['(association: "has")', 'String'],
+  right: ['(name: "keeper", who: [])', 'String'],
   search: ['', 'String'],
   strict: ['', 'String'],
   subject: ['', 'String @unique'],
@@ -37,8 +38,14 @@ const implemented = 'interface Thing { x: TYPE HERE } extend type Box implements
 /** By location: each place, and the directives that take effect there. All others must be reported. */
 const places: Readonly<Record<string, readonly (readonly [sdl: string, effective: string])[]>> = {
   OBJECT: [
-    ['extend type Box HERE { x: Int }', 'access deny subject was'],
+    ['extend type Box HERE { x: Int }', 'access deny right subject was'],
     ['type Plain HERE { x: Int }', 'entity'],
+  ],
+  INTERFACE: [
+    ['interface Thing HERE { x: Int } extend type Box implements Thing', 'right'],
+    ['interface Thing { x: Int } extend interface Thing HERE extend type Box implements Thing', 'right'],
+    ['interface Thing HERE { x: Int } type Plain implements Thing { x: Int }', ''],
+    ['interface Unused HERE { x: Int }', ''],
   ],
   FIELD_DEFINITION: [
     ['extend type Box { x: TYPE HERE }', ofEntities],

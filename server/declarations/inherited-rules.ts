@@ -1,6 +1,7 @@
 /**
- * Expands inherited grants into the clauses that an author would otherwise write by hand. If a channel grants `group.members`, then `mayRead(channel)`
- * becomes `channel.group.members`. So such a rule needs no evaluation of its own, and is as fast as the copy.
+ * Expands short forms into the clauses that an author would otherwise write by hand. If a channel grants `group.members`, then `mayRead(channel)`
+ * becomes `channel.group.members`, and `may(NAME, PATH)` does the same for a named right. `A and B` becomes one clause for each pair of a clause
+ * of A and one of B. So such a rule needs no evaluation of its own, and is as fast as the copy.
  */
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
@@ -13,13 +14,18 @@ import { implies } from '#server/graph/rules/implied-rules.ts';
 import { anyOf, nestedConditions, stepsIn } from '#server/graph/rules/logic.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { clauseKey } from './digest.ts';
-import type { Inheritance, RuleContext } from './rule-paths.ts';
+import { inWords } from './in-words.ts';
+import { builtInRights } from './named-rights.ts';
+import { withKey } from './read-callers.ts';
+import { onlyGrants, type Inheritance, type RuleContext } from './rule-paths.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { Stated, type StatedClause, type StatedRule } from './stated-rules.ts';
 
-/** The most clauses that one inherited grant may stand for, and their conditions together. Each is checked for every entity. */
+/** The most clauses that one text may stand for, and their conditions together. Each is checked for every entity. */
 const clausesMax = 200;
 const conditionsMax = 20_000;
+/** The longest chain of named rights in which each uses the next. */
+const namedDepthMax = 100;
 
 const everybody: Clause = { text: 'everybody', where: [], isToEverybody: true };
 
@@ -29,19 +35,34 @@ interface Limited {
   readonly denials: readonly Clause[];
 }
 
+/** Where a text is used. A named right is expanded for each kind of use, as if its texts stood there. */
+interface Use {
+  /** The right that is granted or denied. */
+  readonly right: string;
+  readonly isDenial: boolean;
+  /** How many named rights have led to the text. */
+  readonly depth: number;
+}
+
 interface ExpanderOptions extends RuleContext {
   readonly types: ReadonlyMap<string, Stated>;
+  /** The statements of `@right`, by type and name. */
+  readonly named: ReadonlyMap<string, ReadonlyMap<string, Stated>>;
   readonly isStrict: boolean;
   readonly errors: SchemaErrors;
 }
 
 /** Its message continues the text of the grant. */
 class NotInheritable extends Error {}
+/** It is reported at the denial, and not at the named right that the denial uses. */
+class NotDeniable extends NotInheritable {}
 
 export class RuleExpander {
   readonly #options: ExpanderOptions;
   /** By names such as `read of Channel`. */
   readonly #expanded = new Map<string, Rule>();
+  /** By such names, and the kind of use. */
+  readonly #expandedNamed = new Map<string, readonly Limited[]>();
   /** The names of the rules that are being expanded, the outermost first. */
   readonly #stack: string[] = [];
 
@@ -50,31 +71,77 @@ export class RuleExpander {
   }
 
   ofType(type: string, right: EntityRight): Rule {
+    return this.#entering(type, right, (name) => {
+      const rule = this.#expanded.get(name) ?? this.#expandType(type, right);
+      this.#expanded.set(name, rule);
+      return rule;
+    });
+  }
+
+  /** The rules by which `graph.may`, `why` and `rights` decide. As for reading, `everybody` includes visitors. */
+  namedRights(): ReadonlyMap<string, ReadonlyMap<string, Rule>> {
+    const ruleOf = (type: string, name: string): Rule =>
+      withCommonDenials(this.#ofNamed(type, name, { right: 'read', isDenial: false, depth: 0 }), []);
+    return new Map(
+      [...this.#options.named].map(([type, byName]) => [
+        type,
+        new Map(byName.keys().map((name) => [name, ruleOf(type, name)])),
+      ]),
+    );
+  }
+
+  #ofNamed(type: string, right: string, use: Use): readonly Limited[] {
+    const { declared, named } = this.#options;
+    const stated = named.get(type)?.get(right);
+    if (stated === undefined)
+      throw new NotInheritable(
+        unknownRight(right, entityTypeName(declared, type), [...(named.get(type)?.keys() ?? [])]),
+      );
+    if (use.depth === namedDepthMax)
+      throw new NotInheritable(`ends a chain of more than ${namedDepthMax} rights that use each other`);
+    return this.#entering(type, right, (name) => {
+      const key = `${name} ${use.right === 'read'} ${use.isDenial}`;
+      const all =
+        this.#expandedNamed.get(key) ??
+        (stated.grants.get('who') ?? []).flatMap((each) => this.#clausesOf(each, { ...use, depth: use.depth + 1 }));
+      this.#expandedNamed.set(key, all);
+      return all;
+    });
+  }
+
+  /** Refuses a right that is needed for its own expansion. */
+  #entering<Result>(type: string, right: string, expand: (name: string) => Result): Result {
     const name = `${right} of ${entityTypeName(this.#options.declared, type)}`;
     if (this.#stack.includes(name)) {
       const cycle = [...this.#stack.slice(this.#stack.indexOf(name)), name];
       throw new NotInheritable(`closes a cycle: ${cycle.join(' → ')}`);
     }
     this.#stack.push(name);
-    const rule = this.#expanded.get(name) ?? this.#expandType(type, right);
-    this.#stack.pop();
-    this.#expanded.set(name, rule);
-    return rule;
+    try {
+      return expand(name);
+    } finally {
+      this.#stack.pop();
+    }
   }
 
   #expandType(type: string, right: EntityRight): Rule {
     const { declared, isStrict, types } = this.#options;
     const stated = types.get(type) ?? new Stated();
     const rule = stated.ruleOfType(right, isStrict);
-    if (!isStrict || rule.grants !== null || stated.isBuiltIn) return this.expand(rule, right);
+    // Also without a grant, the errors of denials are reported.
+    const expanded = this.expand(rule, right);
+    if (!isStrict || rule.grants !== null || stated.isBuiltIn) return expanded;
     const lacking = right === 'read' ? '@access(read:)' : `@access(${right}:) or @access(write:)`;
     return { ...nobody, missing: `${entityTypeName(declared, type)} has no ${lacking}` };
   }
 
   /** `isSymmetric`: a denial of such an association counts at both ends, so an inherited one must stay with its grant. */
-  expand({ grants, denials }: StatedRule, right: string, isSymmetric = false): Rule {
+  expand({ grants, denials: stated }: StatedRule, right: string, isSymmetric = false): Rule {
+    const denials = stated
+      .flatMap((denial) => this.#clausesOf(denial, { right, isDenial: true, depth: 0 }))
+      .map(folded);
     if (grants === null) return { grants, denials };
-    const expanded = grants.flatMap((grant) => this.#clausesOf(grant, right));
+    const expanded = grants.flatMap((grant) => this.#clausesOf(grant, { right, isDenial: false, depth: 0 }));
     // The denials of a rule also count after an update, and those that limit a grant with `after` do not.
     const staysApart = isSymmetric || expanded.some(({ grant }) => grant.after !== undefined);
     const rule = staysApart ? { grants: expanded.map(folded), denials } : withCommonDenials(expanded, denials);
@@ -82,57 +149,122 @@ export class RuleExpander {
     return right === 'read' && openedBy.length > 0 ? { ...rule, grants: null, openedBy } : rule;
   }
 
-  #clausesOf({ node, clause, inherits }: StatedClause, right: string): readonly Limited[] {
-    if (inherits === undefined) return [{ grant: clause, denials: [] }];
+  #clausesOf({ node, clause: stated, parts }: StatedClause, use: Use): readonly Limited[] {
+    const clause = usedAs(stated, use);
+    if (parts === undefined) return [{ grant: clause, denials: [] }];
     try {
-      const grants = typesIn(inherits.toType)
-        .flatMap((type) => this.#grantsAt(type, inherits, right))
-        .map((grant) => inheritedBy(clause, grant, inherits));
-      refuseTooLarge(grants.map(folded));
-      return grants;
+      const choices = parts.map(({ inherits, ...path }) =>
+        inherits === undefined
+          ? [{ grant: usedAs({ ...path, text: clause.text }, use), denials: [] }]
+          : this.#inherited(inherits, use).map((each) => inheritedBy(clause, each, inherits)),
+      );
+      const all = combinationsOf(choices).map((chosen) => joined(clause, chosen));
+      refuseTooLarge(all.map(folded));
+      return all;
     } catch (error) {
-      if (!(error instanceof NotInheritable)) throw error;
+      if (!(error instanceof NotInheritable) || (error instanceof NotDeniable && use.depth > 0)) throw error;
       this.#options.errors.add(node, `${clause.text} ${error.message}`);
       return [];
     }
   }
 
-  /** Who has the inherited right to an entity of one type. `granted`: the right that inherits it. */
-  #grantsAt(type: string, { right, associations, toType }: Inheritance, granted: string): readonly Limited[] {
+  /** Who has the inherited right to the entity at the end of the path. */
+  #inherited(inherits: Inheritance, use: Use): readonly Limited[] {
+    const { right, associations, toType } = inherits;
+    if (use.isDenial && typeof right === 'string')
+      throw new NotDeniable(`uses the right to ${right} (in ${this.#stack.at(-1)}), which ${onlyGrants}`);
+    // Nobody changes what they cannot read. For `self` and `target`, that is checked anyway, but not for a named right.
+    const needsReading = right !== 'read' && associations.length + use.depth > 0;
+    return typesIn(toType).flatMap((type) => {
+      const ofType = (clause: Clause): Clause =>
+        type === toType ? clause : { ...clause, where: [{ kind: 'type', type }, ...clause.where] };
+      const all =
+        typeof right === 'string'
+          ? this.#grantsAt(type, right, { granted: use.right, needsReading })
+          : this.#ofNamed(type, right.name, use);
+      return all.map(({ grant, denials }) => ({ grant: ofType(grant), denials: denials.map(ofType) }));
+    });
+  }
+
+  /** Who has a built-in right to an entity of one type. `granted`: the right that inherits it. */
+  #grantsAt(
+    type: string,
+    right: EntityRight,
+    { granted, needsReading }: { readonly granted: string; readonly needsReading: boolean },
+  ): readonly Limited[] {
     const { grants, denials } = this.ofType(type, right);
-    // Nobody changes what they cannot read. For `self` and `target`, that is checked anyway.
-    const reading = right !== 'read' && associations.length > 0 ? this.ofType(type, 'read') : null;
+    const reading = needsReading ? this.ofType(type, 'read') : null;
     // In a right to change, `everybody` does not include visitors.
     const needsPerson = right !== 'read' && granted === 'read' && this.#options.subject !== null;
-    const ofType = (clause: Clause): Clause =>
-      type === toType ? clause : { ...clause, where: [{ kind: 'type', type }, ...clause.where] };
     return (grants ?? [everybody]).map(unfolded).map(({ grant, denials: own }) => {
       const readers = reading?.grants ?? null;
       const mayRead = readers === null || implies({ grants: [grant], denials: own }, { grants: readers, denials: [] });
       const where = mayRead ? grant.where : [...grant.where, ...anyOf(readers.map(conditionsIn))];
       const person = needsPerson && grant.isToEverybody && { caller: anyPerson({ isOfDenial: false }) };
       return {
-        grant: ofType({ ...person, ...grant, where }),
-        denials: distinct([...own, ...denials, ...(reading?.denials ?? [])]).map(ofType),
+        grant: { ...person, ...grant, where },
+        denials: distinct([...own, ...denials, ...(reading?.denials ?? [])]),
       };
     });
   }
 }
 
-/** Restates a grant at the end of a path as one at its start, limited by the `where` and `caller` of its heir. */
+function unknownRight(right: string, type: string, known: readonly string[]): string {
+  if (builtInRights.has(right))
+    return 'names a built-in right: of these, only mayRead(PATH), mayUpdate(PATH) and mayDelete(PATH) can be inherited';
+  const advice = `state @right(name: "${right}", who: […]) there`;
+  return `names no right of ${type}: ${known.length === 0 ? advice : `it has ${inWords(known)}`}`;
+}
+
+/** The texts of a named right are read as grants to read. In another use, `signedIn` and `caller` get the form that they have there. */
+function usedAs(clause: Clause, { right, isDenial: isOfDenial, depth }: Use): Clause {
+  const { caller, ...rest } = clause;
+  if (depth === 0 || caller === undefined) return clause;
+  if (caller.key !== anyPerson(caller).key) return { ...rest, caller: withKey({ ...caller, isOfDenial }) };
+  return right === 'read' ? { ...rest, caller: anyPerson({ isOfDenial }) } : rest;
+}
+
+/** All ways to choose one item of each list. */
+function combinationsOf(choices: readonly (readonly Limited[])[]): readonly (readonly Limited[])[] {
+  if (choices.some(({ length }) => length === 0)) return [];
+  const count = choices.reduce((product, { length }) => product * length, 1);
+  if (count > clausesMax) throw new NotInheritable(`stands for ${count} grants; at most ${clausesMax} are allowed`);
+  return choices.reduce<readonly (readonly Limited[])[]>(
+    (all, items) => all.flatMap((chosen) => items.map((item) => [...chosen, item])),
+    [[]],
+  );
+}
+
+/**
+ * One clause that holds where all the parts and the conditions of their directive hold. Its text and its `after` are those of `stated`.
+ * So whoever may update an entity in some way counts for `mayUpdate`.
+ */
+function joined(stated: Clause, parts: readonly Limited[]): Limited {
+  const grants = parts.map(({ grant }) => grant);
+  const [caller, ...callers] = [stated, ...grants].flatMap((each) => each.caller ?? []);
+  const origins = new Map(grants.flatMap((each) => each.origins ?? []).map((each) => [JSON.stringify(each), each]));
+  const grant: Clause = {
+    ...stated,
+    where: [...grants.flatMap(({ where }) => where), ...stated.where, ...callers.flatMap(ifCaller)],
+    ...(grants.some(({ ofTarget }) => ofTarget) && { ofTarget: grants.flatMap(({ ofTarget = [] }) => ofTarget) }),
+    ...(grants.every(({ isToEverybody }) => isToEverybody) && { isToEverybody: true }),
+    ...(caller && { caller }),
+    origins: [...origins.values()],
+  };
+  return { grant, denials: distinct(parts.flatMap(({ denials }) => denials)) };
+}
+
+/** Restates a grant at the end of a path as one at its start. */
 function inheritedBy(heir: Clause, limited: Limited, route: Inheritance): Limited {
   // Apart, a grant and its denials would each be free to choose another entry of a list.
   const { grant, denials } = route.associations.every(({ single }) => single)
     ? limited
-    : { grant: { ...folded(limited), exceptions: [] }, denials: [] };
-  const moved = atStart(grant, route, heir);
-  const where = [...moved.where, ...heir.where, ...ifCaller(heir.caller && moved.caller)];
-  return { grant: { ...moved, ...heir, where }, denials: denials.map((denial) => atStart(denial, route, heir)) };
+    : { grant: folded(limited), denials: [] };
+  return { grant: atStart(grant, route, heir), denials: denials.map((denial) => atStart(denial, route, heir)) };
 }
 
 function atStart(clause: Clause, route: Inheritance, heir: Clause): Clause {
-  // Whoever may update an entity in some way counts for `mayUpdate`.
-  const { text, location, origins = [], where, after: _, ...rest } = clause;
+  const { text, location, namedRight, origins = [], where, ...rest } = clause;
   const { associations, hasConditions, isFromTarget, leadingTo, path } = route;
   const alwaysHolds = where.length === 0 && !hasConditions && associations.every(({ required }) => required);
   const conditions: Conditions = alwaysHolds ? [] : leadingTo(where);
@@ -140,7 +272,10 @@ function atStart(clause: Clause, route: Inheritance, heir: Clause): Clause {
     ...rest,
     text: path === 'self' ? text : `${text} (at ${path})`,
     ...(heir.location !== undefined && { location: heir.location }),
-    origins: [{ text, ...(location !== undefined && { location }) }, ...origins],
+    origins: [
+      { text, ...(location !== undefined && { location }), ...(namedRight !== undefined && { namedRight }) },
+      ...origins,
+    ],
     ...(isFromTarget ? { where: [], ofTarget: conditions } : { where: conditions }),
   };
 }
@@ -153,12 +288,17 @@ function withCommonDenials(all: readonly Limited[], own: readonly Clause[]) {
   return { grants: rest.map(folded), denials };
 }
 
-/** The grant, with one more condition for each of its denials. */
+/** The grant, with one more condition for each of its denials, at the end that the denial is about. */
 function folded({ grant, denials }: Limited): Clause {
   if (denials.length === 0) return grant;
-  const end = grant.ofTarget === undefined ? 'where' : 'ofTarget';
-  const negations = denials.map((denial): Condition => ({ kind: 'not', where: conditionsIn(denial) }));
-  return { ...grant, [end]: [...(grant[end] ?? []), ...negations], exceptions: denials };
+  const { here = [], atTarget = [] } = Object.groupBy(denials, ({ ofTarget }) => (ofTarget ? 'atTarget' : 'here'));
+  const negated = (denial: Clause): Condition => ({ kind: 'not', where: conditionsIn(denial) });
+  return {
+    ...grant,
+    where: [...grant.where, ...here.map(negated)],
+    ...(grant.ofTarget && { ofTarget: [...grant.ofTarget, ...atTarget.map(negated)] }),
+    exceptions: denials,
+  };
 }
 
 /** Undoes `folded` for the grant of a type. */
@@ -175,12 +315,11 @@ function includes(clauses: readonly Clause[], clause: Clause): boolean {
 }
 
 function refuseTooLarge(grants: readonly Clause[]): void {
-  if (grants.length > clausesMax)
-    throw new NotInheritable(`stands for ${grants.length} grants; at most ${clausesMax} are allowed`);
   const all = grants.flatMap(conditionsIn);
-  const [count, steps] = [nestedConditions(all).length, stepsIn(all)];
+  const count = nestedConditions(all).length;
   if (count > conditionsMax)
     throw new NotInheritable(`stands for ${count} conditions; at most ${conditionsMax} are allowed`);
+  const steps = stepsIn(all);
   if (steps > ruleStepsMax)
     throw new NotInheritable(`has ${steps} steps with those that it inherits; at most ${ruleStepsMax} are followed`);
 }

@@ -138,7 +138,15 @@ export function withPossiblePaths(definition: DefinitionNode, all: readonly Defi
 }
 
 /** Directives that were added later. */
-const laterDirectives: ReadonlySet<string> = new Set(['async', 'deny', 'intended', 'strict', 'through', 'visitors']);
+const laterDirectives: ReadonlySet<string> = new Set([
+  'async',
+  'deny',
+  'intended',
+  'right',
+  'strict',
+  'through',
+  'visitors',
+]);
 
 /** If an app defines a directive with such a name, its own gets another one. The directives of an app have no effect, so nothing else changes. */
 export function withOwnDirectives<File extends { readonly definitions: readonly DefinitionNode[] }>(

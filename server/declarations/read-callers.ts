@@ -1,4 +1,4 @@
-/** Reads the argument `caller` of `@access` and `@deny`, and the rules of actions, which ask only about the caller. */
+/** Reads the argument `caller` of `@access`, `@deny` and `@right`, and the rules of actions, which ask only about the caller. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
@@ -61,8 +61,7 @@ export class CallerReader {
       const stated = { ...this.#conditionsIn(value), isOfDenial: directive.name.value === 'deny' };
       if (stated.where.some(namesIds))
         throw new GraphError('BAD_INPUT', 'it is about the client already, so it takes no isMe: use where for that');
-      const caller = { ...stated, key: JSON.stringify(stated, asFormerCondition) };
-      return { text, caller };
+      return { text, caller: withKey(stated) };
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
       this.#options.errors.add(value, `caller of @${directive.name.value} is invalid: ${error.message}`);
@@ -120,6 +119,11 @@ export class CallerReader {
       return [];
     });
   }
+}
+
+export function withKey({ where, hasConfirmedEmail, isOfDenial }: Omit<CallerCondition, 'key'>): CallerCondition {
+  const stated = { where, hasConfirmedEmail, isOfDenial };
+  return { ...stated, key: JSON.stringify(stated, asFormerCondition) };
 }
 
 function problemOf({ directive, action }: ActionStatement): string | null {

@@ -1,4 +1,4 @@
-/** Reads the access rules from the directives `@strict`, `@subject`, `@access` and `@deny`. */
+/** Reads the access rules from the directives `@strict`, `@subject`, `@access`, `@deny` and `@right`. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { accessOf, directiveOf, directiveText, directiveValue, locationOf, rightsIn } from './type-nodes.ts';
@@ -10,6 +10,7 @@ import {
   entityRights,
   isOpen,
   mapValues,
+  namedRightKey,
   noRule,
   propertyRights,
 } from '#server/graph/rules/access-rules.ts';
@@ -20,6 +21,7 @@ import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { RuleExpander } from './inherited-rules.ts';
 import { isBuiltIn as isInBuiltInFile } from './later-files.ts';
+import { statementsOfRights, type RightStatement } from './named-rights.ts';
 import { RulePaths, type Ends, type RuleContext } from './rule-paths.ts';
 import { warnOfRules } from './rule-warnings.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
@@ -27,12 +29,14 @@ import { Stated, type StatedClause } from './stated-rules.ts';
 type Objects = RuleContext['objects'];
 type Declared = RuleContext['declared'];
 
-/** One directive `@access` or `@deny`, and where it is stated. */
+/** One directive `@access`, `@deny` or `@right`, and where it is stated. */
 interface Statement {
   readonly directive: ConstDirectiveNode;
   readonly object: ObjectTypeDefinitionNode;
   /** The property or association that it applies to; null: it applies to the type. */
   readonly field: string | null;
+  /** For `@right`: the key of the right. */
+  readonly namedRight?: string;
 }
 
 /** What statements can be about, and the rights to it. At a type, `write` stands for the three rights to change it. */
@@ -60,22 +64,24 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
   const subject = subjectIn(objects, options.declared, options.errors);
   const statements = [...objects].flatMap(([name, object]) => (typesOfActions.has(name) ? [] : statementsOf(object)));
   const ofActions = statementsOfActions(typeDefs);
+  const ofRights = statementsOfRights(typeDefs, { ...options, objects });
   const strict = typeDefs.definitions
     .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
     .flatMap((each) => directiveOf(each, 'strict') ?? []);
   const isStrict = strict.length > 0;
-  if (!isStrict && subject === null && statements.length + ofActions.length === 0) return undefined;
+  if (!isStrict && subject === null && statements.length + ofActions.length + ofRights.length === 0) return undefined;
   const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared, subject) };
   const callers = new CallerReader(known);
   const reader = new RuleReader({ ...known, callers });
   for (const statement of statements) reader.add(statement);
+  for (const statement of ofRights) reader.addRight(statement);
   const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: callers.rulesOfActions(ofActions) }) };
   const directives = [
     ...strict,
     ...objects
       .values()
       .flatMap((object) => [object, ...(object.fields ?? [])].flatMap((each) => directiveOf(each, 'subject') ?? [])),
-    ...[...statements, ...ofActions].map(({ directive }) => directive),
+    ...[...statements, ...ofActions, ...ofRights].map(({ directive }) => directive),
   ];
   warnOfRules(
     rules,
@@ -143,6 +149,7 @@ class RuleReader {
     { readonly field: string; readonly stated: Stated; readonly isSymmetric: boolean }
   >();
   readonly #lists = new Map<string, Map<string, Stated>>();
+  readonly #named = new Map<string, Map<string, Stated>>();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -151,7 +158,8 @@ class RuleReader {
 
   rules(): AccessRules {
     const { subject, isStrict, declared } = this.#options;
-    const expander = new RuleExpander({ ...this.#options, types: this.types });
+    const expander = new RuleExpander({ ...this.#options, types: this.types, named: this.#named });
+    const named = expander.namedRights();
     const ofType = (type: string) => ({
       read: expander.ofType(type, 'read'),
       create: expander.ofType(type, 'create'),
@@ -162,6 +170,7 @@ class RuleReader {
     return {
       subject,
       ...(isStrict && { isStrict }),
+      ...(named.size > 0 && { named }),
       types: new Map((isStrict ? declared.entities : this.types).keys().map((type) => [type, ofType(type)])),
       properties: mapValues(this.properties, (byName) =>
         mapValues(byName, (stated) => ({ read: ofField(stated, 'read'), write: ofField(stated, 'write') })),
@@ -203,6 +212,12 @@ class RuleReader {
     const all = field === null ? this.types : present(byName, declaration.type, new Map());
     const key = property?.name ?? field ?? declaration.type;
     this.#addClauses(present(all, key, new Stated()), statement, { type: declaration.type, other: null });
+  }
+
+  addRight({ directive, object, type, name }: RightStatement): void {
+    const stated = present(present(this.#named, type, new Map()), name, new Stated());
+    const statement = { directive, object, field: null, namedRight: namedRightKey(type, name) };
+    this.#addClauses(stated, statement, { type, other: null });
   }
 
   #addAssociation(statement: Statement, { type, inverse, fromType, toType }: AssociationDeclaration): void {
@@ -257,7 +272,7 @@ class RuleReader {
   }
 
   #addClauses(stated: Stated, statement: Statement, ends: StatedEnds): void {
-    const { directive, object, field } = statement;
+    const { directive, object, field, namedRight } = statement;
     const { errors, builtIn, callers, isStrict } = this.#options;
     const isDenial = directive.name.value === 'deny';
     const condition = this.#conditionOf(statement, ends, 'where');
@@ -272,7 +287,7 @@ class RuleReader {
       const keys = (only ?? typesIn(ends.type)).map((type) => `${right} ${type}`);
       const afterwards = right === 'update' ? ofUpdate : { text: '' };
       const isUnconditional = !isDenial && condition.text + ofCaller.text + afterwards.text === '';
-      if (isUnconditional && !isStrict && keys.some((key) => stated.unconditional.has(key)))
+      if (isUnconditional && !isStrict && namedRight === undefined && keys.some((key) => stated.unconditional.has(key)))
         errors.add(
           directive,
           `${[object.name.value, field ?? []].flat().join('.')} already has such an @access: state all paths in one list`,
@@ -282,24 +297,25 @@ class RuleReader {
       // GraphQL accepts a single value for a list.
       const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((node): readonly StatedClause[] => {
         const written = node.kind === Kind.STRING ? node.value : '';
-        const path = this.#paths.read(written, only ? { ...ends, type: joinTypes(only) } : ends, { right, isDenial });
-        if (typeof path === 'string') {
-          errors.add(node, `${right}: ${JSON.stringify(written)} ${path}`);
+        const parts = this.#paths.read(written, only ? { ...ends, type: joinTypes(only) } : ends, { right, isDenial });
+        if (typeof parts === 'string') {
+          errors.add(node, `${right}: ${JSON.stringify(written)} ${parts}`);
           return [];
         }
-        const { inherits, ...route } = path;
+        const route = parts.length === 1 ? parts.find(({ inherits }) => inherits === undefined) : undefined;
         const text = written + scope.text + ofCaller.text + afterwards.text;
         return [
           {
             node,
-            inherits,
+            parts: route ? undefined : parts,
             clause: {
               ...route,
               ...ofCaller,
               ...afterwards,
               text,
               location: locationOf(node),
-              where: [...route.where, ...scope.where],
+              where: [...(route?.where ?? []), ...scope.where],
+              ...(namedRight !== undefined && { namedRight }),
               isBuiltIn,
             },
           },

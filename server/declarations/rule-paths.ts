@@ -1,4 +1,7 @@
-/** Reads the paths of `@access` and `@deny` into conditions: `club.members`, `memberships(role: ADMIN).person` and `mayRead(channel)`. */
+/**
+ * Reads the texts of `@access`, `@deny` and `@right` into conditions: `club.members`, `memberships(role: ADMIN).person`,
+ * `mayRead(channel)` and `author and may(member, group)`.
+ */
 import { GraphQLError, Kind, parseConstValue } from 'graphql';
 import type { ConstObjectFieldNode, ConstValueNode, ObjectTypeDefinitionNode } from 'graphql';
 import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
@@ -41,7 +44,7 @@ interface Route {
 
 /** Stands for all who have a right to the entity at the end of a path. */
 export interface Inheritance extends Route {
-  readonly right: 'read' | 'update' | 'delete';
+  readonly right: 'read' | 'update' | 'delete' | { readonly name: string };
   /** As the SDL states it. */
   readonly path: string;
 }
@@ -50,7 +53,7 @@ export interface StatedPath extends Pick<Clause, 'where' | 'ofTarget' | 'caller'
   readonly inherits?: Inheritance;
 }
 
-/** The argument of `@access` or `@deny` in which a path stands. */
+/** The argument of a directive in which a path stands. */
 interface Place {
   readonly right: string;
   readonly isDenial: boolean;
@@ -62,6 +65,10 @@ interface PathOptions extends RuleContext {
 
 /** A name, perhaps with conditions in parentheses, and the dot that follows. */
 const stepPattern = /([^.()]+)(?:\(((?:"(?:[^"\\]|\\.)*"|[^()"])*)\))?(?:\.(?!$)|$)/gy;
+/** A string, a run of spaces, or any other character. */
+const tokenPattern = /"(?:[^"\\]|\\.)*"|\s+|[^]/g;
+/** `may(NAME)` and `may(NAME, PATH)`. A step named `may` has a colon after the first word in its parentheses. */
+const namedPattern = /^may\(\s*(\w+)\s*(?:,\s*(\w.*?)\s*)?\)$/s;
 /** In a path, the name for the other end of an association. */
 const target = 'target';
 const inheritedRights: ReadonlyMap<string, Inheritance['right']> = new Map([
@@ -70,6 +77,8 @@ const inheritedRights: ReadonlyMap<string, Inheritance['right']> = new Map([
   ['mayDelete', 'delete'],
 ]);
 
+export const onlyGrants = 'can only grant: as a denial, it would let another grant take a right away';
+
 export class RulePaths {
   readonly #options: PathOptions;
 
@@ -77,21 +86,45 @@ export class RulePaths {
     this.#options = options;
   }
 
-  /** Returns an error message if the path is invalid. */
-  read(text: string, ends: Ends, { right: stated, isDenial }: Place): StatedPath | string {
+  /** The parts that `and` joins in the text, or its only part. Returns an error message if the text is invalid. */
+  read(text: string, ends: Ends, place: Place): readonly StatedPath[] | string {
+    const whole = this.#part(text, ends, place);
+    if (typeof whole !== 'string') return [whole];
+    const words = wordsIn(text);
+    if (words.length < 2) return whole;
+    const joints = words.filter((_, nth) => nth % 2 === 1);
+    if (joints.includes('or')) return 'has «or»: state each of its sides as a text of its own in the list';
+    if (words.length % 2 === 0 || joints.some((joint) => joint !== 'and'))
+      return 'is neither a path nor several that «and» joins, such as author and club.members';
+    const parts: StatedPath[] = [];
+    for (const word of words.filter((_, nth) => nth % 2 === 0)) {
+      const part = this.#part(word, ends, place);
+      if (typeof part === 'string') return `has ${word}, which ${part}`;
+      parts.push(part);
+    }
+    return parts;
+  }
+
+  #part(text: string, ends: Ends, { right: stated, isDenial }: Place): StatedPath | string {
     if ((text === 'everybody' || text === 'signedIn') && this.associationAt(ends.type, text) === null) {
       if (text === 'signedIn' && this.#options.subject === null) return needsSubject;
       // Changes need an entity anyway.
-      const isNarrower = text === 'signedIn' && stated === 'read';
+      const isNarrower = text === 'signedIn' && (stated === 'read' || stated === 'who');
       return { where: [], isToEverybody: true, ...(isNarrower && { caller: anyPerson({ isOfDenial: isDenial }) }) };
     }
-    const [, name = '', path = ''] = /^(may[A-Z]\w*)\((.+)\)$/s.exec(text) ?? [];
+    const [, named, toNamed = 'self'] = namedPattern.exec(text) ?? [];
+    if (named !== undefined) return this.#inheriting({ name: named }, toNamed, ends);
+    const [, name = '', path = ''] = /^(may(?:[A-Z]\w*)?)\((.*)\)$/s.exec(text) ?? [];
     const right = inheritedRights.get(name);
     if (right === undefined)
-      return name === '' || this.associationAt(ends.type, name) !== null
+      return name === '' || this.#stepAt(ends.type, name) !== null
         ? this.#toSubject(text, ends, isDenial)
-        : 'is none of mayRead(PATH), mayUpdate(PATH) and mayDelete(PATH)';
-    if (isDenial) return 'can only grant: as a denial, it would let another grant take a right away';
+        : 'is none of mayRead(PATH), mayUpdate(PATH), mayDelete(PATH) and may(NAME, PATH)';
+    if (path === '') return `needs a path, as in ${name}(club)`;
+    return isDenial ? onlyGrants : this.#inheriting(right, path, ends);
+  }
+
+  #inheriting(right: Inheritance['right'], path: string, ends: Ends): StatedPath | string {
     const route = this.#route(path, ends);
     return typeof route === 'string' ? route : { where: [], inherits: { ...route, right, path } };
   }
@@ -119,8 +152,7 @@ export class RulePaths {
     const steps: { readonly association: AssociationDeclaration | undefined; readonly where: Conditions }[] = [];
     let toType = isFromTarget ? other : type;
     for (const [nth, [, name = '', conditions]] of written.entries()) {
-      const association =
-        nth === 0 && namesStart ? undefined : (this.associationAt(toType, name) ?? this.#inverseAt(toType, name));
+      const association = nth === 0 && namesStart ? undefined : this.#stepAt(toType, name);
       if (association === null)
         return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnWayBack(toType)}`;
       toType = association?.toType ?? toType;
@@ -184,12 +216,22 @@ export class RulePaths {
   }
 
   /** The other direction of an association may have no field. A step can name its type instead. */
-  #inverseAt(types: string, name: string): AssociationDeclaration | null {
+  #stepAt(types: string, name: string): AssociationDeclaration | null {
     const association = typeNamed(this.#options.declared.associations, name);
-    return association !== undefined && typesIn(types).every((type) => isOneOf(association.fromType, type))
-      ? association
-      : null;
+    const startsHere = association && typesIn(types).every((type) => isOneOf(association.fromType, type));
+    return this.associationAt(types, name) ?? (startsHere ? association : null);
   }
+}
+
+/** Splits a text at the spaces that are outside of all parentheses. */
+function wordsIn(text: string): readonly string[] {
+  const words = [''];
+  let depth = 0;
+  for (const [token] of text.trim().matchAll(tokenPattern)) {
+    depth += Number(token === '(') - Number(token === ')');
+    words.push(depth === 0 && token.trim() === '' ? '' : `${words.pop()}${token}`);
+  }
+  return words;
 }
 
 /** In a step, a value is short for `{ eq: value }`, and a list of values for `{ in: values }`. */

@@ -62,8 +62,8 @@ function compareWithWrite(stated: Stated, right: string, name: string, { errors,
 
 /** The grants that the others do not repeat. */
 function notCovered(grants: readonly StatedClause[], others: readonly StatedClause[]): readonly StatedClause[] {
-  if (others.some(({ clause, inherits }) => inherits === undefined && isForAll(clause))) return [];
-  const keyOf = ({ clause, inherits }: StatedClause): string => (inherits ? clause.text : clauseKey(clause));
+  if (others.some(({ clause, parts }) => parts === undefined && isForAll(clause))) return [];
+  const keyOf = ({ clause, parts }: StatedClause): string => (parts ? clause.text : clauseKey(clause));
   const known = new Set(others.map(keyOf));
   return grants.filter((grant) => !known.has(keyOf(grant)));
 }

@@ -1,23 +1,24 @@
 import type { ASTNode } from 'graphql';
 import type { Clause, EntityRight } from '#server/graph/rules/access-rules.ts';
-import type { Inheritance } from './rule-paths.ts';
+import type { StatedPath } from './rule-paths.ts';
 
-/** One text in a list of `@access` or `@deny`. */
+/** One text in a list of `@access`, `@deny` or `@right`. */
 export interface StatedClause {
   readonly node: ASTNode;
-  /** If it inherits, this has only its `where` and `caller`. */
+  /** If it has `parts`, this has only the conditions of its directive. */
   readonly clause: Clause;
-  readonly inherits: Inheritance | undefined;
+  /** What the text joins with `and`, or the one right that it inherits. Undefined if it is just a path. */
+  readonly parts: readonly StatedPath[] | undefined;
 }
 
-/** A rule before its inherited grants are expanded. */
+/** A rule before its short forms are expanded. */
 export interface StatedRule {
   /** The stated grants. Null if none is stated, not even an empty list. */
   readonly grants: readonly StatedClause[] | null;
-  readonly denials: readonly Clause[];
+  readonly denials: readonly StatedClause[];
 }
 
-/** The grants and denials of one type, property or association, by the arguments that state them. */
+/** The grants and denials of one type, property, association or named right, by the arguments that state them. */
 export class Stated {
   readonly grants = new Map<string, readonly StatedClause[]>();
   readonly denials = new Map<string, readonly StatedClause[]>();
@@ -31,7 +32,7 @@ export class Stated {
   rule(right: string): StatedRule {
     return {
       grants: this.grants.get(right) ?? null,
-      denials: this.denials.get(right)?.map(({ clause }) => clause) ?? [],
+      denials: this.denials.get(right) ?? [],
     };
   }
 

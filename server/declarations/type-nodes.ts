@@ -46,9 +46,11 @@ export function directiveText(directive: ConstDirectiveNode | undefined, argumen
   return value?.kind === Kind.STRING ? value.value : null;
 }
 
-/** The rights that an `@access` or a `@deny` states. */
+/** The rights that an `@access` or a `@deny` states. For a `@right`, that is `who`. */
 export function rightsIn({ arguments: stated = [] }: ConstDirectiveNode): readonly string[] {
-  return stated.map(({ name }) => name.value).filter((name) => !['field', 'where', 'after', 'caller'].includes(name));
+  return stated
+    .map(({ name }) => name.value)
+    .filter((name) => !['name', 'field', 'where', 'after', 'caller'].includes(name));
 }
 
 /** The directives `@access` and `@deny` of a type or a field. */

@@ -9,7 +9,8 @@ export type { GraphResult, GraphResultError, Operations, TypedDocument } from '#
 export interface RightQuestion {
   /** The subject of the client's token. Null: a visitor. */
   readonly subject: string | null;
-  readonly right: 'read' | 'update' | 'delete';
+  /** One of these, or the name of a `@right`. */
+  readonly right: 'read' | 'update' | 'delete' | (string & {});
   /** The id of the entity. */
   readonly id: string;
   /** Asks about this property of the entity. It must have a rule of its own. */

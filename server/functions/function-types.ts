@@ -21,8 +21,9 @@ import { isAsync, resultOf } from '#server/gateway/resolvers/function-calls.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
+import { typesByRight } from '#server/graph/rules/named-rules.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
-import { propertyName, typeNamed } from '#server/graph/schema-names.ts';
+import { entityTypeName, propertyName, typeNamed } from '#server/graph/schema-names.ts';
 import { isCopied, lookupsOf, readName } from './outline.ts';
 
 const scalars: Readonly<Record<string, string>> = {
@@ -125,7 +126,7 @@ export interface Look {
   later<Input>(job: (input: Input, client: ${this.#typedClient}) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
   /** Whether the rules give the caller this right, with the changes so far. Asking about a \`person\` takes all rights; \`null\` is a visitor. */
   may(right: 'read' | 'update' | 'delete', entity: Reference, of?: ${person}): boolean;
-${trials}${operator}${reads}}
+${this.#namedRights(person)}${trials}${operator}${reads}}
 
 /** The graph for functions of mutations, with ${rights}. All changes are made in one commit, or none. */
 export interface Graph extends Look {
@@ -279,6 +280,16 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
           `    /** ${description} */\n    ${name}(addresses: string | readonly (string | null)[] | null): null;\n`,
       )
       .join('');
+  }
+
+  /** An entity of a type that lacks the right is a type error. */
+  #namedRights(person: string): string {
+    const tag = this.#hasFieldType ? '__typename' : 'type';
+    const lines = [...typesByRight(this.#declarations)].map(([name, types]) => {
+      const names = types.map((type) => `'${entityTypeName(this.#declarations, type)}'`).join(' | ');
+      return `  may(right: '${name}', entity: string | { readonly id: string; readonly ${tag}?: ${names} }, of?: ${person}): boolean;\n`;
+    });
+    return lines.join('');
   }
 
   /** The file may have a type Partial. */

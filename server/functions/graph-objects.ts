@@ -1,5 +1,4 @@
 /** The `graph` that functions get, in their thread. There is one set of objects for the caller, and one for `graph.operator`. */
-import type { RightToEntity } from '#server/graph/evaluation/person-rights.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import { EntityObjects, type Ask } from './entity-objects.ts';
 import { describe, GraphRefusal, idIn, jsonOf } from './given-values.ts';
@@ -61,17 +60,19 @@ export class GraphObjects {
   }
 
   #isRight(right: unknown): right is string {
-    return isRightToEntity(right) || (typeof right === 'string' && this.#outline.trials.includes(right));
+    const { rights, trials } = this.#outline;
+    return typeof right === 'string' && (rights.includes(right) || trials.includes(right));
   }
 
   #may([right, what, ...options]: readonly unknown[]): boolean {
+    const { rights } = this.#outline;
     if (!this.#isRight(right))
       throw new GraphRefusal(
         'BAD_INPUT',
-        'may: the right must be read, update, delete, or the name of a function of graph that creates or updates',
+        `may: the right must be ${rights.join(', ')}, or the name of a function of graph that creates or updates`,
       );
     const person = personIn(options);
-    return isRightToEntity(right)
+    return rights.includes(right)
       ? this.#ask({ kind: 'right', right, id: idIn(what), ...person })
       : this.#ask({ kind: 'trial', name: right, input: jsonOf(right, what), ...person });
   }
@@ -97,10 +98,6 @@ export class GraphObjects {
     const value = text.length > keyBytesMax || !text.isWellFormed() ? '' : text;
     return this.entities.shownOrNull(this.#ask({ kind: 'unique', type, property: property.slice(0, 200), value }));
   }
-}
-
-function isRightToEntity(right: unknown): right is RightToEntity {
-  return right === 'read' || right === 'update' || right === 'delete';
 }
 
 /** `options`: the last arguments of `may`. A person that is missing by mistake must not stand for the caller. */

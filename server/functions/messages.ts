@@ -5,7 +5,6 @@
 import type { FunctionRoute } from '#server/gateway/context/async-functions.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { ErrorCode, RefusalDetails } from '#server/graph/errors.ts';
-import type { RightToEntity } from '#server/graph/evaluation/person-rights.ts';
 import type { TextReference } from '#server/graph/long-texts.ts';
 
 /** An entity with the names of the schema. */
@@ -86,7 +85,7 @@ export type GraphRequest =
   | { readonly kind: 'unique'; readonly type: string; readonly property: string; readonly value: string }
   /** `values`: the parts of a unique combination, as JSON. */
   | { readonly kind: 'combination'; readonly type: string; readonly values: string }
-  | (OfPerson & { readonly kind: 'right'; readonly right: RightToEntity; readonly id: string })
+  | (OfPerson & { readonly kind: 'right'; readonly right: string; readonly id: string })
   /** Whether the rules would allow a `mutate`. */
   | (OfPerson & { readonly kind: 'trial'; readonly name: string; readonly input: string })
   /** One page of the next `length` ends, after `offset` entries of the list. */

@@ -12,6 +12,7 @@ import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
+import { typesByRight } from '#server/graph/rules/named-rules.ts';
 import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
 import { CurrentFunctions } from './current-functions.ts';
 import { FunctionInputs } from './function-inputs.ts';
@@ -48,7 +49,11 @@ async function openVersion(code: FunctionsCode, { schema, resolvers, log }: Open
   const own = outlineOf(typeDefs, declared, resolvers);
   // The function that reads a type of the app keeps its name.
   const ofModules = [...functionCallsOf(declarations).keys()].filter((name) => !Object.hasOwn(own.reads, name));
-  const outline = { ...own, writes: [...own.writes, ...ofModules] };
+  const outline = {
+    ...own,
+    writes: [...own.writes, ...ofModules],
+    rights: [...own.rights, ...typesByRight(declarations).keys()],
+  };
   const checkValue = (name: string, json: string): void =>
     void readResult(json, known.field('Mutation', name) ?? impossible('a result has its mutation'), {
       known,

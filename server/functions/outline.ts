@@ -44,6 +44,8 @@ export interface Outline {
   readonly writes: readonly string[];
   /** Those of them that `may` can try. */
   readonly trials: readonly string[];
+  /** The rights to an entity that `may` can ask for. */
+  readonly rights: readonly string[];
   readonly lookups: ReadonlyMap<string, Lookups>;
   /** Where times are: the fields of each type that hold a time, or an object with times, with their types. `Mutation.NAME` has arguments. */
   readonly times: ReadonlyMap<string, ReadonlyMap<string, string>>;
@@ -84,6 +86,7 @@ export function outlineOf(
     lists: new Map(operations.map(({ all, type }) => [type, all])),
     writes: operations.flatMap((each) => [each.create, each.update, each.delete]),
     trials: operations.flatMap((each) => [each.create, each.update]),
+    rights: ['read', 'update', 'delete'],
     lookups: new Map(operations.map(({ type }) => [type, lookupsOf(known.object(type))])),
     times: timesOf(typeDefs),
     results: new Map(mutations.map((field) => [field.name.value, resultOf(field, known, resolvers)])),

@@ -3,22 +3,39 @@ import { storedCommand } from '#server/gateway/context/operation-context.ts';
 import { idOfType } from '#server/gateway/resolvers/arguments.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
-import { hasRight, mayCarryOut, senderFor, type Sender } from '#server/graph/evaluation/person-rights.ts';
+import {
+  hasNamedRight,
+  hasRight,
+  mayCarryOut,
+  senderFor,
+  type RightToEntity,
+  type Sender,
+} from '#server/graph/evaluation/person-rights.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { namedRule } from '#server/graph/rules/named-rules.ts';
 import type { Asked } from './messages.ts';
 import type { Access } from './request-access.ts';
 
+/** `right`: `read`, `update`, `delete`, or the name of a `@right`. */
 export function rightToEntity({ right, id: text, person }: Asked<'right'>, access: Access): boolean {
-  const { now } = access.context;
+  const { draft, now } = access.context;
   const { id, type } = decodeGlobalId(text);
+  const asked = isRightToEntity(right) ? right : namedRule(draft.declarations, type, right);
   const sender = senderOf(person, access);
   const entity = now.entity(id);
   // A client can make up an id with this type and the number of another entity.
-  return sender !== null && entity?.type === type && hasRight(now, sender, right, entity);
+  if (sender === null || entity?.type !== type) return false;
+  if (typeof asked === 'string') return hasRight(now, sender, asked, entity);
+  // With the rights of the caller, a hidden entity does not exist.
+  return (access.caller === null || hasRight(now, sender, 'read', entity)) && hasNamedRight(now, sender, asked, entity);
+}
+
+function isRightToEntity(right: string): right is RightToEntity {
+  return right === 'read' || right === 'update' || right === 'delete';
 }
 
 export function rightToChange({ name, input, person }: Asked<'trial'>, access: Access): boolean {

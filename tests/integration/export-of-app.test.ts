@@ -1,4 +1,5 @@
 // Goal: an app with functions, a schedule and computed properties can import its own export, and a copy of it can leave its jobs alone. Method: the example app, in two graphs of this process.
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -18,6 +19,11 @@ const fill = `mutation ($handle: String!) { batch(input: { operations: [
   { createReview: { tool: "#1", author: "#0", stars: 2 } }
 ] }) { ids } }`;
 
+/** A trigger that depends on the order in which entities arrive. */
+const needsLoan = `export const Review = (review) => {
+  if (review?.tool.loans.count === 0) throw new Error('a review needs a loan');
+};`;
+
 async function untilOnlyScheduled(graph: Graph): Promise<void> {
   const query = '{ jobs { nodes { function } } }';
   await waitFor('the nightly job alone', async () => {
@@ -29,8 +35,12 @@ async function untilOnlyScheduled(graph: Graph): Promise<void> {
 test('the export of an app is imported beside the jobs that an empty cluster has', async () => {
   const folder = testFolder();
   const file = join(folder, 'graph.jsonl');
-  await using first = await startPatiently({ schema, memory: true, port: 0 });
-  await using second = await startPatiently({ schema, memory: true, port: 0 });
+  const guarded = join(folder, 'instaface.graphql');
+  copyFileSync(schema, guarded);
+  const functions = readFileSync(schema.replace('.graphql', '.functions.ts'), 'utf8');
+  writeFileSync(join(folder, 'instaface.functions.mts'), functions + needsLoan);
+  await using first = await startPatiently({ schema: guarded, memory: true, port: 0 });
+  await using second = await startPatiently({ schema: guarded, memory: true, port: 0 });
   // So many that a review and its loan are in different batches.
   for (let nth = 0; nth < people; nth++) await first.mutate(fill, { handle: `person${nth}` });
   await Promise.all([first, second].map(untilOnlyScheduled));

@@ -12,7 +12,7 @@ function exampleOf({ chapter, language }: Readonly<Record<'chapter' | 'language'
 
 const schema = `extend schema @strict
 type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) { handle: String! }
-type Project @entity @access(read: ["everybody"]) { team: [Person!]! @association(type: "team", inverse: "teamof") }
+type Project @entity @access(read: ["everybody"]) @right(name: "lead", who: ["team"]) { isActive: Boolean team: [Person!]! @association(type: "team", inverse: "teamof") }
 type Issue @entity @access(read: ["project.team"], create: ["project.team"]) { project: Project! @association(type: "in", inverse: "has") }
 type Mention @entity { comment: Issue @association(type: "of") person: Person @association(type: "names") }
 enum State { GOING WAITING }
@@ -40,6 +40,9 @@ test('a function asks for a right, and fills seats from a waiting list', { timeo
     await change(graph, `{ createPerson(input: { handle: "${handle}" }) { __typename } }`);
   expect(await inTime(() => change(graph.as('ada'), '{ file }'))).toEqual({ file: true });
   expect(await graph.query('{ mentions { totalCount } }')).toEqual({ mentions: { totalCount: 1 } });
+  expect(await graph.query('{ projects { nodes { isActive } } }')).toEqual({
+    projects: { nodes: [{ isActive: true }] },
+  });
   await expect(inTime(() => change(graph.as('bob'), '{ file }'))).rejects.toThrow('only the team files issues');
   expect(await inTime(() => change(graph, '{ fill }'))).toEqual({ fill: ['GOING', 'GOING', 'WAITING'] });
 });

@@ -219,6 +219,24 @@ describePage('docs/rules.md', (page) => {
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
   });
 
+  test('names the members and admins of a group once, and lets a page ask for them', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Group'));
+    expect(await machine.run('instaface check --no-social 2>&1')).not.toMatch(/instaface\.graphql:\d+: /);
+    await machine.up();
+    const [asAda, asBob] = [{ token: 'as:ada' }, { token: 'as:bob' }];
+    const ada = await machine.create('Person', { handle: 'ada' }, asAda);
+    const bob = await machine.create('Person', { handle: 'bob' }, asBob);
+    const group = await machine.create('Group', { name: 'Choir', admins: [ada], members: [bob] }, asAda);
+    await machine.create('Post', { text: 'Hello', author: ada, group }, asAda);
+    await machine.create('Post', { text: 'Hello', author: bob, group }, asBob);
+    const forged = `mutation { createPost(input: { text: "Hi", author: "${ada}", group: "${group}" }) { __typename } }`;
+    expect(await machine.ask(forged, {}, asBob)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
+    const query = `{ declared { rights(id: "${group}") { isAdmin: may(right: "admin") } } }`;
+    expect(await machine.data(query, {}, asAda)).toEqual({ declared: { rights: { isAdmin: true } } });
+    expect(await machine.data(query, {}, asBob)).toEqual({ declared: { rights: { isAdmin: false } } });
+  });
+
   test('warns that admins can take a club from its owner', async () => {
     const machine = await newMachine();
     machine.write(

@@ -1,6 +1,6 @@
 /** The types that this node's schema declares, and the rights of the client: for checks, pages and other clients that work with any type. */
 import { Kind, type FieldDefinitionNode, type GraphQLSchema, type ObjectTypeDefinitionNode } from 'graphql';
-import type { DeclaredRightsArgs } from '#schema/generated/server.ts';
+import type { DeclaredRightsArgs, EntityRightsMayArgs } from '#schema/generated/server.ts';
 import { associationFields } from '#server/declarations/graph-outline.ts';
 import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import { aggregateOf } from '#server/declarations/typed/aggregates.ts';
@@ -43,6 +43,10 @@ export const declaredResolvers: ResolverMap = {
         entity?.type === type ? rightsTo(entity, context, schema) : null,
       );
     },
+  },
+  EntityRights: {
+    may: ({ entity }: { readonly entity: VisibleEntity }, { right }: EntityRightsMayArgs, { rights }) =>
+      rights.has(right, entity),
   },
   DeclaredEntityType: {
     mayCreate: ({ type }: Described, _args, { declarations, rights }) =>
@@ -181,7 +185,7 @@ function rightsTo(entity: VisibleEntity, { declarations, rights }: OperationCont
   const hidden = [...(declaration?.properties.values() ?? [])].filter(({ name }) => entity.unreadable?.has(name));
   return andThen(allOf([rights.may('update', entity), rights.may('delete', entity)]), ([update, remove]) =>
     andThen(allOf([changed('add'), changed('remove')]), ([add, removed]) => {
-      return { update, delete: remove, unreadable: hidden.map(propertyName), add, remove: removed };
+      return { entity, update, delete: remove, unreadable: hidden.map(propertyName), add, remove: removed };
     }),
   );
 }

@@ -12,6 +12,7 @@ import {
 } from '#server/graph/declarations.ts';
 import { noRule, type AccessRules, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, ruleOfAction } from '#server/graph/rules/actions.ts';
+import { namedRule } from '#server/graph/rules/named-rules.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
@@ -66,6 +67,12 @@ export class OwnRights {
 
   may(act: 'update' | 'delete', { id, type }: Entity): MaybePromise<boolean> {
     return this.#allows(this.#restriction?.rules.types.get(type)?.[act] ?? noRule, id);
+  }
+
+  /** Whether it has a named right. Throws GraphError if the type has none of this name. */
+  has(name: string, { id, type }: Entity): MaybePromise<boolean> {
+    const rule = namedRule(this.#declarations, type, name);
+    return this.#restriction?.authorizer.allows(rule, id) ?? true;
   }
 
   #allows(rule: Rule, id: EntityId): MaybePromise<boolean> {

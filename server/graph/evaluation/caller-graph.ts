@@ -28,7 +28,12 @@ export class CallerGraph {
   }
 
   sees({ id, type }: Pick<Entity, 'id' | 'type'>): boolean {
-    return this.#rights.isOpen(type) || this.#decide((check) => check.allows(this.#rights.ruleOf(type), id) === true);
+    return this.#rights.isOpen(type) || this.meets(this.#rights.ruleOf(type), id);
+  }
+
+  /** Whether the rule gives the caller its right at an entity, visible or not. */
+  meets(rule: Rule, id: EntityId): boolean {
+    return this.#decide((check) => check.allows(rule, id) === true);
   }
 
   /** The properties of a visible entity that the caller may not read. */

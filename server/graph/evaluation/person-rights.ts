@@ -2,6 +2,7 @@
 import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
+import type { Rule } from '../rules/access-rules.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { CallerGraph } from './caller-graph.ts';
@@ -37,6 +38,11 @@ export function hasRight(graph: RemainingGraph, sender: Sender, right: RightToEn
   const refusal = refusalOf(() => authorization.authorizeBefore());
   if (refusal !== null && refusal.code !== 'FORBIDDEN') throw refusal;
   return refusal === null && !authorization.hiddenFrom(operation).has(entity.id);
+}
+
+/** Only the rule decides a named right: it says who somebody is, such as `banned`, whether or not they may read the entity. Throws as `hasRight`. */
+export function hasNamedRight(graph: RemainingGraph, { actor }: Sender, rule: Rule, { id }: Entity): boolean {
+  return actor === undefined || new CallerGraph(graph, actor).meets(rule, id);
 }
 
 /** Whether the rules allow a creation or an update. Throws KeysMissing, and Refusal if it cannot be tried, as when its key is taken. */

@@ -4,7 +4,7 @@ import { oncePer } from '../once-per.ts';
 import { ifCaller, isAboutCaller, namesClient, type CallerCondition } from './client-conditions.ts';
 import { nestedConditions } from './logic.ts';
 
-/** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access` and `@deny`. */
+/** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access`, `@deny` and `@right`. */
 export interface AccessRules {
   /** The schema has `@strict`. */
   readonly isStrict?: boolean;
@@ -20,6 +20,8 @@ export interface AccessRules {
   readonly lists: ReadonlyMap<EntityType, ReadonlyMap<string, Rule>>;
   /** By the names of actions (`actions.ts`). Absent: none has a rule. */
   readonly actions?: ReadonlyMap<string, Rule>;
+  /** The rights of `@right`, by type and name. The other rules contain copies of their clauses. Absent: there are none. */
+  readonly named?: ReadonlyMap<EntityType, ReadonlyMap<string, Rule>>;
 }
 
 /** The property that names the entity of a client: its value is the subject of the client's token. */
@@ -58,6 +60,10 @@ export interface Rule {
   readonly missing?: string;
 }
 
+export function namedRightKey(type: EntityType, name: string): string {
+  return `right ${type}.${name}`;
+}
+
 export const noRule: Rule = { grants: null, denials: [] };
 /** Only operators have the right. */
 export const nobody: Rule = { grants: [], denials: [] };
@@ -92,8 +98,10 @@ export interface Clause {
   readonly text: string;
   /** The file and line of that text. Absent: no schema states the clause. */
   readonly location?: string;
+  /** For a clause that `@right` states: the `namedRightKey` of that right. */
+  readonly namedRight?: string;
   /** For an inherited clause: the statement of another rule that it comes from, and so on. */
-  readonly origins?: readonly Pick<Clause, 'text' | 'location'>[];
+  readonly origins?: readonly Pick<Clause, 'text' | 'location' | 'namedRight'>[];
   /** The conditions on the entity at which the rule stands. */
   readonly where: Conditions;
   /** For associations: the conditions on the entity at the other end. */
@@ -152,6 +160,7 @@ export function mapRules(rules: AccessRules, change: (rule: Rule) => Rule): Acce
     associations: mapValues(rules.associations, rights(associationRights)),
     lists: mapValues(rules.lists, (byName) => mapValues(byName, change)),
     ...(rules.actions && { actions: mapValues(rules.actions, change) }),
+    ...(rules.named && { named: mapValues(rules.named, (byName) => mapValues(byName, change)) }),
   };
 }
 

@@ -249,11 +249,13 @@ function symmetricRule({ grants, denials }: Rule): EdgeRule {
 }
 
 /** A clause of an association, seen from the end that states it. */
-export const inParts = oncePer(({ ofTarget, exceptions = [], ...from }: Clause): EdgeClause => {
-  // The exceptions belong to the end at which the grant is inherited.
-  if (ofTarget === undefined) return { from: { ...from, exceptions }, to: { ...from, where: [] } };
-  const atTarget = exceptions.map(({ ofTarget: where = [], ...denial }) => ({ ...denial, where }));
-  return { from, to: { ...from, where: ofTarget, exceptions: atTarget } };
+export const inParts = oncePer(({ ofTarget = [], exceptions = [], ...from }: Clause): EdgeClause => {
+  // Each exception belongs to the end from which it is inherited.
+  const atTarget = exceptions.flatMap(({ ofTarget: where, ...denial }) => (where ? { ...denial, where } : []));
+  return {
+    from: { ...from, exceptions: exceptions.filter((each) => each.ofTarget === undefined) },
+    to: { ...from, where: ofTarget, exceptions: atTarget },
+  };
 });
 
 function inReversedParts(clause: Clause): EdgeClause {

@@ -1,4 +1,4 @@
-/** Tells an operator why a client may or may not read, update and delete an entity. The verdicts are those of `ReadAuthorizer`. */
+/** Tells an operator why a client may or may not read, update and delete an entity, and has or lacks its named rights. The verdicts are those of `ReadAuthorizer`. */
 import { waitFor, type Waiting } from '#server/gateway/context/maybe-promise.ts';
 import type { ReadAuthorizer } from '#server/gateway/rules/read-authorizer.ts';
 import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
@@ -36,6 +36,10 @@ export function* rightsTo(question: Question): Waiting<ExplainedRight[]> {
     { right: 'update', what: `update ${name}`, ...update },
     { right: 'delete', what: `delete ${name}`, ...(yield* judgeChange(question, 'delete', read)) },
   ];
+  for (const right of declarations.rules?.named?.get(entity.type)?.keys() ?? []) {
+    const verdict = yield* judge(question, (rules) => rules.named?.get(entity.type)?.get(right));
+    rights.push({ right, isNamed: true, what: `the right ${right} at ${name}`, ...verdict });
+  }
   for (const property of declarations.entities.get(entity.type)?.properties.values() ?? [])
     if (declarations.rules?.properties.get(entity.type)?.has(property.name))
       rights.push(...(yield* rightsToProperty(question, property, { read, update })));

@@ -8,6 +8,8 @@ export interface Verdict {
 
 export interface ExplainedRight extends Verdict {
   readonly right: string;
+  /** A `@right` states it. */
+  readonly isNamed?: true;
   /** The property that the right is to. Absent if the right is not to a property. */
   readonly property?: string;
   /** The right with its object, such as `read Club "chess"`. */
@@ -23,9 +25,10 @@ export interface Answer extends ExplainedRight {
 
 /** `who`: the name of the client. */
 export function withText(right: ExplainedRight, who: string): Answer {
-  const { isAllowed, what, reason, rules } = right;
+  const { isAllowed, isNamed, what, reason, rules } = right;
   const needs = right.needs?.map((each) => withText(each, 'They')) ?? [];
   const lines = [...rules.flatMap(linesOf), ...needs.flatMap(({ text }) => text.split('\n'))];
-  const heading = `${who} may ${isAllowed ? '' : 'not '}${what}. ${reason}`;
+  const [allowed, refused] = isNamed ? ['has', 'lacks'] : ['may', 'may not'];
+  const heading = `${who} ${isAllowed ? allowed : refused} ${what}. ${reason}`;
   return { ...right, needs, text: [heading, ...indented(lines)].join('\n') };
 }

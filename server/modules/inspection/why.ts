@@ -8,6 +8,7 @@ import { ReadAuthorizer } from '#server/gateway/rules/read-authorizer.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { typesByRight } from '#server/graph/rules/named-rules.ts';
 import { changeOfAssociation, creationOf } from './described-change.ts';
 import { explainChange } from './explain-change.ts';
 import { ClauseExplainer } from './explain-clause.ts';
@@ -18,7 +19,7 @@ export function* why(context: OperationContext, args: DeclaredWhyArgs, schema: G
   // Reading the request also keeps the answer out of all caches.
   if (context.request.role !== 'operate' || context.isRestricted)
     throw new GraphError('FORBIDDEN', 'only operators may ask why somebody has a right');
-  checkArguments(args);
+  checkArguments(args, [...typesByRight(context.declarations).keys()]);
   const { unfiltered: reader, inForce: declarations } = context;
   const actor = yield* actorOf(context, args);
   const authorizer = new ReadAuthorizer({ reader, declarations, actor, history: context });
@@ -49,10 +50,12 @@ const argumentsByRight = new Map<string, Arguments>([
   ['remove', ofAssociation],
 ]);
 
-function checkArguments({ right = null, ...args }: DeclaredWhyArgs): void {
-  const taken: Arguments | undefined = right === null ? { id: 'required' } : argumentsByRight.get(right);
+/** `named`: the names of the schema's own rights. */
+function checkArguments({ right = null, ...args }: DeclaredWhyArgs, named: readonly string[]): void {
+  const taken: Arguments | undefined =
+    right === null || named.includes(right) ? { id: 'required' } : argumentsByRight.get(right);
   if (taken === undefined)
-    throw new GraphError('BAD_INPUT', `right must be one of: ${[...argumentsByRight.keys()].join(', ')}`);
+    throw new GraphError('BAD_INPUT', `right must be one of: ${[...argumentsByRight.keys(), ...named].join(', ')}`);
   const question = right === null ? 'a question without a right' : `a question about ${right}`;
   for (const name of argumentNames) {
     const isGiven = (args[name] ?? null) !== null;

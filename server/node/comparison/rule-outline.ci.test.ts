@@ -31,3 +31,27 @@ test('the first grant of an association may widen, and a removed property does n
   const [before, after] = [outline({ note: `secret: String ${own}` }), outline({ runner: '@access(add: ["target"])' })];
   expect(widerRights({ before, after })).toEqual([expect.stringMatching(/add Run.runner .* granted to target$/)]);
 });
+
+const withRights = (who: string) => ({
+  type: `@right(name: "coach", who: [${who}]) @right(name: "team", who: ["may(coach)"])
+    @access(read: ["may(team)"], update: ["may(coach)"]) @deny(delete: ["may(coach)"])`,
+});
+
+test('a named right that gains a grant widens the rights that it grants, and one that loses it those that it denies', () => {
+  const [before, after] = [outline(withRights('"runner"')), outline(withRights('"runner", "runner.ran.runner"'))];
+  expect(widerRights({ before, after })).toEqual([
+    'the right coach of Run may be wider than before: it is now granted to runner.ran.runner. This also widens the rights to read Run, to update Run, team of Run',
+  ]);
+  expect(widerRights({ before: after, after: before })).toEqual([
+    'the rights to delete Run may be wider than before: they are denied by the right coach of Run, which runner.ran.runner no longer has',
+  ]);
+});
+
+test('a grant that loses a part of its «and» is wider', () => {
+  const [before, after] = [
+    outline({ type: '@access(read: ["runner and runner.ran.runner"])' }),
+    outline({ type: own }),
+  ];
+  expect(widerRights({ before, after })).toEqual([expect.stringMatching(/now granted to runner$/)]);
+  expect(widerRights({ before: after, after: before })).toEqual([]);
+});

@@ -1,6 +1,6 @@
 /** Compares the rules of two versions of a schema by their texts. The cluster records only what has a rule. */
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
-import { isOpen, textsOf, type Rule } from '#server/graph/rules/access-rules.ts';
+import { isOpen, namedRightKey, textsOf, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, ruleOfAction, sendingPictures } from '#server/graph/rules/actions.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 
@@ -9,6 +9,8 @@ export type RuleOutline = Readonly<Record<string, Ruled>>;
 
 interface Ruled {
   readonly name: string;
+  /** It is a `@right` of the type `name`, and that is its only right. */
+  readonly isNamed?: true;
   /** Only the rights that a rule restricts. */
   readonly rights: Readonly<Record<string, RuleTexts>>;
 }
@@ -16,6 +18,8 @@ interface Ruled {
 interface RuleTexts {
   readonly grants: readonly string[] | null;
   readonly denials: readonly string[];
+  /** The keys of the named rights by which it is granted and denied, also through other rights. Absent: there are none. */
+  readonly named?: Readonly<Record<'grants' | 'denials', readonly string[]>>;
 }
 
 const open: RuleTexts = { grants: null, denials: [] };
@@ -34,6 +38,8 @@ export function ruleOutline({
         `${name}.${propertyName(property)}`,
         rules?.properties.get(type)?.get(stored),
       );
+    for (const [right, rule] of rules?.named?.get(type) ?? [])
+      outline[namedRightKey(type, right)] = { ...ruled(name, { [right]: rule }), isNamed: true };
     for (const list of through?.get(type)?.keys() ?? [])
       outline[`${type}.${list}`] = ruled(`${name}.${list}`, { read: rules?.lists.get(type)?.get(list) });
   }
@@ -49,39 +55,76 @@ export function ruleOutline({
 function ruled(name: string, rules: Readonly<Record<string, Rule | undefined>> = {}): Ruled {
   const rights: Record<string, RuleTexts> = {};
   for (const [right, rule] of Object.entries(rules))
-    if (rule !== undefined && !isOpen(rule))
-      rights[right] = { grants: rule.grants && textsOf(rule.grants), denials: textsOf(rule.denials) };
+    if (rule !== undefined && !isOpen(rule)) rights[right] = textsOfRule(rule);
   return { name, rights };
+}
+
+function textsOfRule({ grants, denials }: Rule): RuleTexts {
+  const keysIn = (clauses: readonly Clause[]): readonly string[] => [
+    ...new Set(clauses.flatMap(({ origins = [] }) => origins).flatMap(({ namedRight }) => namedRight ?? [])),
+  ];
+  const exceptions = grants?.flatMap((grant) => grant.exceptions ?? []) ?? [];
+  const named = { grants: keysIn(grants ?? []), denials: keysIn([...denials, ...exceptions]) };
+  return {
+    grants: grants && textsOf(grants),
+    denials: textsOf(denials),
+    ...(named.grants.length + named.denials.length > 0 && { named }),
+  };
 }
 
 /** Describes each right that has gained a grant or lost a denial. A reworded condition counts too. */
 export function widerRights({ before, after }: Readonly<Record<'before' | 'after', RuleOutline>>): readonly string[] {
-  return Object.entries(after).flatMap(([key, { name, rights }]) => {
+  return Object.entries(after).flatMap(([key, now]) => {
     const former = before[key]?.rights;
     if (former === undefined) return [];
-    return Object.keys({ ...former, ...rights }).flatMap((right) => {
-      const [was, now] = [former[right] ?? open, rights[right] ?? open];
-      // A grant to add or remove replaces the right to change the entity. So even the first one can widen.
-      const granted = was.grants ?? (now.grants && (right === 'add' || right === 'remove') ? [] : null);
-      const gained = granted === null ? [] : now.grants?.filter((text) => !isCovered(text, granted));
-      const reasons = [
-        ...(gained?.map((text) => `it is now granted to ${text}`) ?? [
-          `it is no longer limited to ${granted?.join(', ') || 'operators'}`,
-        ]),
-        ...was.denials
-          .filter((text) => !isCovered(text, now.denials))
-          .map((text) => `it is no longer denied to ${text}`),
-      ];
-      return reasons.length === 0
-        ? []
-        : `the right to ${right} ${name} may be wider than before: ${reasons.join('; ')}`;
+    return Object.keys({ ...former, ...now.rights }).flatMap((right) => {
+      const [was, is] = [former[right] ?? open, now.rights[right] ?? open];
+      const wider = `the right ${phrase(now, right)} may be wider than before`;
+      const reasons = gainsOf(right, was, is).join('; ');
+      const users = usersOf(after, key, 'grants');
+      const gained = reasons && `${wider}: ${reasons}${users && `. This also widens the rights ${users}`}`;
+      // Whoever loses a named right escapes the denials that use it.
+      const denying = usersOf(before, key, 'denials');
+      const lost = denying && was.grants?.filter((text) => !isCovered(text, is.grants ?? [])).join(', ');
+      const escaped =
+        lost &&
+        `the rights ${denying} may be wider than before: they are denied by the right ${phrase(now, right)}, which ${lost} no longer has`;
+      return [gained, escaped].flatMap((line) => line || []);
     });
   });
 }
 
-/** Whether one of the other clauses holds wherever this one does, as `author` does for `author where {…}`. */
+function gainsOf(right: string, was: RuleTexts, now: RuleTexts): readonly string[] {
+  // A grant to add or remove replaces the right to change the entity. So even the first one can widen.
+  const granted = was.grants ?? (now.grants && (right === 'add' || right === 'remove') ? [] : null);
+  const gained = granted === null ? [] : now.grants?.filter((text) => !isCovered(text, granted));
+  return [
+    ...(gained?.map((text) => `it is now granted to ${text}`) ?? [
+      `it is no longer limited to ${granted?.join(', ') || 'operators'}`,
+    ]),
+    ...was.denials.filter((text) => !isCovered(text, now.denials)).map((text) => `it is no longer denied to ${text}`),
+  ];
+}
+
+/** Lists the rights that a named right grants or denies. */
+function usersOf(outline: RuleOutline, key: string, as: 'grants' | 'denials'): string {
+  return Object.values(outline)
+    .flatMap((each) =>
+      Object.entries(each.rights).flatMap(([right, { named }]) =>
+        named?.[as].includes(key) ? phrase(each, right) : [],
+      ),
+    )
+    .join(', ');
+}
+
+/** `to read Post`, or `member of Group`. */
+function phrase({ name, isNamed }: Ruled, right: string): string {
+  return isNamed ? `${right} of ${name}` : `to ${right} ${name}`;
+}
+
+/** Whether one of the other clauses holds wherever this one does, as `author` does for `author where {…}` and `author and …`. */
 function isCovered(text: string, others: readonly string[]): boolean {
   return others.some(
-    (other) => `${text} `.startsWith(`${other} `) || (other === 'signedIn' && !/^(everybody|may[A-Z])/.test(text)),
+    (other) => `${text} `.startsWith(`${other} `) || (other === 'signedIn' && !/^(everybody|may[A-Z(])/.test(text)),
   );
 }

@@ -57,7 +57,7 @@ function OfEntity({ id, ...asked }: Asked & { readonly id: string }): ReactNode 
     <>
       <div className="form-row entity-form">
         <select aria-label="Rights" value={about} onChange={(event) => setAbout(event.target.value)}>
-          <option value={THIS_ENTITY}>Read, update and delete this {type}</option>
+          <option value={THIS_ENTITY}>Rights to this {type}</option>
           {associations.map(({ field }) => (
             <option key={field} value={field}>
               Add and remove {field}

@@ -4,13 +4,22 @@ import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { WhyDocument, type VerdictFragment, type WhyQueryVariables } from '../../generated/later/graphql.ts';
 import { ErrorPanel, Skeleton } from '../../parts/states.tsx';
 
+/** All other rights have a name from the schema. */
+const verbs: ReadonlySet<string> = new Set(['read', 'create', 'update', 'delete', 'add', 'remove']);
+
 /** The answer to one question of `why`. */
 export function ExplainedRights(variables: WhyQueryVariables): ReactNode {
   const [{ data, error }, readAgain] = useSteadyQuery({ query: WhyDocument, variables, requestPolicy: 'network-only' });
   if (error !== undefined) return <ErrorPanel error={error} onRetry={readAgain} />;
   if (!data?.declared.why) return <Skeleton rows={6} kind="line" />;
   return data.declared.why.map(({ right, property, needs, ...verdict }) => (
-    <Verdict key={`${right} ${property}`} heading="h3" what={`${right} ${property ?? ''}`} {...verdict}>
+    <Verdict
+      key={`${right} ${property}`}
+      heading="h3"
+      what={`${right} ${property ?? ''}`}
+      isNamed={!verbs.has(right)}
+      {...verdict}
+    >
       {needs.map((each) => (
         <Verdict key={each.what} heading="h4" {...each} />
       ))}
@@ -21,16 +30,18 @@ export function ExplainedRights(variables: WhyQueryVariables): ReactNode {
 interface VerdictProps extends VerdictFragment {
   readonly heading: 'h3' | 'h4';
   readonly what: string;
+  readonly isNamed?: boolean;
   readonly children?: ReactNode;
 }
 
-function Verdict({ heading: Heading, what, isAllowed, reason, rules, children }: VerdictProps): ReactNode {
+function Verdict({ heading: Heading, what, isNamed, isAllowed, reason, rules, children }: VerdictProps): ReactNode {
   const Icon = isAllowed ? Check : X;
+  const [allowed, refused] = isNamed ? ['Has the right', 'Lacks the right'] : ['May', 'May not'];
   return (
     <section>
       <Heading data-allowed={isAllowed}>
         <Icon size={16} aria-hidden />
-        {isAllowed ? 'May' : 'May not'} {what}
+        {isAllowed ? allowed : refused} {what}
       </Heading>
       <p>{reason}</p>
       {rules.map(({ isDenial, holds, text, location, details }, position) => (
