@@ -8,7 +8,7 @@ import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { at, TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
-import { checkExplainedChange, checkExplanation, questionAbout } from './checks/explanations.ts';
+import { checkExplainedChange, checkExplanation, checkNamedRights, questionAbout } from './checks/explanations.ts';
 import { drawApp } from './draw/draw-app.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
 import { withoutInvalidGrants } from './draw/draw-inherited.ts';
@@ -17,31 +17,53 @@ import { drawVouching } from './draw/draw-roles.ts';
 import { Draws } from './draw/draws.ts';
 import { hasSecret, readFieldsOf, type App } from './model/app.ts';
 import type { Change } from './model/changes.ts';
-import { withoutForRoleChanges, withoutForRoleReads, withoutStatements } from './model/features.ts';
+import {
+  withoutForNamedChanges,
+  withoutForNamedReads,
+  withoutForRoleChanges,
+  withoutForRoleReads,
+  withoutStatements,
+} from './model/features.ts';
 import { Graph, type Actor } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
 import { isUnfounded, write } from './model/writes.ts';
 import { shortened, sorted } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import { mutationRequest, queryRequest, typedOperation, withPositions, type Request } from './site/documents.ts';
+import { withLongForms } from './site/long-forms.ts';
 
 const { RULES_SEED: chosen, RULES_SEEDS: count } = process.env;
 const seedsFrom = (first: number, usual: number): readonly number[] =>
   Array.from({ length: Number(count ?? scaled(usual)) }, (_, nth) => first + nth);
 const seeds =
-  chosen === undefined ? [...seedsFrom(4_000, 100), ...seedsFrom(6_000, 40)] : seedsFrom(Number(chosen), 100);
+  chosen === undefined
+    ? [...seedsFrom(4_000, 100), ...seedsFrom(6_000, 40), ...seedsFrom(7_000, 40)]
+    : seedsFrom(Number(chosen), 100);
 
 /** The features that have not decided an answer yet. */
 const unseen = {
-  reads: new Map(Object.entries(withoutForRoleReads)),
-  changes: new Map(Object.entries(withoutForRoleChanges)),
+  reads: new Map(Object.entries({ ...withoutForRoleReads, ...withoutForNamedReads })),
+  changes: new Map(Object.entries({ ...withoutForRoleChanges, ...withoutForNamedChanges })),
   vouching: new Set(['a change', 'a batch']),
+  forms: new Set(['a long form']),
 };
 
-test.for(seeds)('seed %i', async (seed) => {
+test.for(seeds)('seed %i', (seed) => play(seed, (app) => app));
+
+// The model still has the short forms, and the draws are the same. So both forms give the same answers.
+test.for(seeds.filter((seed) => new Draws(seed, 0).hasNamedRights))('seed %i in its long form', (seed) =>
+  play(seed, (app) => {
+    const long = withLongForms(app);
+    if (schemaOf(long) !== schemaOf(app)) unseen.forms.clear();
+    return long;
+  }),
+);
+
+/** `spelled`: gives the app the form that the gateway gets. */
+async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   const draws = new Draws(seed, 0);
   const app = drawPlainApp(draws);
-  const trial = new Trial(app);
+  const trial = new Trial(app, spelled);
   for (let nth = 0; nth < 120; nth++) {
     const actor = nth < 50 ? 'operator' : { handle: draws.pick(handles) };
     const wanted = nth < 25 ? ({ act: 'create', ...(nth < 5 && { type: app.person }) } as const) : {};
@@ -54,11 +76,11 @@ test.for(seeds)('seed %i', async (seed) => {
   if (fewer === undefined) return;
   trial.deploy(fewer);
   expect((await trial.checkRights()).difference(rights)).toEqual(new Set());
-});
+}
 
 if (isFullLength && chosen === undefined)
   test('each feature of roles has decided an answer', () => {
-    expect([...unseen.reads.keys(), ...unseen.changes.keys(), ...unseen.vouching]).toEqual([]);
+    expect(Object.values(unseen).flatMap((features) => [...features.keys()])).toEqual([]);
   });
 
 function noteFeatures(features: typeof unseen.reads, graph: Graph, answerOf: (graph: Graph) => unknown): void {
@@ -98,15 +120,17 @@ class Trial {
   graph: Graph;
   #gateway: TestGateway;
   readonly #ids = new Map<string, string>();
+  readonly #spelled: (app: App) => App;
 
-  constructor(app: App) {
+  constructor(app: App, spelled: (app: App) => App) {
     this.graph = new Graph(app);
-    this.#gateway = new TestGateway(served(app));
+    this.#spelled = spelled;
+    this.#gateway = new TestGateway(served(spelled(app)));
   }
 
   deploy(app: App): void {
     this.graph = this.graph.under(app);
-    this.#gateway = new TestGateway(served(app), this.#gateway.node);
+    this.#gateway = new TestGateway(served(this.#spelled(app)), this.#gateway.node);
   }
 
   async change(actor: Actor, ...changes: readonly Change[]): Promise<void> {
@@ -142,9 +166,11 @@ class Trial {
         const expected = this.#withIds(new View(graph, { handle }).answer(query));
         deepStrictEqual(sorted(await this.#read({ handle }, queryRequest(graph.app, query))), sorted(expected));
       }
-      for (const entity of graph.all())
+      for (const entity of graph.all()) {
+        await checkNamedRights((request) => this.#read({ handle }, request), { graph, entity, handle });
         for (const right of await checkExplanation(ask, { graph, entity, handle }))
           rights.add(`${handle} ${right} ${entity.tag}`);
+      }
     }
     return rights;
   }

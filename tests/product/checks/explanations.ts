@@ -1,7 +1,7 @@
 /** The explanation of a right agrees with the decision, and its parts agree with each other. */
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import type { ExplainedRight } from '#schema/generated/server.ts';
-import { fieldOf, typeOf, type App } from '../model/app.ts';
+import { fieldOf, namedRightsOf, typeOf, type App } from '../model/app.ts';
 import { deletionOf, type Change } from '../model/changes.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
@@ -27,6 +27,20 @@ export async function checkExplanation(
   }
   why.forEach(checkParts);
   return [...explained].flatMap(([name, { isAllowed }]) => (isAllowed ? name : []));
+}
+
+/** Compares `declared { rights }`. `ask`: answers the client with the field `it`. */
+export async function checkNamedRights(
+  ask: (request: Request) => Promise<unknown>,
+  { graph, entity, handle }: { readonly graph: Graph; readonly entity: Entity; readonly handle: string | null },
+): Promise<void> {
+  const names = namedRightsOf(graph.app, entity.type);
+  if (names.length === 0) return;
+  const fields = names.map((name) => `${name}: may(right: "${name}")`).join(' ');
+  const variables = { id: idOf(entity.tag) };
+  const answer = await ask({ query: `query ($id: ID!) { it: declared { rights(id: $id) { ${fields} } } }`, variables });
+  const rights = Object.fromEntries(names.map((name) => [name, graph.has({ handle }, name, entity)]));
+  deepStrictEqual(answer, { rights: graph.may({ handle }, 'read', entity) ? rights : null });
 }
 
 const ofChange = `query ($subject: String, $right: String, $type: String, $input: JSON, $id: ID, $association: String, $target: ID) {
@@ -68,6 +82,7 @@ function* rightsTo(graph: Graph, actor: Actor, entity: Entity): Iterable<readonl
   yield ['read', mayRead];
   yield ['update', mayUpdate];
   yield ['delete', faultsOfRights({ before: graph, after: graph, actor }, [deletionOf(entity)]).length === 0];
+  for (const right of namedRightsOf(graph.app, entity.type)) yield [right, graph.has(actor, right, entity)];
   for (const { name, read, write } of typeOf(graph.app, entity.type).properties) {
     if (read === undefined && write === undefined) continue;
     const isShown = mayRead && graph.allows(actor, read, entity);

@@ -15,7 +15,7 @@ import { newNames } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
 import { withConditionsAfter, withMemberships } from './draw-roles.ts';
-import { drawCallRule, withNewRules } from './draw-rules.ts';
+import { drawCallRule, withNamedRights, withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
 export function drawApp(draws: Draws): App {
@@ -52,6 +52,7 @@ export function drawApp(draws: Draws): App {
   for (const { name } of types)
     app = withNewRules(draws, draws.chance(0.7) ? withComputed(draws, app, name) : app, name);
   for (const { name, kind } of app.abstractTypes) if (kind === 'interface') app = withNewRules(draws, app, name);
+  if (hasRules && draws.hasNamedRights) app = withNamedRights(draws.aside, app);
   for (const { name } of [...types, ...app.abstractTypes]) app = withInheritedGrants(draws.aside, app, name);
   for (const name of draws.some(0.5, own))
     app = withType(app, name, ({ properties }) => ({

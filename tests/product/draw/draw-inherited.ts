@@ -1,12 +1,12 @@
-/** Grants such as `mayRead(loanParent)`, within the limits that a schema has for them. */
-import { abstractOf, fieldOf, fieldsOf, ruleOf } from '../model/app.ts';
+/** Statements such as `mayRead(loanParent)` and `loanOwner and may(staff, loanParent)`, within the limits that a schema has for them. */
+import { abstractOf, fieldOf, fieldsOf, isNamedRight, namedRights, ruleOf } from '../model/app.ts';
 import type { App, Condition, EntityType, Field, Inheritance, Rule, Statement } from '../model/app.ts';
 import { withoutStatements } from '../model/features.ts';
 import { Graph, sum } from '../model/graph.ts';
 import { effectiveOf, needsReading, typesAtEnd } from '../model/inheritance.ts';
 import { fieldsIn } from '../model/path-steps.ts';
 import { QueryDraws } from './draw-queries.ts';
-import { withStepConditions } from './draw-rules.ts';
+import { pathsFrom, withStepConditions } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
 const stepsMax = 12;
@@ -18,11 +18,11 @@ const names = { read: 'mayRead', update: 'mayUpdate', delete: 'mayDelete' };
 /** Adds such grants to the rules of a type, and to those that its properties, associations and lists have. */
 export function withInheritedGrants(draws: Draws, app: App, name: string): App {
   if (!app.hasRules || !draws.isOfLateSeed) return app;
-  const widened = (rule: Rule, probability: number, target?: string): Rule => {
-    const grant = draws.maybe(probability, () => drawGrant(draws, app, name, target));
+  const widened = (rule: Rule, probability: number, place: Partial<Place> = {}): Rule => {
+    const grant = draws.maybe(probability, () => drawStatement(draws, app, { type: name, ...place }));
     if (grant === undefined) return rule;
-    const others = draws.chance(0.5) ? rule : rule?.filter(({ isDenial }) => isDenial);
-    return widened([...(others ?? []), grant], 0.2, target);
+    const others = grant.isDenial || draws.chance(0.5) ? rule : rule?.filter(({ isDenial }) => isDenial);
+    return widened([...(others ?? []), grant], draws.hasNamedRights ? 0.35 : 0.2, place);
   };
   const ofType = (type: EntityType): EntityType => {
     const { read, write, update, delete: deletion } = type.rules;
@@ -40,11 +40,16 @@ export function withInheritedGrants(draws: Draws, app: App, name: string): App {
         ? each
         : { ...each, read: each.read && widened(each.read, 0.4), write: each.write && widened(each.write, often) },
     );
-    return { ...type, properties, rules: type.isBuiltIn && app.hasAccounts ? type.rules : rules };
+    const named =
+      type.named &&
+      Object.fromEntries(
+        namedRights.map((right) => [right, widened(type.named?.[right], 0.4, { isInNamedRight: true })]),
+      );
+    return { ...type, properties, named, rules: type.isBuiltIn && app.hasAccounts ? type.rules : rules };
   };
   const ofField = (field: Field): Field => {
     const [read, add, remove] = [field.read, field.add, field.remove].map(
-      (rule) => rule && widened(rule, 0.4, field.to),
+      (rule) => rule && widened(rule, 0.4, { target: field.to }),
     );
     return { ...field, read, add, remove };
   };
@@ -69,30 +74,62 @@ export function withoutInvalidGrants(app: App): App {
   return isValid ? app : withoutInvalidGrants(rest);
 }
 
-/** `target`: for an association, the type at its other end. */
-function drawGrant(draws: Draws, app: App, type: string, target: string | undefined): Statement | undefined {
+interface Place {
+  readonly type: string;
+  /** For an association, the type at its other end. */
+  readonly target?: string;
+  readonly isInNamedRight?: boolean;
+  readonly isInDenial?: boolean;
+}
+
+function drawStatement(draws: Draws, app: App, stated: Place): Statement | undefined {
   const conditions = new QueryDraws(draws, new Graph(app), { isForRule: true });
+  const isDenial = draws.hasNamedRights && !stated.isInNamedRight && draws.chance(0.2);
+  const place = { ...stated, ...(isDenial && { isInDenial: true }) };
   for (let tries = 0; tries < 10; tries++) {
-    const inherits = drawInheritance(draws, app, target && draws.chance(0.6) ? [target, 'target'] : [type]);
-    const grant = {
-      paths: [`${names[inherits.right]}(${inherits.path})`],
-      inherits,
-      where: draws.maybe(abstractOf(app, type) ? 0 : 0.25, () => conditions.ruleCondition(type)),
+    const statement = {
+      ...(draws.hasNamedRights && draws.chance(0.5)
+        ? drawJoined(draws, app, place)
+        : drawInheriting(draws, app, place)),
+      where: draws.maybe(abstractOf(app, place.type) ? 0 : 0.25, () => conditions.ruleCondition(place.type)),
       caller: draws.maybe(0.15, () => conditions.condition(app.person)),
+      ...(isDenial && { isDenial }),
     };
-    if (sizeOf(app, grant) !== undefined) return grant;
+    if (sizeOf(app, statement) !== undefined) return statement;
   }
   return undefined;
 }
 
-function drawInheritance(draws: Draws, app: App, [start, ...steps]: [string, ...string[]]): Inheritance {
-  let type = start;
+function drawJoined(draws: Draws, app: App, place: Place): Statement {
+  const { type, target } = place;
+  const ofTarget = target === undefined ? [] : pathsFrom(app, target, 1);
+  const paths = [
+    ...pathsFrom(app, type, 2),
+    ...ofTarget.map((path) => (path === 'self' ? 'target' : `target.${path}`)),
+    'signedIn',
+  ];
+  const part = (): Statement =>
+    draws.chance(0.6)
+      ? drawInheriting(draws, app, place)
+      : { paths: [withStepConditions(draws, app, draws.pick(paths))] };
+  return { ...part(), and: Array.from({ length: draws.pick([1, 1, 1, 2]) }, part) };
+}
+
+function drawInheriting(draws: Draws, app: App, { type: own, target, ...use }: Place): Statement {
+  const steps = target && draws.chance(0.6) ? ['target'] : [];
+  let type = (steps.length > 0 && target) || own;
   for (let left = draws.pick([0, 1, 1, 1, 2]) - steps.length; left > 0 && fieldsOf(app, type).length > 0; left--) {
     const field = draws.pick(fieldsOf(app, type));
     steps.push(withStepConditions(draws, app, field.name));
     type = field.to;
   }
-  return { right: draws.pick(['read', 'read', 'update', 'delete'] as const), path: steps.join('.') || 'self', type };
+  const isNamed = draws.hasNamedRights && (use.isInDenial === true || draws.chance(0.6));
+  const right = draws.pick<Inheritance['right']>(isNamed ? namedRights : ['read', 'read', 'update', 'delete']);
+  const path = steps.join('.') || 'self';
+  const text = isNamedRight(right)
+    ? `may(${[right, ...(steps.length > 0 ? [path] : [])].join(', ')})`
+    : `${names[right]}(${path})`;
+  return { paths: [text], inherits: { right, path, type, ...use } };
 }
 
 /** Upper bounds for a statement with all that it inherits. */
@@ -105,13 +142,23 @@ interface Size {
 
 /** The size of a statement. Undefined if a schema may refuse the statement. `heirs`: the statements that inherit it. */
 function sizeOf(app: App, statement: Statement, heirs: readonly Statement[] = []): Size | undefined {
-  const { paths, where, caller, isDenial, inherits } = statement;
   if (heirs.includes(statement)) return undefined;
+  const all = [statement, ...(statement.and ?? [])].map((part) => sizeOfPart(app, part, [...heirs, statement]));
+  if (!all.every((size) => size !== undefined)) return undefined;
+  const clauses = all.reduce((product, size) => product * size.clauses, 1);
+  const steps = Math.max(...all.map((size) => size.steps));
+  return clauses <= clausesMax ? { steps, clauses, isPlain: all.every((size) => size.isPlain) } : undefined;
+}
+
+/** The same without the parts that `and` joins to it. The last of `heirs` is the whole statement. */
+function sizeOfPart(app: App, part: Statement, heirs: readonly Statement[]): Size | undefined {
+  const { paths, where, caller, isDenial, inherits } = part;
   if (inherits === undefined) {
     const steps = Math.max(depthOf(where), ...paths.map((path) => fieldsIn(path).length));
     return { steps, clauses: paths.length, isPlain: !isDenial && (!where || paths.includes('everybody')) };
   }
-  const size = inheritedSize(app, inherits, [...heirs, statement]);
+  if (!isNamedRight(inherits.right) && heirs.some((heir) => heir.isDenial)) return undefined;
+  const size = inheritedSize(app, inherits, heirs);
   return size && { ...size, steps: Math.max(size.steps, depthOf(where)), isPlain: size.isPlain && !where && !caller };
 }
 

@@ -2,6 +2,7 @@ import {
   abstractOf,
   fieldOf,
   fieldsOf,
+  namedRights,
   typeOf,
   type App,
   type Condition,
@@ -59,6 +60,20 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
       list.type === name && !list.isBuiltIn ? { ...list, read: rule(0.3, 0.4) } : list,
     ),
   };
+}
+
+/** Gives each type its named rights. */
+export function withNamedRights(draws: Draws, app: App): App {
+  const drawn = (type: string): Rule => {
+    const rule = drawRule(draws, app, { type, paths: pathsFrom(app, type, 2), probability: 0.9, richness: 0.7 });
+    const grants = rule?.filter(({ isDenial }) => !isDenial);
+    return grants?.length === 0 ? undefined : grants;
+  };
+  const types = app.types.map((type) => ({
+    ...type,
+    named: Object.fromEntries(namedRights.map((right) => [right, drawn(type.name)])),
+  }));
+  return { ...app, types };
 }
 
 /** Opens what has no grant, unless the author forgets it. A grant to nobody beside `write` would be an error. */
@@ -183,7 +198,7 @@ export function drawCallRule(draws: Draws, app: App): Rule {
 }
 
 /** The paths that lead from a type to people, the shortest first. */
-function pathsFrom(app: App, type: string, stepsMax: number): readonly string[] {
+export function pathsFrom(app: App, type: string, stepsMax: number): readonly string[] {
   const further = (stepsMax === 0 ? [] : fieldsOf(app, type)).flatMap(({ name, to }) =>
     pathsFrom(app, to, stepsMax - 1).map((path) => (path === 'self' ? name : `${name}.${path}`)),
   );

@@ -5,6 +5,7 @@ const combinationsSeedMin = 3_000;
 const rolesSeedMin = 4_000;
 const questionsSeedMin = 5_000;
 const conditionsAfterSeedMin = 6_000;
+const namedRightsSeedMin = 7_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -54,6 +55,11 @@ export class Draws extends Random {
   /** Whether grants to update may have `after`. */
   get hasConditionsAfter(): boolean {
     return this.#seed >= conditionsAfterSeedMin;
+  }
+
+  /** Whether types have named rights, and rules join paths with `and`. */
+  get hasNamedRights(): boolean {
+    return this.#seed >= namedRightsSeedMin;
   }
 
   newTag(): string {

@@ -23,14 +23,20 @@ export interface Statement {
   readonly caller?: Condition | undefined;
   readonly isDenial?: boolean;
   /** What its only path means, if that is like `mayRead(loanParent)`. */
-  readonly inherits?: Inheritance;
+  readonly inherits?: Inheritance | undefined;
+  /** What `and` joins to each of its paths. Each of these has one path, and no conditions. */
+  readonly and?: readonly Statement[] | undefined;
 }
 
 export interface Inheritance {
-  readonly right: Exclude<Right, 'create'>;
+  readonly right: Exclude<Right, 'create'> | NamedRight;
   readonly path: string;
   /** The type at the end of the path. It may be abstract. */
   readonly type: string;
+  /** A named right states it. */
+  readonly isInNamedRight?: boolean;
+  /** A denial states it, or a named right that a denial uses. */
+  readonly isInDenial?: boolean;
 }
 
 /** The statements about one right. Undefined if the schema states nothing. */
@@ -95,6 +101,11 @@ export interface Through {
 
 export type Right = 'read' | 'create' | 'update' | 'delete';
 
+/** In an app with named rights, each type has all of these. */
+export const namedRights = ['staff', 'guest'] as const;
+export type NamedRight = (typeof namedRights)[number];
+export const isNamedRight = (right: string): right is NamedRight => namedRights.some((each) => each === right);
+
 export interface EntityType {
   readonly name: string;
   readonly isBuiltIn?: boolean;
@@ -103,6 +114,7 @@ export interface EntityType {
   readonly combination?: { readonly properties: readonly string[]; readonly fields: readonly string[] } | undefined;
   readonly properties: readonly Property[];
   readonly rules: { readonly [Each in Right | 'write']?: Rule };
+  readonly named?: { readonly [Each in NamedRight]?: Rule } | undefined;
   /** A function of the type refuses the size `refusedSize`, and more than `lengthMax` entities in the list `counted`. At some sizes it writes (`triggers.ts`). */
   readonly guard?: { readonly counted: string | undefined } | undefined;
 }
@@ -171,14 +183,25 @@ export const throughOf = (app: App, name: string): Through | undefined =>
   app.throughs.find((each) => each.name === name);
 
 /** Grants of a right to change replace those of `write`, unless the app is strict. Denials add up. */
-export function ruleOf(app: App, type: string, right: Right): readonly Statement[] {
-  const { rules, isBuiltIn } = typeOf(app, type);
+export function ruleOf(app: App, type: string, right: Right | NamedRight): readonly Statement[] {
+  const { rules, named: rights, isBuiltIn } = typeOf(app, type);
+  if (isNamedRight(right)) return [...(rights?.[right] ?? []), { paths: [] }];
   const { [right]: own = [], write = [] } = rules;
   // A grant to nobody takes the place of the default. The rules that come with accounts keep their meaning.
   if (app.isStrict && !(isBuiltIn && app.hasAccounts))
     return [...own, ...(right === 'read' ? [] : write), { paths: [] }];
   if (right === 'read') return own;
   return [...own, ...write.filter(({ isDenial }) => isDenial || own.every((statement) => statement.isDenial))];
+}
+
+/** The named rights that a type has. */
+export const namedRightsOf = (app: App, type: string): readonly NamedRight[] =>
+  typeOf(app, type).named ? namedRights : [];
+
+/** The statement itself, and those that `and` joins to it. They deny if it does. */
+export function partsOfStatement(statement: Statement): readonly Statement[] {
+  const { and = [], isDenial = false } = statement;
+  return [statement, ...and.map((part) => ({ ...part, isDenial }))];
 }
 
 /** A denial wins over every grant. The default counts if there is no grant. */

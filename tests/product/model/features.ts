@@ -2,6 +2,9 @@
 import {
   abstractOf,
   fieldOf,
+  isNamedRight,
+  namedRights,
+  partsOfStatement,
   throughOf,
   type App,
   type Field,
@@ -13,7 +16,7 @@ import { allPartsOf, partsOf } from './conditions.ts';
 import { inheritedBy } from './inheritance.ts';
 import { fieldsIn, hasConditions } from './path-steps.ts';
 
-type Place = 'type' | 'property' | 'association' | 'list' | 'function';
+type Place = 'type' | 'named right' | 'property' | 'association' | 'list' | 'function';
 type Without = (app: App) => App;
 
 export const withoutForReads = {
@@ -89,6 +92,23 @@ export const withoutForRoleChanges = {
   ),
 } satisfies Record<string, Without>;
 
+export const withoutForNamedReads = {
+  'a read by a named right': withoutRules('type', (each) => !each.isDenial && usesNamedRight(each)),
+  'a denial by a named right': withoutStatements((_, each) => each.isDenial === true && usesNamedRight(each)),
+  'a property that a named right decides': withoutRules('property', usesNamedRight),
+  'an association that a named right decides': withoutRules('association', usesNamedRight),
+  'a named right that uses another': withoutRules('named right', usesNamedRight),
+  'a read that and narrows': withoutJoinedParts(({ isDenial }) => !isDenial),
+  'a denial that and narrows': withoutJoinedParts(({ isDenial }) => isDenial === true),
+} satisfies Record<string, Without>;
+
+export const withoutForNamedChanges = {
+  'a change by a named right': withoutStatements(
+    (right, each, place) => right !== 'read' && place !== 'named right' && usesNamedRight(each),
+  ),
+  'a change that and narrows': withoutJoinedParts((_, right, place) => right !== 'read' && place !== 'named right'),
+} satisfies Record<string, Without>;
+
 /** For each feature that the app has, the app without it. */
 export function appsWithoutFeatures(app: App): Map<string, App> {
   const whole = JSON.stringify(withRules((rule) => rule)(app));
@@ -117,6 +137,16 @@ function withoutInherited(at: Place): Without {
   return withoutRules(at, ({ inherits }) => inherits !== undefined);
 }
 
+function withoutJoinedParts(isConcerned: (statement: Statement, right: string, place: Place) => boolean): Without {
+  return withRules((rule, right, place) =>
+    rule?.map((each) => (isConcerned(each, right, place) ? { ...each, and: undefined } : each)),
+  );
+}
+
+function usesNamedRight(statement: Statement): boolean {
+  return partsOfStatement(statement).some(({ inherits }) => inherits !== undefined && isNamedRight(inherits.right));
+}
+
 function withoutDenials(rights: readonly string[], at: Place): Without {
   return withoutStatements((right, { isDenial }, place) => place === at && isDenial === true && rights.includes(right));
 }
@@ -136,6 +166,7 @@ export function withRules(change: (rule: Rule, right: string, place: Place) => R
     types: app.types.map((type) => ({
       ...type,
       rules: at('type', type.rules, 'read', 'write', 'create', 'update', 'delete'),
+      named: type.named && at('named right', type.named, ...namedRights),
       properties: type.properties.map((property) => ({ ...property, ...at('property', property, 'read', 'write') })),
     })),
     fields: app.fields.map((field) => ({ ...field, ...at('association', field, 'read', 'add', 'remove') })),
@@ -156,13 +187,13 @@ export function withFields(change: (field: Field, app: App) => Partial<Field>): 
 export function followedLists({ types, fields, throughs }: App): ReadonlySet<string> {
   const rules = [
     ...types.flatMap((type) => [
-      ...Object.values(type.rules),
+      ...Object.values({ ...type.rules, ...type.named }),
       ...type.properties.flatMap(({ read, write }) => [read, write]),
     ]),
     ...fields.flatMap(({ read, add, remove }) => [read, add, remove]),
     ...throughs.map(({ read }) => read),
   ];
-  return new Set(rules.flatMap((rule = []) => rule.flatMap(followedBy)));
+  return new Set(rules.flatMap((rule = []) => rule.flatMap(partsOfStatement).flatMap(followedBy)));
 }
 
 function followedBy({ paths, inherits }: Statement): string[] {

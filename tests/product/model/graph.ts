@@ -1,19 +1,22 @@
 import {
   fieldOf,
+  isNamedRight,
   isOf,
+  partsOfStatement,
   permits,
   propertyOf,
   ruleOf,
   type App,
   type Condition,
   type Inheritance,
+  type NamedRight,
   type Right,
   type Rule,
   type Statement,
   type Value,
 } from './app.ts';
 import { meets, pathsToMe } from './conditions.ts';
-import { isFromTarget, needsReading } from './inheritance.ts';
+import { isFromTarget, needsReading, statementsOfNamed } from './inheritance.ts';
 import { stepsIn } from './path-steps.ts';
 
 export interface Entity {
@@ -127,6 +130,11 @@ export class Graph {
     return this.#applies(actor, statement, [entity, entity]);
   }
 
+  /** Whether the actor has a named right. That does not depend on the right to read the entity. */
+  has(actor: Actor, right: NamedRight, entity: Entity): boolean {
+    return this.allows(actor, ruleOf(this.app, entity.type, right), entity);
+  }
+
   mayCall(actor: Actor): boolean {
     const names = (path: string): boolean => path === 'everybody' || this.personOf(actor) !== undefined;
     const applies = (each: Statement): boolean => this.concerns(actor, each) && each.paths.some(names);
@@ -162,12 +170,17 @@ export class Graph {
     );
     if (typeof path === 'string') return counts(fields) && reached.some(({ tag }) => tag === this.personOf(actor)?.tag);
     const further: Counts = (rest, isInWhere) => counts(rest && [...fields, ...rest], isInWhere);
+    const { right } = path;
     return reached.some((end) => {
-      if (!needsReading(path)) return this.may(actor, path.right, end, further);
+      if (isNamedRight(right))
+        return statementsOfNamed(this.app, end.type, path).some((each) =>
+          this.#applies(actor, each, [end, end], further),
+        );
+      if (!needsReading(path)) return this.may(actor, right, end, further);
       // If people read only themselves, that names the person, whoever is granted the change.
       const readers = ruleOf(this.app, end.type, 'read').flatMap(({ paths, isDenial }) => (isDenial ? [] : paths));
       const isNamed = readers.length > 0 && readers.every((each) => each === 'self') && further([], true);
-      return this.may(actor, path.right, end, isNamed ? always : further) && this.may(actor, 'read', end);
+      return this.may(actor, right, end, isNamed ? always : further) && this.may(actor, 'read', end);
     });
   }
 
@@ -201,13 +214,16 @@ export class Graph {
   }
 
   #applies(actor: Actor, statement: Statement, [from, target]: readonly [Entity, Entity], counts = always): boolean {
-    const { paths, where, inherits } = statement;
+    const { where } = statement;
     const ofPath = pathsToMe(where).some((fields) => counts(fields, true)) ? always : counts;
-    return (
-      this.concerns(actor, statement) &&
-      paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, ofPath)) &&
-      this.meets(actor, from, where)
-    );
+    const leads = ({ paths, inherits }: Statement, counting: Counts): boolean =>
+      paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, counting));
+    const parts = partsOfStatement(statement);
+    // Joined parts are to everybody if all are, and name the person if one does.
+    const isLed = ofPath(null)
+      ? parts.every((part) => leads(part, ofPath))
+      : parts.some((part) => leads(part, ofPath)) && parts.every((part) => leads(part, always));
+    return this.concerns(actor, statement) && isLed && this.meets(actor, from, where);
   }
 }
 

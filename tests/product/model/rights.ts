@@ -116,18 +116,29 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
   const inverse = fieldOf(before.app, field.inverse);
   if (!hasRules(field) && hasRules(inverse)) return mayChangeEnds(commit, act, inverse, [to, from]);
   const isNew = (tag: string): boolean => !before.entities.has(tag);
-  const appliesAt = (later: Graph, { paths, where, inherits }: Statement, self: string, target: string): boolean =>
-    paths.some((path) => {
-      const start = isFromTarget(path) ? target : self;
-      const isOfAnybody = path === 'everybody' || path === 'signedIn';
+  const appliesAt = (later: Graph, statement: Statement, self: string, target: string): boolean => {
+    const { paths, where, inherits, and = [] } = statement;
+    const startOf = (path: string): string | null =>
+      path === 'everybody' || path === 'signedIn' ? null : isFromTarget(path) ? target : self;
+    return paths.some((first) => {
+      const parts = [
+        { path: first, inherits },
+        ...and.flatMap((part) => part.paths.map((path) => ({ ...part, path }))),
+      ];
+      const starts = [...parts.flatMap(({ path }) => startOf(path) ?? []), ...(where ? [self] : [])];
       // A statement is asked before the commit, unless it is about a new entity.
-      const graph = (!isOfAnybody && isNew(start)) || (where && isNew(self)) ? later : before;
-      const [first, own] = [graph.arriveAt(start), graph.arriveAt(self)];
+      const graph = starts.some(isNew) ? later : before;
+      const holdsAt = (tag: string | null, holds: (entity: Entity) => boolean): boolean => {
+        const entity = graph.arriveAt(tag ?? '');
+        return tag === null || (entity !== undefined && holds(entity));
+      };
       return (
-        (isOfAnybody || (first !== undefined && graph.leads(inherits ?? path, first, actor))) &&
-        (where === undefined || (own !== undefined && graph.meets(actor, own, where)))
+        parts.every((part) =>
+          holdsAt(startOf(part.path), (at) => graph.leads(part.inherits ?? part.path, at, actor)),
+        ) && holdsAt(where ? self : null, (own) => graph.meets(actor, own, where))
       );
     });
+  };
   // The client chooses from which end it names a symmetric association, so a denial counts at both.
   const applies = (graph: Graph, each: Statement): boolean =>
     after.concerns(actor, each) &&

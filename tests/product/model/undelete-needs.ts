@@ -1,9 +1,19 @@
 /** The associations without which `undelete` leaves something out: those that it requires, and those that could hide it. */
-import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule, type Statement } from './app.ts';
+import {
+  partsOfStatement,
+  fieldOf,
+  fieldsOf,
+  isOf,
+  typeOf,
+  type App,
+  type Condition,
+  type Rule,
+  type Statement,
+} from './app.ts';
 import { pathsToMe } from './conditions.ts';
 import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
-import { effectiveOf, inheritedBy, isFromTarget, namesSomebody } from './inheritance.ts';
+import { effectiveOf, inheritedBy, isFromTarget, namesSomebody, withInherited } from './inheritance.ts';
 import { fieldsIn } from './path-steps.ts';
 
 /** An association on the way of a rule. `isDenied`: it leads to a person who is denied, and so is not needed. */
@@ -73,8 +83,15 @@ function blocksOf(app: App, type: string): string[] {
 /** The paths from a person to associations without which they could have more rights. */
 function bansIn(app: App): Path[] {
   const bans: Path[] = [];
+  const withNamedDenials = (rule: readonly Statement[]): readonly Statement[] => [
+    ...rule,
+    ...withInherited(
+      app,
+      rule.filter((each) => each.isDenial && namesSomebody(app, each)),
+    ),
+  ];
   withRules((rule, right) => {
-    for (const each of right === 'read' ? effectiveOf(app, rule) : (rule ?? []))
+    for (const each of withNamedDenials(right === 'read' ? effectiveOf(app, rule) : (rule ?? [])))
       if (each.caller && namesSomebody(app, each)) bans.push(...hidingPaths(each.caller, each.isDenial ?? false));
     return rule;
   })(app);
@@ -95,12 +112,12 @@ interface Path {
 }
 
 function pathsOf(app: App, rule: readonly Statement[]): Path[] {
-  return rule.flatMap((statement) => {
-    if (!namesSomebody(app, statement)) return [];
+  const parts = rule.filter((statement) => namesSomebody(app, statement)).flatMap(partsOfStatement);
+  return parts.flatMap((statement) => {
     const { paths, where, isDenial = false, inherits } = statement;
     // An inherited denial with a condition needs the way to its entity.
     const ofWhere = where ? [...hidingPaths(where, isDenial), ...(isDenial ? [{ fields: [] }] : [])] : [];
-    const denied = isDenial ? paths.filter((path) => path !== 'everybody' && path !== 'signedIn') : [];
+    const denied = isDenial && !inherits ? paths.filter((path) => path !== 'everybody' && path !== 'signedIn') : [];
     const after = (path: string, rest: Path): Path => ({
       ...rest,
       fields: [...fieldsIn(path), ...rest.fields],

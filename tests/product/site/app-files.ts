@@ -1,7 +1,17 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fieldOf, fieldsOf, typeOf, keptSize, lengthMax, refusedSize, shades } from '../model/app.ts';
-import type { AbstractType, App, Condition, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
+import type {
+  AbstractType,
+  App,
+  Condition,
+  EntityType,
+  Field,
+  Property,
+  Rule,
+  Statement,
+  Through,
+} from '../model/app.ts';
 import { filterOf, literal } from './documents.ts';
 import { writingSizes } from '../model/triggers.ts';
 import { builtInType, withNewNames } from './names.ts';
@@ -112,7 +122,7 @@ function linesOf(app: App, properties: readonly Property[], fields: readonly Fie
   ];
 }
 
-function typeText(app: App, { name, isBuiltIn, key, combination, properties, rules }: EntityType): string {
+function typeText(app: App, { name, isBuiltIn, key, combination, properties, rules, named = {} }: EntityType): string {
   const hasOwnRules = app.hasRules && !(isBuiltIn && app.hasAccounts);
   const parent = app.abstractTypes.find(({ kind, members }) => kind === 'interface' && members.includes(name));
   const implementing = parent ? ` implements ${parent.name}` : '';
@@ -123,6 +133,7 @@ function typeText(app: App, { name, isBuiltIn, key, combination, properties, rul
     combination ? ` @unique(fields: ${literal([...combination.fields, ...combination.properties])})` : '',
     hasOwnRules && name === app.person ? ' @subject' : '',
     hasOwnRules ? access(rules) : '',
+    ...Object.entries(named).map(([right, rule]) => namedRightText(right, rule)),
     ...fieldsOf(app, name).map((field) =>
       hasOwnRules && field.isBuiltIn ? access({ read: field.read }, field.name) : '',
     ),
@@ -172,11 +183,27 @@ function throughText({ name, to, paths, except, repeats, read }: Through): strin
   return `${name}: [${to}!]! @through(paths: ${literal(paths)}${more})${access({ read })}`;
 }
 
+/** Each statement has a directive of its own. */
+function namedRightText(name: string, rule: Rule = [{ paths: [] }]): string {
+  const texts = rule.map(
+    (each) =>
+      ` @right(name: "${name}", ${argument('where', each.where)}${argument('caller', each.caller)}who: ${literal(textsOf(each))})`,
+  );
+  return texts.join('');
+}
+
+function textsOf({ paths, and = [] }: Statement): string[] {
+  return paths.map((path) => [path, ...and.flatMap((part) => part.paths)].join(' and '));
+}
+
+function argument(name: string, value?: Condition): string {
+  return value ? `${name}: ${literal(filterOf(value))}, ` : '';
+}
+
 /** Statements with the same condition share a directive. `field`: they stand at a type, and are about this field of it. */
 function access(rules: Readonly<Record<string, Rule>>, field?: string): string {
   const statements = Object.entries(rules).flatMap(([right, rule = []]) => rule.map((each) => ({ ...each, right })));
   const about = field === undefined ? '' : `field: "${field}", `;
-  const argument = (name: string, value?: Condition) => (value ? `${name}: ${literal(filterOf(value))}, ` : '');
   const afterOf = (after?: Condition) =>
     after?.kind === 'and' && after.of.length === 0 ? 'after: {}, ' : argument('after', after);
   const directives = Map.groupBy(
@@ -186,9 +213,7 @@ function access(rules: Readonly<Record<string, Rule>>, field?: string): string {
   );
   const texts = [...directives].map(([beginning, shared]) => {
     const rights = [...Map.groupBy(shared, ({ right }) => right)];
-    const stated = rights.map(
-      ([right, all]) => `${right}: ${literal([...new Set(all.flatMap(({ paths }) => paths))])}`,
-    );
+    const stated = rights.map(([right, all]) => `${right}: ${literal([...new Set(all.flatMap(textsOf))])}`);
     return `${beginning}${stated.join(', ')})`;
   });
   return texts.join('');

@@ -4,7 +4,7 @@ import { handles } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
 import type { kinds } from '../kinds.ts';
-import { abstractOf, propertyOf, readFieldsOf, typeOf } from '../model/app.ts';
+import { abstractOf, namedRightsOf, propertyOf, readFieldsOf, typeOf } from '../model/app.ts';
 import { deletionOf } from '../model/changes.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
@@ -72,7 +72,7 @@ async function ask(run: Run, draws: Draws, who: Who): Promise<void> {
   for (const { kind } of questions) run.saw(kind);
 }
 
-function* aboutRights({ run, draws, graph, lasting, caller }: Scene): Iterable<Question> {
+function* aboutRights({ run, draws, graph, lasting, caller, reader }: Scene): Iterable<Question> {
   const { app } = graph;
   const other = app.hasRules ? draws.among(lasting.filter(({ type }) => type === app.person)) : undefined;
   const people: (readonly [Actor, readonly object[]])[] = [[caller, []]];
@@ -88,6 +88,9 @@ function* aboutRights({ run, draws, graph, lasting, caller }: Scene): Iterable<Q
       yield question('read', idOf(entity.tag), mayRead);
       yield question('update', idOf(entity.tag), mayRead && graph.may(actor, 'update', entity));
       yield question('delete', idOf(entity.tag), faultsOfCaller(graph, actor, deletionOf(entity)).length === 0);
+      const isSeen = options.length > 0 || graph.may(reader, 'read', entity);
+      for (const right of namedRightsOf(app, entity.type))
+        yield question(right, idOf(entity.tag), isSeen && graph.has(actor, right, entity));
     }
     for (const by of [actor, actor, 'operator'] as const) {
       const change = run.changes(draws, by).one(run.graph);
