@@ -47,6 +47,27 @@ test('a person is invited, accepts, is promoted and leaves', async () => {
   await ada.send({ deleteGroupPost: { id: own } });
 });
 
+test('an applicant gets in only if an admin approves', async () => {
+  const { group } = await newGroup();
+  const id = await ada.send(ada.membershipIn(group, 'APPLIED'));
+  for (const role of ['INVITED', 'MEMBER', 'ADMIN']) await expectRefusal(ada.send(setRole(id, role)));
+  await expectRefusal(ada.send(setRole(id, 'INVITED'), setRole(id, 'MEMBER')));
+  await ada.send({ deleteMembership: { id } });
+  await expectRefusal(ada.send(ada.membershipIn(group, 'APPLIED'), setRole('#0', 'MEMBER')));
+  const again = await ada.send(ada.membershipIn(group, 'APPLIED'));
+  expect(await seenBy(ada, group)).toEqual({ posts: 0, memberships: 1 });
+  await admin.send(setRole(again, 'MEMBER'));
+  expect(await seenBy(ada, group)).toEqual({ posts: 1, memberships: 3 });
+});
+
+test('an admin promotes another and steps down in one batch', async () => {
+  const { group, ofAdmin } = await newGroup({ isOpen: true });
+  const id = await ada.send(ada.membershipIn(group, 'MEMBER'));
+  await admin.send(setRole(ofAdmin, 'MEMBER'), setRole(id, 'ADMIN'));
+  await expectRefusal(admin.send(setRole(ofAdmin, 'ADMIN')));
+  await ada.send(setRole(ofAdmin, 'BANNED'));
+});
+
 test('a person joins an open group and posts in one batch, and cannot get around a ban', async () => {
   const { group } = await newGroup({ isOpen: true });
   const id = await ada.send(ada.membershipIn(group, 'MEMBER'), ada.postIn(group));
