@@ -179,6 +179,7 @@ async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
   return {
     types,
     associationTypes,
+    recordedAssociations: reader.recordedAssociations,
     guards: await guardsAt(reader),
     defaultOf: (owner, property) => defaultAt(reader, owner, property),
     entities: (type, after) => reader.entities(type, after),

@@ -1,6 +1,7 @@
 import { CommitSize, isTooHeavy } from '#schema/commit-size.ts';
 import { connect, GraphError, type Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { isInverseName } from '#server/graph/derived-names.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
 import { confirmByTyping } from './database-commands.ts';
 
@@ -21,7 +22,7 @@ export async function purgeCommand(
     if (!(await confirmByTyping('purge'))) return 'Nothing was changed.';
   }
   const client = connect(urls);
-  const [type = '', property] = name.split(/\.(.*)/s);
+  const { type, property } = await meaningOf(client, name);
   const nextPage = property === undefined ? pagesOfType(client, type) : pagesOfProperty(client, { type, property });
   let deleted = 0;
   for (const size = new CommitSize(); ;) {
@@ -39,6 +40,28 @@ export async function purgeCommand(
       size.onTooHeavy(first);
     }
   }
+}
+
+interface AssociationNames {
+  readonly type: string;
+  readonly declaredAs: string | null;
+  readonly isUsed: boolean;
+}
+
+/** Derived names have dots too. So `Note.author` may be a removed association, and `Club.members.role` a property of one. */
+async function meaningOf(client: Client, name: string): Promise<{ readonly type: string; readonly property?: string }> {
+  const [entity = '', property] = name.split(/\.(.*)/s);
+  if (property === undefined) return { type: name };
+  const { undeclared } = await client.query<{ undeclared: { associationTypes: readonly AssociationNames[] } }>(
+    'query AssociationNames { undeclared(all: true) { associationTypes { type declaredAs isUsed } } }',
+  );
+  const same = undeclared.associationTypes.find(({ type }) => type === name);
+  if (same !== undefined && (isInverseName(name) || (same.declaredAs === null && same.isUsed))) return { type: name };
+  const [owner] = undeclared.associationTypes
+    .flatMap(({ type, declaredAs }) => (declaredAs === null ? [] : [type, declaredAs]))
+    .filter((each) => name.startsWith(`${each}.`))
+    .toSorted((one, other) => other.length - one.length);
+  return owner === undefined ? { type: entity, property } : { type: owner, property: name.slice(owner.length + 1) };
 }
 
 /** They end, since nobody can add to a removed type. */

@@ -42,7 +42,7 @@ export function addTransferCommands(program: Command): void {
       names,
     )
     .option('--type <type>', 'the declared type of the entities (default: User)')
-    .option('--edge <type>', 'the declared type of the associations (default: friend)')
+    .option('--edge <type>', 'the field or the type of the associations (default: friend)')
     .option('--dry-run', 'read the file, say what would be imported, and import nothing', false)
     .option('--skip-errors', 'leave out lines that cannot be imported, and write them to a file', false)
     .option('--allow-exposure', 'write entities before the associations by which rules hide them', false)
@@ -59,7 +59,7 @@ export function addTransferCommands(program: Command): void {
       new Option('--format <format>', 'default: csv for a name with .csv, else jsonl').choices(['jsonl', 'csv']),
     )
     .option('--type <type>', 'CSV: the entities of this type, such as User')
-    .option('--edge <type>', 'CSV: the associations of this type (default: friend)')
+    .option('--edge <type>', 'CSV: the associations of this field or type (default: friend)')
     .action(exportCommand);
 }
 

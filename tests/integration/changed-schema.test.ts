@@ -76,8 +76,9 @@ class StoredGraph {
     const { text, usable } = await checkCommand({ flags: { schema: path, social: '0' }, ...source, json: true });
     return {
       usable,
-      findings: (JSON.parse(text) as { findings: readonly { code: string; subject: string; message: string }[] })
-        .findings,
+      findings: (
+        JSON.parse(text) as { findings: readonly { code: string; subject: string; message: string; advice: string }[] }
+      ).findings,
     };
   }
 }
@@ -380,3 +381,112 @@ test(
     await seat('row: 2');
   },
 );
+
+/** Notes and their authors. Each argument is the rest of a declaration. */
+function notes({
+  author = 'author: Person',
+  back = 'notes: [Note!]! @association(of: "author")',
+  head = 'Note',
+}): string {
+  return `type ${head} @entity { text: String ${author} } type Person @entity(plural: "people") { name: String ${back} }`;
+}
+
+async function addNote(graph: StoredGraph): Promise<void> {
+  await graph.ask(`mutation { batch(input: { operations: [
+    { createPerson: { name: "Ada" } }, { createNote: { text: "Milk", author: "#0" } }] }) { ids } }`);
+}
+
+/** What a list of the only person holds. */
+async function textsIn(graph: StoredGraph, field: string): Promise<readonly string[]> {
+  const { people } = await graph.ask<{ people: { nodes: { list: { nodes: { text: string }[] } }[] } }>(
+    `{ people { nodes { list: ${field} { nodes { text } } } } }`,
+  );
+  return people.nodes.flatMap(({ list }) => list.nodes.map(({ text }) => text));
+}
+
+const stated = 'author: Person @association(type: "writtenby", inverse: "wrote")';
+
+test.for([
+  {
+    change: 'stated names are left out',
+    before: notes({ author: stated }),
+    after: (advised: string) => notes({ author: `author: Person ${advised}` }),
+    advised: '@association(type: "writtenby", inverse: "wrote")',
+  },
+  {
+    change: 'names are stated',
+    after: (advised: string) => notes({ author: advised === '' ? stated : `author: Person ${advised}` }),
+    advised: '@association(type: "Note.author", inverse: "Note.author.inverse")',
+  },
+  {
+    change: 'a field is renamed',
+    after: (advised: string) =>
+      notes({ author: `writer: Person ${advised}`, back: 'notes: [Note!]! @association(of: "writer")' }),
+    advised: '@was(name: "author")',
+  },
+  {
+    change: '`of` moves to the other end',
+    after: (advised: string) =>
+      notes({ author: 'author: Person @association(of: "notes")', back: `notes: [Note!]! ${advised}` }),
+    advised: '@was(name: "Note.author.inverse")',
+  },
+  {
+    change: 'a field moves to an interface',
+    after: (advised: string) =>
+      `interface Work { author: Person ${advised} } ${notes({ head: 'Note implements Work', author: '' })}`,
+    advised: '@was(name: "Note.author")',
+  },
+])('if $change, `check` says what keeps the associations', { timeout: boundMs }, async (given) => {
+  const { before = notes({}), after, advised } = given;
+  const graph = new StoredGraph();
+  await graph.start(before);
+  await addNote(graph);
+  const running = await graph.check(after(''));
+  expect(running).toMatchObject({ usable: true, findings: [{ code: 'TYPES_HIDDEN' }] });
+  expect(running.findings[0]?.advice.match(/give it @\w+\(.*?\)/g)).toEqual([`give it ${advised}`]);
+  await graph.stop();
+  expect(await graph.check(after(''))).toEqual(running);
+  await graph.start(after(''));
+  expect(await textsIn(graph, 'notes')).toEqual([]);
+  expect(await graph.check(after(advised))).toEqual({ usable: true, findings: [] });
+  await graph.start(after(advised));
+  expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
+});
+
+test('the other end comes and goes, and types are renamed, without a loss', { timeout: boundMs }, async () => {
+  const graph = new StoredGraph();
+  await graph.start(notes({ back: '' }));
+  await addNote(graph);
+  const whole = await graph.exported();
+  expect(whole).toContainEqual(expect.stringMatching(/^\w+ Note\.author \w+$/));
+  await graph.start(notes({}));
+  expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
+  expect(await graph.exported()).toEqual(whole);
+  const renamed = (back: string): string =>
+    notes({ head: 'Memo', author: 'writer: Person @was(name: "author")', back }).replace('@', '@was(name: "Note") @');
+  for (const schema of [renamed(''), renamed('memos: [Memo!]! @association(of: "writer")')]) {
+    expect((await graph.check(schema)).findings.map(({ code }) => code)).toEqual(['RENAMED']);
+    await graph.start(schema);
+  }
+  expect(await textsIn(graph, 'memos')).toEqual(['Milk']);
+});
+
+test('`purge` tells a derived name from a property', { timeout: boundMs }, async () => {
+  const graph = new StoredGraph();
+  const purge = (name: string, { url }: Graph) => purgeCommand(name, { urls: [url], json: false, yes: true });
+  const first = await graph.start(notes({}));
+  await addNote(graph);
+  await graph.ask(`mutation { batch(input: { operations: [{ createPerson: {} },
+    { createEntity: { type: "Note", properties: { author: "Bob" } } }] }) { ids } }`);
+  expect(await purge('Note.author', first)).toBe('Note.author: 1 deleted, none is left');
+  await expect(purge('Note.author.inverse', first)).rejects.toThrow('the schema declares Note.author.inverse');
+  const moved = notes({ author: 'author: Person @association(of: "notes")', back: 'notes: [Note!]!' });
+  const second = await graph.start(moved);
+  await addNote(graph);
+  expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
+  const { usable, findings } = await graph.check(moved);
+  expect([usable, findings[0]?.advice]).toEqual([true, expect.stringContaining('`instaface purge Note.author`')]);
+  expect(await purge('Note.author', second)).toBe('Note.author: 1 deleted, none is left');
+  expect(await graph.check(moved)).toEqual({ usable: true, findings: [] });
+  expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
+});

@@ -23,7 +23,7 @@ import {
   type StoredSchema,
   conflictsMax,
 } from '#server/graph/stored-schema.ts';
-import { typeNamed } from '#server/graph/schema-names.ts';
+import { isOwnAssociationName, typeNamed } from '#server/graph/schema-names.ts';
 import { retryMs } from '../leader/background-work.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { StoredTypes } from '../node-service.ts';
@@ -153,10 +153,10 @@ export class SchemaWatch {
 
   /** Problems of the schema that an operator should know of, with the remedy. */
   get warnings(): readonly string[] {
-    const { entities, associations } = this.own;
+    const { entities } = this.own;
     // Entities and associations may have been written under a new name before `@was` stated the former one.
     const isNewName = (type: string): boolean =>
-      (typeNamed(entities, type) ?? typeNamed(associations, type)) !== undefined;
+      typeNamed(entities, type) !== undefined || isOwnAssociationName(this.own, type);
     const hidden = this.#hidden.filter((type) => !isNewName(type)).join(', ');
     const split = this.#hidden.filter(isNewName).join(', ');
     const conflicting = [...this.#conflicting.keys()].map((space) => spaceName(this.#declarations, space)).join(', ');

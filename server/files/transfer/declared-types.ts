@@ -88,8 +88,24 @@ interface WantedKinds {
 
 /** Throws UsageError if the nodes declare no such types. */
 export async function kindsOf(client: Client, wanted: WantedKinds): Promise<ImportKinds> {
-  const kinds = chosenKinds(await askForDeclaredTypes(client), wanted);
+  const types = await askForDeclaredTypes(client);
+  const { type, edge } = wanted;
+  const owners = types.filter((each) => type === undefined || each.type === type);
+  const kinds = chosenKinds(types, edge === undefined ? wanted : { ...wanted, edge: associationTypeOf(edge, owners) });
   return { ...kinds, hidesUndeclared: await hidesUndeclared(client) };
+}
+
+/** The association type that `--edge` names: by itself, or by its field, as in `tags` and `Photo.tags`. Throws UsageError if several fit. */
+export function associationTypeOf(edge: string, owners: readonly DeclaredType[]): string {
+  const all = owners.flatMap((owner) =>
+    owner.associations.map((each) => ({ ...each, path: `${owner.type}.${each.field}` })),
+  );
+  if (all.some(({ type }) => type === edge)) return edge;
+  const fitting = all.filter(({ field, path }) => field === edge || path === edge);
+  const [type = edge, ...others] = new Set(fitting.map((each) => each.type));
+  if (others.length > 0)
+    throw new UsageError(`Several types have ${edge}. Name one of ${fitting.map(({ path }) => path).join(', ')}.`);
+  return type;
 }
 
 function chosenKinds(types: readonly DeclaredType[], { type, edge }: WantedKinds): ImportKinds {

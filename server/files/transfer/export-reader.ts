@@ -135,6 +135,15 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return this.#stored.associationTypes.filter(({ isUsed = true }) => isUsed).map(({ type }) => type);
   }
 
+  /** Each association type once, with all entity types at which it starts. */
+  get recordedAssociations() {
+    const all = this.#stored.associationTypes;
+    return [...new Map(all.map((each) => [each.type, each])).values()].map(({ type, inverse, isList }) => {
+      const fromTypes = all.filter((each) => each.type === type).map(({ fromType }) => fromType);
+      return { type, fromTypes, inverse, isList };
+    });
+  }
+
   /** The name of an association type in the schema of the nodes; the stored one if it is not declared. */
   associationName(type: string): string {
     return this.#stored.associationTypes.find((each) => each.type === type)?.declaredAs ?? type;

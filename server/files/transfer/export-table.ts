@@ -3,6 +3,7 @@ import { formulaStart } from '#server/files/formats/column.ts';
 import { isAmbiguous } from '#server/files/formats/quoted-cells.ts';
 import type { DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { associationTypeOf } from './declared-types.ts';
 import { exportWith, type ExportSummary } from './export-graph.ts';
 import type { ExportForm } from './export-stage.ts';
 import type { ImportOptions } from './import-source.ts';
@@ -16,7 +17,7 @@ export interface TableExportOptions extends ImportOptions {
 
 /** Writes the entities or the associations of one type as CSV. */
 export async function exportTable(options: TableExportOptions): Promise<ExportSummary> {
-  const { type, edge = 'friend' } = options;
+  const { type } = options;
   return await exportWith(options, ({ types }) => {
     if (type !== undefined) {
       const wanted = types.find((each) => each.type === type);
@@ -27,6 +28,7 @@ export async function exportTable(options: TableExportOptions): Promise<ExportSu
         form: csvForm('entities', new Map([[type, wanted.key]]), wanted.properties),
       };
     }
+    const edge = associationTypeOf(options.edge ?? 'friend', types);
     const owners = types.filter(({ associations }) => associations.some((each) => each.type === edge));
     const association = owners[0]?.associations.find((each) => each.type === edge);
     if (association === undefined)

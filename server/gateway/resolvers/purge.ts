@@ -6,7 +6,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import { operationsMax } from '#server/graph/limits.ts';
-import { associationName, typeNamed } from '#server/graph/schema-names.ts';
+import { associationName, isOwnAssociationName, typeNamed } from '#server/graph/schema-names.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { allOfType, entitiesOf } from './connections.ts';
 import { withTraits, type Resolver, type ResolverMap } from './resolver.ts';
@@ -32,14 +32,16 @@ const purgeType: Resolver = (_, { type, first = 1 }: MutationPurgeTypeArgs, cont
   });
 
 function pagesOf({ declarations, service }: OperationContext, type: string): NextPage {
-  if ((typeNamed(declarations.entities, type) ?? typeNamed(declarations.associations, type)) !== undefined)
+  const { entities, associations } = service.storedTypes();
+  const isStored = associations.some((each) => each.type === type);
+  const isDeclared = isStored ? isOwnAssociationName(declarations, type) : typeNamed(declarations.associations, type);
+  if (isDeclared || typeNamed(declarations.entities, type) !== undefined)
     throw new GraphError(
       'BAD_INPUT',
       `the schema declares ${type}: only types that were removed from it can be purged`,
     );
-  const { entities, associations } = service.storedTypes();
   if (entities.includes(type)) return nextEntities;
-  if (!associations.some((each) => each.type === type))
+  if (!isStored)
     throw new GraphError('BAD_INPUT', `no schema of this cluster has had a type ${JSON.stringify(type.slice(0, 100))}`);
   const inverse = associations.find(
     (each) => declarations.associations.has(each.type) && inverseTypes(each).includes(type),

@@ -16,6 +16,7 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
   return {
     types: [{ type: 'Photo', count: photos.length, key }],
     associationTypes: [],
+    recordedAssociations: [],
     guards: [],
     defaultOf: () => undefined,
     entities: async () => ({ items: photos.map((properties, nth) => ({ id: `p${nth}`, properties })), next: null }),

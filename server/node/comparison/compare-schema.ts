@@ -4,8 +4,9 @@ import { associationName, entityTypeName, typeNamed } from '#server/graph/schema
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import { CombinationComparison } from './combination-comparison.ts';
+import { hiddenAssociations } from './hidden-associations.ts';
 import { RuleComparison } from './rule-comparison.ts';
-import { listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
+import { among, listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
 import { UndeclaredProperties } from './undeclared-properties.ts';
 import { WidenedRules } from './widened-rules.ts';
@@ -18,7 +19,6 @@ import {
 
 /** How many entities the message of a finding lists. */
 const shownMax = 10;
-const namedMax = 5;
 
 /** Reads every entity whose type the schema declares, and every association whose properties it declares or hides. */
 export async function compareSchema(declarations: Declarations, graph: StoredGraph): Promise<readonly SchemaFinding[]> {
@@ -27,11 +27,9 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
   const edges = new AssociationProperties(declarations, graph, undeclared);
   const rules = new RuleComparison(declarations, graph.guards);
   const widened = new WidenedRules(declarations, graph);
-  const stored = new Set([...graph.types.map(({ type }) => type), ...graph.associationTypes]);
-  const isNew = (declared: { readonly type: string; readonly renamed?: string }): boolean =>
-    declared.renamed === undefined && !stored.has(declared.type);
-  const newTypes = [...declarations.entities.values()].filter(isNew).map(({ type }) => type);
-  const newFields = [...declarations.associations.values()].filter(isNew).flatMap(({ field }) => field ?? []);
+  const newTypes = [...declarations.entities.values()]
+    .filter(({ type, renamed }) => renamed === undefined && graph.types.every((stored) => stored.type !== type))
+    .map(({ type }) => type);
   for (const { type, count, key } of graph.types) {
     const declaration = declarations.entities.get(type);
     const renamed = declaration === undefined ? typeNamed(declarations.entities, type) : undefined;
@@ -72,22 +70,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
   }
   findings.push(...rules.findings(graph.associationTypes), ...widened.findings(), ...(undeclared?.findings() ?? []));
   findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
-  const lost = [...new Set(graph.associationTypes)].filter(
-    (type) => typeNamed(declarations.associations, type) === undefined,
-  );
-  if (lost.length > 0)
-    findings.push({
-      code: 'TYPES_HIDDEN',
-      subject: lost.join(', '),
-      message: 'association types that the schema does not declare: what is stored of them is hidden and not deleted',
-      advice: `if one was renamed, add @was(name: "${lost[0]}") to its field${among(newFields)}; otherwise declare it again with @association(type: "${lost[0]}")`,
-    });
-  return findings;
-}
-
-/** Names that may be meant; none if there are many. */
-function among(names: readonly string[]): string {
-  return names.length === 0 || names.length > namedMax ? '' : ` (${names.join(', ')}?)`;
+  return [...findings, ...hiddenAssociations(declarations, graph)];
 }
 
 /** The entities of one type that lack an association which the schema requires. */

@@ -33,6 +33,13 @@ export interface SchemaFinding {
 /** How many entities a finding lists. */
 export const listedEntitiesMax = 1_000;
 
+const namedMax = 5;
+
+/** Names that may be meant; none if there are many. */
+export function among(names: readonly string[]): string {
+  return names.length === 0 || names.length > namedMax ? '' : ` (${names.join(', ')}?)`;
+}
+
 export function describeFinding({ code, subject, message, advice }: SchemaFinding): string {
   return `${code} ${subject}: ${message}\n  → ${advice}`;
 }

@@ -1,6 +1,6 @@
 import { decodeCursor, encodeCursor, decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { GraphPages } from '#server/files/transfer/graph-pages.ts';
-import type { PropertyDeclaration } from '#server/graph/declarations.ts';
+import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import type { Guard } from '#server/graph/former-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -17,10 +17,20 @@ export interface StoredGraph extends GraphPages {
   readonly types: readonly { readonly type: string; readonly count: number; readonly key: string | null | undefined }[];
   /** The association types that have stored associations, or may have some. */
   readonly associationTypes: readonly string[];
+  /** All association types that the cluster has recorded. */
+  readonly recordedAssociations: readonly StoredAssociationType[];
   /** What rules have protected so far. Releases up to 0.3.0 have recorded nothing. */
   readonly guards: readonly Guard[];
   /** What a property without a value reads as so far. Null: no default is known. Undefined: the property is new. */
   defaultOf(owner: PropertyOwner, property: Pick<PropertyDeclaration, 'name' | 'renamed'>): JsonValue | undefined;
+}
+
+export interface StoredAssociationType {
+  readonly type: string;
+  readonly fromTypes: readonly string[];
+  /** Null: it has none, or has had several. */
+  readonly inverse: string | null;
+  readonly isList: boolean;
 }
 
 /** An entity may have a megabyte of long texts. */
@@ -52,6 +62,10 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       .map(([type, { property }], nth) => ({ type, key: property, count: counts[nth] ?? 0 }))
       .filter(({ count }) => count > 0),
     associationTypes: [...associations.keys()].filter((_type, nth) => hasOne[nth]),
+    recordedAssociations: [...associations].map(([type, { fromType, inverses, single }]) => {
+      const inverse = inverses.length === 1 ? (inverses[0] ?? null) : null;
+      return { type, fromTypes: typesIn(fromType), inverse, isList: !single };
+    }),
     guards,
     defaultOf: (owner, { name }) => defaults.get(defaultName(owner, name)) ?? null,
     entities: async (type, after) => {

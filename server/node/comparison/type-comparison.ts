@@ -4,7 +4,7 @@ import type { JsonValue, Properties } from '#server/graph/entity.ts';
 import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { jsonEqual } from '#server/graph/json.ts';
 import { inStoredNames, propertyName, shownProperties, renamedParts, typeNamed } from '#server/graph/schema-names.ts';
-import { shownValue, storedValue, type RenamedPart } from '#server/graph/schema-names.ts';
+import { isOwnAssociationName, shownValue, storedValue, type RenamedPart } from '#server/graph/schema-names.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import type { StoredEntity } from '#server/files/transfer/graph-pages.ts';
 
@@ -247,7 +247,7 @@ export function refusedAssociations(
 ): readonly SchemaFinding[] {
   return stored.flatMap((name) => {
     const was = associations.has(name) ? undefined : typeNamed(associations, name)?.type;
-    const isBoth = was !== undefined && stored.includes(was);
+    const isBoth = was !== undefined && stored.includes(was) && isOwnAssociationName({ associations }, name);
     return isBoth ? [refusedRename(name, `there are associations that are stored as ${name} already`, was)] : [];
   });
 }
