@@ -23,6 +23,8 @@ export const kinds = {
     'a picture',
     'a property of an association',
     'an association without an inverse',
+    'an association without stated names',
+    'the other end of a stated association',
     'a function of a type',
     'an interface',
     'a property that repeats that of its interface',
@@ -104,6 +106,7 @@ export const kinds = {
   outcome: ['done', 'BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'UNAUTHENTICATED', 'REFUSED', 'FUNCTION_FAILED'],
   field: ['BAD_INPUT with a field', 'CONFLICT with a field', 'REFUSED with a field'],
   event: ['ADDED', 'CHANGED', 'REMOVED', 'an association that is reported', 'an association that is not reported'],
+  formerName: ['a derived name that @was keeps'],
   schema: ['@was', 'a new default', 'a new rule', 'a new list along paths', 'a new computed property'],
 } as const;
 

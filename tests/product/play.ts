@@ -7,7 +7,7 @@ import { drawApp } from './draw/draw-app.ts';
 import { handles } from './draw/draw-changes.ts';
 import { Draws } from './draw/draws.ts';
 import { features, kinds } from './kinds.ts';
-import type { App } from './model/app.ts';
+import { fieldOf, type App } from './model/app.ts';
 import { Run, shortened } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import type { Setup } from './site/site.ts';
@@ -255,6 +255,10 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a picture': properties.some(({ kind }) => kind === 'Picture'),
     'a property of an association': app.fields.some(({ hasRank }) => hasRank),
     'an association without an inverse': app.fields.some(({ isOneWay }) => isOneWay),
+    'an association without stated names': app.fields.some(({ spelling }) => spelling === 'short'),
+    'the other end of a stated association': app.fields.some(
+      ({ spelling, inverse }) => spelling === 'of' && fieldOf(app, inverse).spelling === undefined,
+    ),
     'a function of a type': app.types.some(({ guard }) => guard !== undefined),
     'an interface': app.abstractTypes.some(({ kind }) => kind === 'interface'),
     'a property that repeats that of its interface': properties.some(

@@ -4,12 +4,8 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { at, TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
-import { modulesOf } from '#server/modules/all-modules.ts';
 import { checkExplainedChange, checkExplanation, checkNamedRights, questionAbout } from './checks/explanations.ts';
-import { drawApp } from './draw/draw-app.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
 import { withoutInvalidGrants } from './draw/draw-inherited.ts';
 import { QueryDraws } from './draw/draw-queries.ts';
@@ -27,6 +23,7 @@ import {
 import { Graph, type Actor } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
 import { isUnfounded, write } from './model/writes.ts';
+import { drawPlainApp, served } from './plain-apps.ts';
 import { shortened, sorted } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import { mutationRequest, queryRequest, typedOperation, withPositions, type Request } from './site/documents.ts';
@@ -89,30 +86,12 @@ function noteFeatures(features: typeof unseen.reads, graph: Graph, answerOf: (gr
     if (!isDeepStrictEqual(answerOf(graph.under(without(graph.app))), answer)) features.delete(name);
 }
 
-/** An app with rules, and without what needs a real node: accounts, functions, pictures and computed properties. */
-function drawPlainApp(draws: Draws): App {
-  const app = drawApp(draws);
-  if (app.hasAccounts || !app.hasRules) return drawPlainApp(draws);
-  const types = app.types.map((type) => ({
-    ...type,
-    guard: undefined,
-    properties: type.properties.filter(({ kind, computed }) => kind !== 'Picture' && !computed),
-  }));
-  return { ...app, types, namesakes: [] };
-}
-
 function withoutOneGrant(draws: Draws, app: App): App | undefined {
   const statements = app.types.flatMap(({ rules }) => Object.values(rules).flatMap((rule) => rule ?? []));
   return draws
     .shuffled(statements.filter(({ isDenial }) => !isDenial))
     .map((grant) => withoutStatements((_, statement) => statement === grant)(app))
     .find((fewer) => withoutInvalidGrants(fewer) === fewer);
-}
-
-function served(app: App) {
-  const modules = modulesOf({ social: app.isSocial });
-  const read = readDeclarations({ text: schemaOf(app), functions: true, modules });
-  return { schema: executableSchema({ ...read, modules, functions: true }), declarations: read.declarations };
 }
 
 /** A gateway and its model, side by side. */

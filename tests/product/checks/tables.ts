@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert/strict';
 import { DatabaseSync } from 'node:sqlite';
 import { fieldOf, type App } from '../model/app.ts';
 import { sum, type Graph } from '../model/graph.ts';
+import { storedAssociationType } from '../site/names.ts';
 import type { Site } from '../site/site.ts';
 
 export async function auditTables(site: Site, graph: Graph): Promise<void> {
@@ -20,9 +21,11 @@ export async function auditTables(site: Site, graph: Graph): Promise<void> {
       deepStrictEqual({ type, ...row }, { type, count });
     };
     for (const { name } of graph.app.types) compare('entity', name, graph.all(name).length);
-    for (const { name, association, inverse } of graph.app.fields)
-      if (!fieldOf(graph.app, inverse).isOneWay)
-        compare('association', association, sum(graph.all().map(({ ends }) => ends[name]?.length ?? 0)));
+    for (const field of graph.app.fields) {
+      const count = sum(graph.all().map(({ ends }) => ends[field.name]?.length ?? 0));
+      if (!fieldOf(graph.app, field.inverse).isOneWay)
+        compare('association', storedAssociationType(graph.app, field), count);
+    }
   } finally {
     database.close();
   }
@@ -35,7 +38,10 @@ function faultyRows(app: App): Record<string, string> {
     `select * from (${one} except ${other}) union all select * from (${other} except ${one})`;
   const pairs = app.fields
     .filter(({ isOneWay }) => !isOneWay)
-    .map(({ association, inverse }) => `('${association}', '${fieldOf(app, inverse).association}')`);
+    .map(
+      (field) =>
+        `('${storedAssociationType(app, field)}', '${storedAssociationType(app, fieldOf(app, field.inverse))}')`,
+    );
   return {
     // The product keeps lists of its own at the id 1, which is no entity of the app.
     'an association without its start': `${orphans('association', 'from_id')} and from_id <> 1`,

@@ -16,6 +16,7 @@ import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
 import { withConditionsAfter, withMemberships } from './draw-roles.ts';
 import { drawCallRule, withNamedRights, withNewRules } from './draw-rules.ts';
+import { withSpellings } from './draw-spellings.ts';
 import type { Draws } from './draws.ts';
 
 export function drawApp(draws: Draws): App {
@@ -60,7 +61,7 @@ export function drawApp(draws: Draws): App {
     }));
   if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
   if (draws.hasConditionsAfter && app.hasMemberships) app = withConditionsAfter(draws.aside, app);
-  return { ...app, namesakes: drawNamesakes(draws.aside, app) };
+  return { ...withSpellings(draws.aside.aside, app), namesakes: drawNamesakes(draws.aside, app) };
 }
 
 /** Few are entity types, since each of these slows down the start of a node. */

@@ -67,7 +67,10 @@ export interface Field {
   readonly type: string;
   readonly name: string;
   readonly to: string;
+  /** The name that the long form states. */
   readonly association: string;
+  /** How the schema writes it, if not with `type`: `short` without any name, `of` with the field at the other end. */
+  readonly spelling?: 'short' | 'of' | undefined;
   /** The name of the field at the other end. For a symmetric association, it is its own. */
   readonly inverse: string;
   readonly isBuiltIn?: boolean;

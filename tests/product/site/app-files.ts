@@ -118,7 +118,7 @@ function abstractText(app: App, { name, kind, members }: AbstractType): string {
 function linesOf(app: App, properties: readonly Property[], fields: readonly Field[]): string[] {
   return [
     ...properties.map((each) => declared(app, each.name, propertyText(app, each))),
-    ...fields.map((field) => declared(app, field.association, fieldText(app, field))),
+    ...fields.map((field) => declared(app, nameWithWas(field), fieldText(app, field))),
   ];
 }
 
@@ -168,14 +168,22 @@ function propertyText(app: App, property: Property): string {
   ].join('');
 }
 
-function fieldText(
-  app: App,
-  { name, to, association, inverse, hasRank, isOneWay, isSingle, isRequired, onDelete, read, add, remove }: Field,
-): string {
+/** The name that `@was` states if it has changed. Nothing is stored under that of a field with `of`, unless it is symmetric. */
+function nameWithWas({ name, association, inverse, spelling }: Field): string {
+  if (spelling === undefined) return association;
+  return spelling === 'short' || inverse === name ? name : '';
+}
+
+function fieldText(app: App, field: Field): string {
+  const { name, to, association, inverse, spelling, isSingle, isRequired, onDelete, read, add, remove } = field;
   const type = isSingle ? `${to}${isRequired ? '!' : ''}` : `[${to}!]!`;
-  const back = isOneWay ? '' : `, inverse: "${fieldOf(app, inverse).association}"`;
-  const types = `type: "${association}"${back}${hasRank ? ', properties: "Standing"' : ''}`;
-  return `${name}: ${type} @association(${types}${onDelete ? `, onDelete: ${onDelete}` : ''})${access({ read, add, remove })}`;
+  const back = field.isOneWay ? '' : `, inverse: "${fieldOf(app, inverse).association}"`;
+  const stated = [
+    spelling === undefined ? `type: "${association}"${back}` : spelling === 'of' ? `of: "${inverse}"` : [],
+    field.hasRank ? 'properties: "Standing"' : [],
+    onDelete ? `onDelete: ${onDelete}` : [],
+  ].flat();
+  return `${name}: ${type}${stated.length === 0 ? '' : ` @association(${stated.join(', ')})`}${access({ read, add, remove })}`;
 }
 
 function throughText({ name, to, paths, except, repeats, read }: Through): string {

@@ -13,7 +13,7 @@ import {
   type Selection,
 } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
-import { plural, uncapitalized } from './names.ts';
+import { associationType, plural, uncapitalized } from './names.ts';
 
 export interface Request {
   readonly query: string;
@@ -196,7 +196,7 @@ export function genericOperations(app: App, { act, links, tag, type, values }: C
     name: `${how}Association`,
     input: {
       from: id,
-      type: fieldOf(app, field).association,
+      type: associationType(app, fieldOf(app, field)),
       to: idOf(to ?? ''),
       ...(how === 'add' && rank !== undefined ? { properties: { rank } } : {}),
     },

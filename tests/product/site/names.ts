@@ -1,4 +1,4 @@
-import type { App } from '../model/app.ts';
+import { fieldOf, type App, type Field } from '../model/app.ts';
 
 /** What `@was` can rename, and to what. No name is a part of another word in a schema or a document. */
 export const newNames: ReadonlyMap<string, string> = new Map(
@@ -25,6 +25,22 @@ export function withNewNames({ renamed }: App, text: string): string {
     const newName = newNames.get(name) ?? name;
     return result.replaceAll(name, newName).replaceAll(uncapitalized(name), uncapitalized(newName));
   }, text);
+}
+
+/** The association type of a field, as requests and answers name it before `withNewNames`. */
+export function associationType(app: App, field: Field): string {
+  return isStated(app, field) ? field.association : `${field.type}.${field.name}`;
+}
+
+/** The same in the database. */
+export function storedAssociationType(app: App, field: Field): string {
+  if (isStated(app, field) || field.spelling === 'short' || field.inverse === field.name)
+    return associationType(app, field);
+  return `${associationType(app, fieldOf(app, field.inverse))}.inverse`;
+}
+
+function isStated(app: App, { spelling, inverse }: Field): boolean {
+  return spelling === undefined || fieldOf(app, inverse).spelling === undefined;
 }
 
 /** The name of a built-in type in the schema of this app. */

@@ -7,6 +7,7 @@ import { downloadOf, listsOf } from '../model/download.ts';
 import { idOf, View } from '../model/reads.ts';
 import { sorted, type Run } from '../run.ts';
 import { clientOf } from '../site/transports.ts';
+import { associationType } from '../site/names.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const myDataSteps = { 'somebody downloads their data': { weight: 1, play: download } } satisfies Steps;
@@ -28,7 +29,7 @@ async function download(run: Run, draws: Draws): Promise<void> {
     const who = session ? run.clientOf(session)() : run.as(String(person.values['handle']));
     const along = listsOf(app, person.type).filter(() => draws.chance(0.3));
     const client = clientOf({ ...who, urls: [draws.pick(site.urls)], atLeast: '0' });
-    const asked = { along: along.map(({ association }) => association) };
+    const asked = { along: along.map((field) => associationType(app, field)) };
     run.trace.push(`${person.tag} downloads ${JSON.stringify(asked)}`);
     const file = await (await downloadMyData(client, asked).finally(() => client.close())).text();
     const lines = file
@@ -57,8 +58,8 @@ async function download(run: Run, draws: Draws): Promise<void> {
     const bothWays = edges.map(({ from, field, to }) =>
       site
         .translated([
-          `${idOf(from.tag)} ${field.association} ${idOf(to.tag)}`,
-          `${idOf(to.tag)} ${fieldOf(app, field.inverse).association} ${idOf(from.tag)}`,
+          `${idOf(from.tag)} ${associationType(app, field)} ${idOf(to.tag)}`,
+          `${idOf(to.tag)} ${associationType(app, fieldOf(app, field.inverse))} ${idOf(from.tag)}`,
         ])
         .sort(),
     );

@@ -15,6 +15,7 @@ import { deletionOf, type Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { pictureFile, type Run } from '../run.ts';
 import { schemaOf } from '../site/app-files.ts';
+import { withNewNames } from '../site/names.ts';
 
 import { changeSomething, sendBatch, sendTyped } from './mutations.ts';
 import { checkSession, signIn } from './people.ts';
@@ -164,6 +165,8 @@ export async function deploy(run: Run, draws: Draws, app: App): Promise<void> {
   run.trace.push(schemaOf(app));
   run.forgetQueries();
   await run.site.deploy(app);
+  if (app.fields.some(({ name, spelling }) => spelling === 'short' && withNewNames(app, name) !== name))
+    run.saw('a derived name that @was keeps');
   await run.begin(new Graph(app, run.graph.entities));
   await run.audit(draws.below(3));
 }

@@ -8,6 +8,7 @@ import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import { write } from '../model/writes.ts';
 import type { Client, Run } from '../run.ts';
+import { associationType } from '../site/names.ts';
 import { sendTyped } from './mutations.ts';
 import { checkSession, drawAsking, isRefusedRetry } from './people.ts';
 import { NotApplicable, type Steps } from './step.ts';
@@ -60,7 +61,8 @@ async function deleteAccount(run: Run, draws: Draws): Promise<void> {
   const who = run.clientOf(session)();
   const ways = fieldsOf(app, person.type)
     .filter(({ to }) => to !== person.type)
-    .flatMap(({ name, association }) => {
+    .flatMap((field) => {
+      const { name } = field;
       // Hidden entities stay, unless they are the person's own.
       const staysIn = (each: Graph, entity: Entity): boolean =>
         write(each, who.actor, [deletionOf(entity)]).faults.includes('NOT_FOUND');
@@ -69,7 +71,7 @@ async function deleteAccount(run: Run, draws: Draws): Promise<void> {
       );
       const graphs = deletingEach(graph, who.actor, going);
       const isCertain = graphs.every((each) => staying.every((entity) => staysIn(each, entity)));
-      return graphs.length > 1 && isCertain ? [{ tag: name, along: [association], graphs }] : [];
+      return graphs.length > 1 && isCertain ? [{ tag: name, along: [associationType(run.app, field)], graphs }] : [];
     });
   const { along = [], graphs = [graph] } = draws.maybe(0.8, () => draws.among(ways)) ?? {};
   const asking = drawAsking(run, draws);

@@ -9,7 +9,7 @@ import type { Arrival, Entry } from '../model/paths.ts';
 import { idOf, View } from '../model/reads.ts';
 import { itOf, type Run, type Who } from '../run.ts';
 import { filterOf, literal } from '../site/documents.ts';
-import { uncapitalized } from '../site/names.ts';
+import { associationType, uncapitalized } from '../site/names.ts';
 import { backwards, checkBackwards } from './backwards.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -140,7 +140,7 @@ async function withTimes(run: Run, entries: readonly Entry[]): Promise<{ time: s
 async function timeOf({ app, site }: Run, { by, end }: Arrival): Promise<string> {
   const to = `"${idOf(end.tag)}"`;
   const field = by
-    ? `associations(from: "${idOf(by.from.tag)}", type: "${fieldOf(app, by.field).association}", to: [${to}]) { edges { time } }`
+    ? `associations(from: "${idOf(by.from.tag)}", type: "${associationType(app, fieldOf(app, by.field))}", to: [${to}]) { edges { time } }`
     : `node(id: ${to}) { ... on Entity { time: createdAt } }`;
   const result = await site.ask(site.operator, { query: `{ ${field} }` });
   const time = /"time":"(.*?)"/.exec(JSON.stringify(result.data))?.[1];

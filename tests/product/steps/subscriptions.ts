@@ -13,6 +13,7 @@ import { idOf, View } from '../model/reads.ts';
 import { write } from '../model/writes.ts';
 import { itOf, type Run, type Who } from '../run.ts';
 import { waitMsMax } from '../site/site.ts';
+import { associationType } from '../site/names.ts';
 import { changeSomething, sendTyped } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
 import { isGradual } from '../site/gradual.ts';
@@ -83,7 +84,7 @@ async function followList(run: Run, draws: Draws): Promise<void> {
   await site.catchUp();
   const fromCommit = site.atLeast + 1;
   await sendTyped(run, draws, run.operator, change);
-  const lists = `from: ["${idOf(entity.tag)}", "${await markEnd(run)}"], types: ["${fieldOf(run.app, link.field).association}", "marks"]`;
+  const lists = `from: ["${idOf(entity.tag)}", "${await markEnd(run)}"], types: ["${associationType(run.app, fieldOf(run.app, link.field))}", "marks"]`;
   const query = `subscription { it: associationsChanged(${lists}, fromCommit: "${fromCommit}") { kind type to totalCount } }`;
   const events = await eventsOf<{ kind: string; to: string; totalCount: number }>(run, who, query, '"marks"');
   const endsIn = (graph: Graph): readonly string[] => graph.entities.get(entity.tag)?.ends[link.field] ?? [];
