@@ -29,7 +29,8 @@ test.for(Array.from({ length: scaled(40) }, (_, nth) => 4_000 + nth))('seed %i',
     const answers = [];
     for (const gateway of gateways) {
       gateway.subject = actor === 'operator' ? undefined : actor.handle;
-      answers.push(JSON.parse(JSON.stringify(await gateway.execute(query, { ...variables }))));
+      const { data, errors } = await gateway.execute(query, { ...variables });
+      answers.push(JSON.parse(JSON.stringify({ data, errors })));
     }
     expect(answers[0], withIds).toEqual(answers[1]);
     return answers[0];

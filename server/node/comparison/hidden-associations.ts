@@ -17,7 +17,8 @@ interface Proposal {
 export function hiddenAssociations(declarations: Declarations, graph: StoredGraph): readonly SchemaFinding[] {
   const lost = new Set(graph.associationTypes.filter((type) => !isOwnAssociationName(declarations, type)));
   const findings: SchemaFinding[] = [];
-  for (const stored of graph.recordedAssociations) {
+  // The order of the record may differ from one source to the next.
+  for (const stored of graph.recordedAssociations.toSorted((one, other) => (one.type < other.type ? -1 : 1))) {
     if (!lost.has(stored.type)) continue;
     const back = graph.recordedAssociations.find(({ type }) => type === stored.inverse);
     const names = [...new Set([stored.type, back?.type ?? stored.type])].filter((type) => lost.has(type)).toSorted();
@@ -77,7 +78,11 @@ function proposalsFor(
     }),
   );
   const best = Math.max(...rated.map(({ likeness }) => likeness));
-  return rated.filter(({ likeness }) => likeness === best);
+  const alike = rated.filter(({ likeness }) => likeness === best);
+  // Both ends of a long form say the same.
+  const isMirror = (one: Proposal, other: Proposal): boolean =>
+    one.declared.inverse === other.declared.type && one.stored !== other.stored;
+  return alike.filter((each, nth) => !alike.slice(0, nth).some((earlier) => isMirror(each, earlier)));
 }
 
 function overlap(types: string, others: readonly string[]): boolean {
@@ -100,7 +105,7 @@ function adviceOn({ declared, stored }: Proposal, declarations: Declarations): s
   const back = inverse ?? (hasOtherEnd ? inverseName(type) : null);
   const names = `type: "${type}"${back === null ? '' : `, inverse: "${back}"`}`;
   const otherEnd = hasOtherEnd ? `, and ${placeOf(other, declarations)} @association(of: "${declared.field}")` : '';
-  return `if ${place} should show them as ${type}, give it @association(${names})${otherEnd}`;
+  return `if ${place} should show ${type === place ? 'them' : type}, give it @association(${names})${otherEnd}`;
 }
 
 /** Such as `Note.author`. */
