@@ -114,6 +114,23 @@ describePage('docs/types.md', (page) => {
     await expect(react('👍')).rejects.toThrow('another Reaction already has the same message, person and emoji');
   });
 
+  test('finds an entry of a list by its combination', async () => {
+    const machine = await newMachine();
+    machine.write(
+      'instaface.graphql',
+      `type Project @entity { issues: [Issue!]! @association(of: "project") }
+      type Issue @entity @unique(fields: ["project", "number"]) { project: Project! number: Int! @index }`,
+    );
+    await machine.up();
+    const project = await machine.create('Project', {});
+    for (const number of [6, 7]) await machine.create('Issue', { project, number });
+    const selection = page.take('project { issues', {
+      project: `project(id: "${project}")`,
+      ') }': ') { nodes { number } } }',
+    });
+    expect(await machine.data(`{ ${selection} }`)).toEqual({ project: { issues: { nodes: [{ number: 7 }] } } });
+  });
+
   test('purges the values of a removed property', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', 'type Person @entity { name: String email: String }');

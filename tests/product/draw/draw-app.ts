@@ -61,7 +61,8 @@ export function drawApp(draws: Draws): App {
     }));
   if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
   if (draws.hasConditionsAfter && app.hasMemberships) app = withConditionsAfter(draws.aside, app);
-  return { ...withSpellings(draws.aside.aside, app), namesakes: drawNamesakes(draws.aside, app) };
+  // The audit at the end of a run draws from the first two streams aside.
+  return { ...withSpellings(draws.aside.aside.aside, app), namesakes: drawNamesakes(draws.aside, app) };
 }
 
 /** Few are entity types, since each of these slows down the start of a node. */
