@@ -6,7 +6,7 @@ import { hasSecret, readFieldsOf, type App } from '../model/app.ts';
 import { isGuarded } from '../model/inheritance.ts';
 import type { Actor, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
-import { plural, uncapitalized } from '../site/names.ts';
+import { associationType, plural, uncapitalized } from '../site/names.ts';
 import type { Site } from '../site/site.ts';
 import type { History } from './history.ts';
 
@@ -30,15 +30,18 @@ export function associationsSubscription(ids: readonly string[], fromCommit: num
   return `subscription { it: associationsChanged(from: ${JSON.stringify(ids)}, fromCommit: "${fromCommit}") { kind from type to commit { index } } }`;
 }
 
+const dotInAlias = '__';
+
 /** Asks for all entities with their secrets, and for the associations that rules may hide. */
 export function overviewQuery(app: App): string {
   const id = '{ ... on Entity { id } }';
   const lists = app.types.map(({ name: type }) => {
     const fields = readFieldsOf(app, type)
       .filter((field) => isGuarded(app, field))
-      .map(
-        ({ name, association, isSingle }) => `${association}: ${name}${isSingle ? id : `(first: 300) { nodes ${id} }`}`,
-      );
+      .map((field) => {
+        const alias = associationType(app, field).replace('.', dotInAlias);
+        return `${alias}: ${field.name}${field.isSingle ? id : `(first: 300) { nodes ${id} }`}`;
+      });
     const secret = hasSecret(app, type) ? 'secret' : '';
     return `${uncapitalized(plural(type))}(first: 300) { nodes { id ${secret} ${fields.join(' ')} } }`;
   });
@@ -65,7 +68,7 @@ export function toldByOverview(result: GraphResult): Told {
     .flatMap(({ id, ...members }) => [
       id,
       ...Object.entries<Member>(members).flatMap(([name, member]) =>
-        valuesOf(member).map((value) => `${id} ${name} ${value}`),
+        valuesOf(member).map((value) => `${id} ${name.replace(dotInAlias, '.')} ${value}`),
       ),
     ]);
   return { commit: Number(reportOf(result).index), facts, source: 'a query' };
@@ -119,12 +122,12 @@ function* factsIn(graph: Graph, actor: Actor): Iterable<string> {
     const id = idOf(from.tag);
     yield id;
     if (view.secretOf(from) !== null) yield `${id} secret ${view.secretOf(from)}`;
-    for (const { name, association } of graph.app.fields)
-      for (const tag of from.ends[name] ?? []) {
+    for (const field of graph.app.fields)
+      for (const tag of from.ends[field.name] ?? []) {
         const to = graph.entities.get(tag);
         // An association without an inverse may lead to a deleted entity.
-        if (to === undefined || (visible.has(to) && graph.shows(actor, from, name, to)))
-          yield `${id} ${association} ${idOf(tag)}`;
+        if (to === undefined || (visible.has(to) && graph.shows(actor, from, field.name, to)))
+          yield `${id} ${associationType(graph.app, field)} ${idOf(tag)}`;
       }
   }
 }

@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import type { Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
+import { associationType } from './names.ts';
 import type { Site } from './site.ts';
 
 /** The model has no clock. Where a single association has several entries, it takes their order from the product. */
@@ -19,11 +20,16 @@ export class ListOrders {
   }
 
   async learn(graph: Graph): Promise<void> {
-    for (const { name, association, type } of graph.app.fields.filter(({ isSingle }) => isSingle)) {
+    for (const field of graph.app.fields.filter(({ isSingle }) => isSingle)) {
+      const { name, type } = field;
       for (const { tag, ends } of graph.all(type)) {
         const tags = ends[name] ?? [];
         if (tags.length <= 1 || this.#ordered.has(tags)) continue;
-        ends[name] = await this.#inOrder(graph, `from: "${idOf(tag)}", type: "${association}"`, tags);
+        ends[name] = await this.#inOrder(
+          graph,
+          `from: "${idOf(tag)}", type: "${associationType(graph.app, field)}"`,
+          tags,
+        );
         this.#ordered.add(ends[name]);
       }
     }
