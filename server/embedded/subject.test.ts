@@ -112,10 +112,10 @@ test('a refusal names the association through which an entity would change', asy
   const club = await made('ada', `createClub(input: { slug: "jury", ${members} }) { made: club { id } }`);
   const ends = `owner: "${ada}", club: "${club}"`;
   const photo = await made('ada', `createPhoto(input: { url: "3", ${ends} }) { made: photo { id } }`);
-  const take = `mutation { addAssociation(input: { from: "${bob}", type: "owns", to: "${photo}" }) { changed } }`;
+  const take = `mutation { addAssociation(input: { from: "${bob}", type: "Photo.owner.inverse", to: "${photo}" }) { changed } }`;
   const { errors } = await graph.execute(take, {}, { subject: 'bob' });
   expect(errors?.[0]?.message).toMatch(
-    /^you may not change Photo \w+, to which the association owns belongs \(the schema allows it to: owner\)$/,
+    /^you may not change Photo \w+, to which the association Photo\.owner\.inverse belongs \(the schema allows it to: owner\)$/,
   );
 });
 

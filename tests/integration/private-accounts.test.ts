@@ -25,7 +25,7 @@ async function startWithPeople(more = '') {
       { createArticle: { title: `${people[nth]} draft`, isDraft: true, author } },
     ]),
   );
-  await write([edge('add', ada, 'blocks', eve), edge('add', bob, 'approves', ada)]);
+  await write([edge('add', ada, 'Person.blocked', eve), edge('add', bob, 'Person.approved', ada)]);
   /** The code of the error, or «done». */
   const outcome = (subject: string, ...operations: readonly object[]): Promise<unknown> =>
     write(operations, subject).then(
@@ -86,9 +86,7 @@ test('a page is full and the count is exact behind thousands of hidden articles'
 });
 
 test('a hidden association is missing in both directions, and in counts and conditions', async () => {
-  const { graph } = await startWithPeople(
-    'extend type Person { blockedBy: [Person!]! @association(type: "blockedby", inverse: "blocks") }',
-  );
+  const { graph } = await startWithPeople();
   const text = `{
     ada: person(handle: "ada") { blocked { totalCount nodes { handle } } }
     eve: person(handle: "eve") { blockedBy { totalCount nodes { handle } } }
@@ -118,9 +116,9 @@ test('a denial wins over a grant, and a protected property keeps its value', asy
   const { outcome, write, ada, bob, eve, articles } = await startWithPeople(
     'extend type Article @deny(delete: ["everybody"], where: { isDraft: { eq: false } })',
   );
-  expect(await outcome('eve', edge('add', eve, 'follows', bob))).toBe('done');
-  expect(await outcome('eve', edge('add', eve, 'follows', ada))).toBe('FORBIDDEN');
-  expect(await outcome('eve', edge('add', ada, 'followedby', eve))).toBe('FORBIDDEN');
+  expect(await outcome('eve', edge('add', eve, 'Person.following', bob))).toBe('done');
+  expect(await outcome('eve', edge('add', eve, 'Person.following', ada))).toBe('FORBIDDEN');
+  expect(await outcome('eve', edge('add', ada, 'Person.followers', eve))).toBe('FORBIDDEN');
   expect(await outcome('ada', { deleteArticle: { id: articles[0] } })).toBe('FORBIDDEN');
   expect(await outcome('ada', { deleteArticle: { id: articles[1] } })).toBe('done');
   expect(await outcome('eve', { updatePerson: { id: eve, isVerified: true } })).toBe('FORBIDDEN');
@@ -133,20 +131,20 @@ test('a denial wins over a grant, and a protected property keeps its value', asy
 
 test('a feed has what its owner may read and has not muted, and is empty for others', async () => {
   const { graph, write, ada, bob, eve } = await startWithPeople();
-  await write([edge('add', ada, 'follows', eve), edge('add', ada, 'follows', bob)]);
+  await write([edge('add', ada, 'Person.following', eve), edge('add', ada, 'Person.following', bob)]);
   const homeFor = (subject: string) =>
     graph.as(subject).query('{ person(handle: "ada") { home { totalCount nodes { title } } } }');
   expect([await homeFor('ada'), await homeFor('bob')]).toEqual([
     { person: { home: listed('bob news') } },
     { person: { home: listed() } },
   ]);
-  await write([edge('add', ada, 'mutes', bob)]);
+  await write([edge('add', ada, 'Person.muted', bob)]);
   expect(await homeFor('ada')).toEqual({ person: { home: listed() } });
 });
 
 test('a live query follows a block and a change of privacy', async () => {
   const { graph, write, ada, eve } = await startWithPeople();
-  const changes = [[edge('remove', ada, 'blocks', eve)], [{ updatePerson: { id: ada, isPrivate: true } }]];
+  const changes = [[edge('remove', ada, 'Person.blocked', eve)], [{ updatePerson: { id: ada, isPrivate: true } }]];
   const counts: number[] = [];
   for await (const { articles } of graph
     .as('eve')
@@ -162,21 +160,21 @@ test('a live query follows a block and a change of privacy', async () => {
 test('subscribers learn of a block only if it is theirs, and of the removal of a public article unless they are blocked', async () => {
   const { graph, write, ada, bob, eve, articles } = await startWithPeople();
   const { cluster } = await graph.query<{ cluster: { commitIndex: string } }>('{ cluster { commitIndex } }');
-  await write([edge('add', ada, 'mutes', bob), { deleteArticle: { id: articles[0] } }]);
-  await write([edge('add', ada, 'follows', bob)]);
+  await write([edge('add', ada, 'Person.muted', bob), { deleteArticle: { id: articles[0] } }]);
+  await write([edge('add', ada, 'Person.following', bob)]);
   const from = `fromCommit: "${Number(cluster.commitIndex) + 1}"`;
   const typesFor = async (subject: string): Promise<readonly string[]> => {
     const text = `subscription { change: associationsChanged(from: ["${ada}", "${eve}"], ${from}) { type } }`;
     const types: string[] = [];
     for await (const { change } of graph.as(subject).live<{ change: { type: string } }>(text)) {
-      if (change.type === 'follows') break;
+      if (change.type === 'Person.following') break;
       types.push(change.type);
     }
     return types;
   };
   expect([await typesFor('ada'), await typesFor('bob'), await typesFor('eve')]).toEqual([
-    ['mutes', 'wrote'],
-    ['wrote'],
+    ['Person.muted', 'Person.articles'],
+    ['Person.articles'],
     [],
   ]);
 });

@@ -126,7 +126,7 @@ test('neither a batch nor a deletion gives a sixth post, but time does', async (
   type Quotas = { quotas: { nodes: [{ id: string; times: string[] }] } };
   const [quota] = (await graph.query<Quotas>('{ quotas { nodes { id times } } }')).quotas.nodes;
   await codeOf(batch(ada, { deleteQuota: { id: quota.id } }));
-  await codeOf(batch(ada, { removeAssociation: { from: ada.id, type: 'quotas', to: quota.id } }));
+  await codeOf(batch(ada, { removeAssociation: { from: ada.id, type: 'Quota.person.inverse', to: quota.id } }));
   expect(await codeOf(post(ada))).toBe('REFUSED');
   const atOnce = await Promise.all(Array.from({ length: 8 }, () => codeOf(post(bob))));
   expect(atOnce.filter((code) => code === 'done')).toHaveLength(5);

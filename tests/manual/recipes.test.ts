@@ -110,7 +110,7 @@ describePage('docs/recipes.md', (page) => {
   });
 
   test('muting boosts is secret, and keeps the posts that arrive in another way', async () => {
-    const { machine, ada, bob } = await startRecipe(page, 'mutesboostsof');
+    const { machine, ada, bob } = await startRecipe(page, 'mutedBoosters: [');
     const [friend, stranger] = [await signUp(machine, 'cleo'), await signUp(machine, 'dan')];
     await ada.update({ following: { connect: [friend.id] } });
     await bob.update({ boosts: { connect: [await friend.post('of a friend'), await stranger.post('of a stranger')] } });
