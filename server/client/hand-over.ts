@@ -44,7 +44,7 @@ export function takeHandOver(addresses: readonly string[], take: (given: HandOve
     sessionStorage.removeItem(key);
     if (given && !take(JSON.parse(given))) sessionStorage.setItem(key, given);
   } catch {
-    // This is no browser, its storage is forbidden, or the plain page has not written the URL.
+    // The code runs outside a browser, the storage is forbidden, or the plain page has not written the URL.
   }
 }
 

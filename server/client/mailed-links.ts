@@ -1,4 +1,4 @@
-/** Asks for mailed links, and uses them. These are no methods, so that pages without them stay small. */
+/** Asks for mailed links, and uses them. They are functions instead of methods of the client, so that a bundler can leave them out. */
 import type { LinkDescription } from '#schema/account-links.ts';
 import { linkDocuments } from '#schema/link-documents.ts';
 import type { Operations } from './operations.ts';

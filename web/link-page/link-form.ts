@@ -46,9 +46,9 @@ export function passwordFields(name: string, autocomplete: 'current-password' | 
 }
 
 export function signUpField({ name, type, values }: SignUpField): Field {
-  const label = inWords(name);
+  const label = labelOf(name);
   if (values) {
-    const options = ['', ...values].map((value) => element('option', { value }, inWords(value)));
+    const options = ['', ...values].map((value) => element('option', { value }, labelOf(value)));
     const select = element('select', { name, required: true }, ...options);
     return { label, control: select, read: () => select.value };
   }
@@ -81,12 +81,12 @@ function problemOf(error: unknown): string {
   const { code, field, isFinal, message, reason } = error;
   if (reason === 'CREDENTIALS_WRONG') return 'The password is wrong.';
   if (code === 'RATE_LIMITED') return 'Too many attempts. Wait a few minutes and try again.';
-  if (code === 'CONFLICT' && field) return `This ${inWords(field).toLowerCase()} is taken.`;
+  if (code === 'CONFLICT' && field) return `This ${labelOf(field).toLowerCase()} is taken.`;
   return isFinal ? `${capitalized(message.replace(/\.$/, ''))}.` : 'The server does not answer. Try again.';
 }
 
 /** `firstName` and `FIRST_NAME` become `First name`. */
-function inWords(name: string): string {
+function labelOf(name: string): string {
   return capitalized(name.replaceAll(/([a-z])([A-Z])|_/g, '$1 $2').toLowerCase());
 }
 
