@@ -50,7 +50,7 @@ export function associationEnds(definitions: readonly DefinitionNode[]): readonl
       const declaring = (entity.interfaces ?? []).flatMap(({ name }) => {
         const found = interfaces.get(name.value);
         const same = found?.fields?.find((each) => each.name.value === field.name.value);
-        // A field that narrows the type leads elsewhere than those of the other types, so it is an association of its own.
+        // A field with a narrower type cannot share the association of its interface.
         return found && same && namedType(same.type).name.value === written ? { type: found, same } : [];
       });
       const names = new Set(declaring.map(({ type }) => type.name.value));

@@ -23,7 +23,7 @@ interface Names {
 }
 
 export interface ExpansionListener {
-  /** Called for each error in the definition or the extension of a type. What it concerns is left out. */
+  /** Called for each error in the definition or the extension of a type. The expansion then goes on. */
   readonly onError: (type: string, error: GraphQLError) => void;
   readonly onWarning: (at: ConstDirectiveNode, message: string) => void;
 }
@@ -141,8 +141,8 @@ function refuseStatedNames(
 ): void {
   const own = [type, inverse, stored, inverseName(stored)];
   for (const other of ends.filter(({ isLong }) => isLong)) {
-    const stated = [statedName(other, 'type'), statedName(other, 'inverse')];
-    const taken = own.find((name) => stated.includes(name));
+    const stated = new Set([statedName(other, 'type'), statedName(other, 'inverse')]);
+    const taken = own.find((name) => stated.has(name));
     if (taken !== undefined)
       return report(
         end,
@@ -173,6 +173,6 @@ function directive(name: string, strings: Readonly<Record<string, string>>): Con
 
 /** Replaces `@association` and `@was`. If one of them is repeated, the repetition stays, and GraphQL reports it. */
 function withDirectives(field: FieldDefinitionNode, added: readonly ConstDirectiveNode[]): FieldDefinitionNode {
-  const replaced = [directiveOf(field, 'association'), directiveOf(field, 'was')];
-  return { ...field, directives: [...added, ...(field.directives ?? []).filter((each) => !replaced.includes(each))] };
+  const replaced = new Set([directiveOf(field, 'association'), directiveOf(field, 'was')]);
+  return { ...field, directives: [...added, ...(field.directives ?? []).filter((each) => !replaced.has(each))] };
 }

@@ -74,7 +74,7 @@ export function typeNamed<Declaration extends Typed>(
 
 /**
  * Whether the schema declares this stored name, or has renamed a type to it. The name of a field with `of` does not
- * count: what is stored under it is from a time when that field had no `of`, and belongs to a removed type.
+ * count. Associations under that name were stored before the field got `of`, so they belong to a removed type.
  */
 export function isOwnAssociationName({ associations }: Pick<Declarations, 'associations'>, name: string): boolean {
   const found = typeNamed(associations, name);

@@ -453,6 +453,22 @@ test.for([
   expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
 });
 
+test('for a list within one type, `check` proposes one direction', { timeout: boundMs }, async () => {
+  const graph = new StoredGraph();
+  const people = (follows: string, fans: string): string => `type Person @entity { name: String ${follows} ${fans} }`;
+  await graph.start(people('follows: [Person!]!', ''));
+  await graph.ask(
+    `mutation { batch(input: { operations: [{ createPerson: {} }, { createPerson: { follows: ["#0"] } }] }) { ids } }`,
+  );
+  const adviceOn = async (schema: string) => (await graph.check(schema)).findings[0]?.advice.split('; otherwise')[0];
+  expect(await adviceOn(people('likes: [Person!]!', ''))).toBe(
+    'if Person.likes should show them, give it @was(name: "follows")',
+  );
+  expect(await adviceOn(people('follows: [Person!]! @association(of: "fans")', 'fans: [Person!]!'))).toBe(
+    'if Person.fans should show them, give it @was(name: "Person.follows.inverse")',
+  );
+});
+
 test('the other end comes and goes, and types are renamed, without a loss', { timeout: boundMs }, async () => {
   const graph = new StoredGraph();
   await graph.start(notes({ back: '' }));

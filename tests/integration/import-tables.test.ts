@@ -26,7 +26,8 @@ const schema = `
     note: Note @association(type: "notedin")
   }
   type Note @entity { text: String }
-  type Plot @entity(key: "code") { code: String! }
+  type Plot @entity(key: "code") { code: String! near: [Plot!]! }
+  type Barn @entity { near: [Plot!]! }
   type Harvest @entity { plot: Plot! @association(type: "grownon", inverse: "yields", onDelete: CASCADE) }`;
 
 const folder = testFolder();
@@ -62,6 +63,15 @@ test('a refused value is named by its line and its column', async () => {
   await expect(put(`key,TITLE\na,short\nb,${'x'.repeat(9_000)}\n`, { type: 'Post' })).rejects.toThrow(
     /line 3: title .* \(column "TITLE"\)/,
   );
+});
+
+test('`--edge` takes a field, with its type if several types have it', async () => {
+  const { put, exported } = await newGraph();
+  await expect(put('a b\n', { edge: 'near' })).rejects.toThrow('Name one of Plot.near, Barn.near');
+  await put('a b\n', { type: 'Plot', edge: 'near' });
+  expect(await exported({ edge: 'Plot.near' })).toMatch(/^a,b,/m);
+  await put('ada bob\n', { edge: 'boss' });
+  expect(await exported({ edge: 'Person.boss' })).toMatch(/^ada,bob,/m);
 });
 
 describe('a table of associations', () => {

@@ -71,6 +71,8 @@ function proposalsFor(
       const keepsField = declared.renamed === one.type || (other !== undefined && inverse?.renamed === other.type);
       const likeness =
         (keepsField ? 4 : 0) +
+        // Between entities of one type, both directions may fit. A renamed field is more likely than a reversed one.
+        (isInverseName(one.type) ? 0 : 0.5) +
         Number(declared.single !== one.isList) +
         Number((declared.inverse === declared.type) === (one.inverse === one.type)) +
         Number(other === undefined || inverse?.single !== other.isList);

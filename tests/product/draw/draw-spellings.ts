@@ -9,7 +9,7 @@ export function withSpellings(draws: Draws, app: App): App {
     const other = fieldOf(app, field.inverse);
     // Only the long form can say that there is no inverse.
     if (spellings.has(field.name) || field.isBuiltIn || field.isOneWay || other.isOneWay) continue;
-    // The types of a union each have the field, and would each have an association of their own.
+    // The field of a union needs `of`. Otherwise each member would get a separate association.
     const [first, second] =
       abstractOf(app, other.type)?.kind === 'union' || draws.chance(0.7) ? [field, other] : [other, field];
     const form = draws.pick(['short', 'short', 'short', 'mixed', 'long'] as const);
