@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { withPeople } from '#server/declarations/testing/rule-designs.ts';
 import { checkCommand, typesCommand } from './check-command.ts';
 
 const folder = testFolder();
@@ -14,6 +15,28 @@ test('a type without @entity is named, unless it declares the properties of an a
   const { text, usable } = await checkCommand({ flags: { schema }, data: null, urls: null, json: false });
   expect(usable).toBe(true);
   expect(text.match(/.* has no effect.*/g)).toEqual([expect.stringMatching(/types\.graphql:5: Photo has no effect/)]);
+});
+
+test('a warning and the summary name the triggers that run for a change', async () => {
+  const app = testFolder();
+  const schema = join(app, 'instaface.graphql');
+  writeFileSync(
+    schema,
+    withPeople(`
+    type Team @entity @access(read: ["signedIn"]) { players: [Person!]! }
+    type Note @entity @access(read: ["author", "team.players"], create: ["author"]) { team: Team! author: Person! }`),
+  );
+  const textWith = async (wanted: string): Promise<string> => {
+    writeFileSync(
+      join(app, 'instaface.functions.mjs'),
+      `export const Note = () => {}; export const triggers = { Note: { ${wanted}: true } };`,
+    );
+    return (await checkCommand({ flags: { schema, social: '0' }, data: null, urls: null, json: false })).text;
+  };
+  expect(await textWith('create')).toMatch(
+    /may create Note in any Team.*The trigger of Note may refuse this change\n.*create Note \(team\)\*/s,
+  );
+  expect(await textWith('delete')).not.toContain('may refuse');
 });
 
 test('the types of a mutation are written before its function exists', async () => {

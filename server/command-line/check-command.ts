@@ -11,6 +11,10 @@ import { readDatabaseUrl, defaultDatabase } from '#server/config/service-url.ts'
 import { compareSchema } from '#server/node/comparison/compare-schema.ts';
 import { ruleOutline } from '#server/node/comparison/rule-outline.ts';
 import { describeFinding } from '#server/node/comparison/schema-finding.ts';
+import { exposureOf } from '#server/declarations/escalations/exposure.ts';
+import { triggeredBy, type TriggerOf } from '#server/declarations/escalations/triggers.ts';
+import { entityTypeName } from '#server/graph/schema-names.ts';
+import { describeExposure } from './describe-exposure.ts';
 import { describeRules } from './describe-rules.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
@@ -43,8 +47,7 @@ export async function checkCommand(
   const schema = ownSchemaOf({ flags: command.flags, env: process.env });
   const read = await orErrors(async () => {
     const found = readNodeSchema(schema);
-    await checkFunctions(schema, found);
-    return found;
+    return { ...found, triggerOf: await checkFunctions(schema, found) };
   });
   if ('errors' in read) {
     const { errors } = read;
@@ -54,10 +57,14 @@ export async function checkCommand(
       : [...errors, `${count}: a node would not start with this schema.`].join('\n');
     return { text, usable: false };
   }
-  const { declarations, typeDefs, warnings, functionFields } = read;
+  const { declarations, typeDefs, functionFields } = read;
+  const warnings = read.warnings.map((warning) => withTriggers(warning, read));
   const { errors, findings } = await compareWithData(read, command);
   const usable = errors.length === 0;
-  if (json) return { text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(read) }), usable };
+  // The rules of jobs do not make an app one with rules.
+  const exposure = declarations.rules?.subject || declarations.rules?.isStrict ? exposureOf(read) : null;
+  if (json)
+    return { text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(read), exposure }), usable };
   const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
   if (!usable) return { text: [...errors, refusal].join('\n'), usable };
   const name = schema.path === null ? 'The built-in schema' : relative(schema.workingFolder, schema.path);
@@ -81,11 +88,22 @@ export async function checkCommand(
       ...findings.map(describeFinding),
       leftOutOf(schema) ?? [],
       describeRules({ declarations, functionFields }),
+      exposure === null ? [] : describeExposure(exposure),
     ]
       .flat()
       .join('\n'),
     usable: true,
   };
+}
+
+/** Adds to the warning of a change which triggers run for it. */
+function withTriggers(
+  warning: string,
+  { declarations, escalations, triggerOf }: NodeSchema & { readonly triggerOf: TriggerOf },
+): string {
+  const [, { change } = {}] = escalations.entries().find(([message]) => warning.endsWith(message)) ?? [];
+  const types = change ? triggeredBy(change, triggerOf).map((type) => entityTypeName(declarations, type)) : [];
+  return types.length === 0 ? warning : `${warning}. The trigger of ${types.join(' or ')} may refuse this change`;
 }
 
 /** What the schema means for the stored data. With `errors`, no node may start with it. */
@@ -114,10 +132,12 @@ function databaseIn(data: string): string {
   return readSettings({ flags: { database }, env: process.env }, readDatabaseUrl) ?? database;
 }
 
-/** Throws SchemaError if the functions of the app cannot be loaded, or do not fit the schema. */
-export async function checkFunctions(own: OwnSchema, schema: NodeSchema): Promise<void> {
+/** Returns for which changes the triggers run. Throws SchemaError if the functions of the app cannot be loaded, or do not fit the schema. */
+export async function checkFunctions(own: OwnSchema, schema: NodeSchema): Promise<TriggerOf> {
   const functions = await openAppFunctions(own, schema, createLogger({ level: 'silent', node: 'check', cluster: '' }));
+  const triggers = new Map(schema.declarations.entities.keys().map((type) => [type, functions?.triggerOf(type)]));
   await functions?.close();
+  return (type) => triggers.get(type);
 }
 
 /** Returns the lines of a SchemaError, instead of rejecting with it. */

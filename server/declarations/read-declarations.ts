@@ -5,7 +5,8 @@ import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
 import { functionFieldsIn, warnOfOpenFunctions, type FunctionField } from './function-fields.ts';
-import { warnOfGains } from './gains/warn-of-gains.ts';
+import type { Finding } from './escalations/finding.ts';
+import { warnOfEscalations } from './escalations/warn-of-escalations.ts';
 import { warnOfIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
@@ -30,11 +31,13 @@ export interface SchemaDeclarations {
   readonly functionFields: readonly FunctionField[];
   /** Directives that have no effect, or more than it seems, each with file and line. */
   readonly warnings: readonly string[];
+  /** What the warnings of privilege escalations are about, by their messages without file and line. */
+  readonly escalations: ReadonlyMap<string, Finding>;
 }
 
 export interface ReadOptions extends SchemaOptions {
   readonly modules?: readonly (SchemaModule & GraphModule)[];
-  /** Nobody reads the warnings, so the search for gains is left out. */
+  /** Nobody reads the warnings, so the search for privilege escalations is left out. */
   readonly isQuiet?: boolean;
   /** Compares the schema with the resolvers. Its errors are reported with all others. `calls`: the mutations that functions answer. */
   readonly check?: (typeDefs: DocumentNode) => {
@@ -57,8 +60,16 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   for (const { at, message } of warnings) late.warn(at, message);
   warnOfIdleDirectives(document, { sources, calls, errors: late });
   warnOfOpenFunctions(functionFields, declared.declarations, late);
-  if (sources.size > 0 && !options.isQuiet) warnOfGains(document, declared.declarations, late);
-  return { typeDefs, ownDefinitions, functionFields, ...declared, warnings: [...declared.warnings, ...late.warnings] };
+  const isSearched = sources.size > 0 && !options.isQuiet;
+  const escalations = isSearched ? warnOfEscalations(document, declared.declarations, late) : new Map();
+  return {
+    typeDefs,
+    ownDefinitions,
+    functionFields,
+    ...declared,
+    escalations,
+    warnings: [...declared.warnings, ...late.warnings],
+  };
 }
 
 /** Throws SchemaError, which also lists `reported`: those that GraphQL itself has found in the document. */
@@ -66,7 +77,7 @@ export function declarationsOf(
   typeDefs: DocumentNode,
   reported: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
-): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields'> {
+): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields' | 'escalations'> {
   const errors = new SchemaErrors();
   const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();

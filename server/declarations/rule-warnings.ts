@@ -68,14 +68,14 @@ function notCovered(grants: readonly StatedClause[], others: readonly StatedClau
   return grants.filter((grant) => !known.has(keyOf(grant)));
 }
 
-/** A handle is meant to be public. A subject is taken for an address by its name, or because the type has a key besides. */
+/** A handle is meant to be public. A subject is private if it is an email address, or if the type has a key besides. */
 function warnOfPublicAddress({ types }: AccessRules, options: WarningOptions): void {
   const { declared, errors, objects, properties, subject } = options;
   const person = subject && declared.entities.get(subject.type);
   const property = subject && person?.properties.get(subject.property);
-  if (!person || !property || properties.get(person.type)?.get(property.name)?.grants.has('read')) return;
+  if (!subject || !person || !property || properties.get(person.type)?.get(property.name)?.grants.has('read')) return;
   const [type, name] = [entityTypeName(declared, person.type), propertyName(property)];
-  const isAddress = /mail|phone|address/i.test(name) || (person.key ?? property.name) !== property.name;
+  const isAddress = subject.isEmail === true || (person.key ?? property.name) !== property.name;
   const { grants } = types.get(person.type)?.read ?? noRule;
   const isPublic = grants === null || grants.some((grant) => !isNever(withoutIds(conditionsIn(grant))));
   const field = objects.get(type)?.fields?.find((each) => each.name.value === name);

@@ -343,11 +343,14 @@ describePage('docs/rules.md', (page) => {
   test('shows the articles of a private account in a feed after an approval, and until a block', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Article'));
+    const checked = await machine.run('instaface check --no-social');
+    expect(checked).toContain(page.take('a visitor can').trim());
+    expect(checked).not.toMatch(/instaface\.graphql:\d+:/);
     await machine.up();
     const [asAda, asBob] = [{ token: 'as:ada' }, { token: 'as:bob' }];
     const bob = await machine.create('Person', { handle: 'bob', isPrivate: true }, asBob);
     const ada = await machine.create('Person', { handle: 'ada', following: [bob] }, asAda);
-    await machine.create('Article', { title: 'News', author: bob }, asBob);
+    const news = await machine.create('Article', { title: 'News', author: bob }, asBob);
     await machine.create('Article', { title: 'Draft', isDraft: true, author: bob }, asBob);
     const home = () => machine.data('{ person(handle: "ada") { home { nodes { title } } } }', {}, asAda);
     const addAdaTo = (field: string) => {
@@ -358,6 +361,10 @@ describePage('docs/rules.md', (page) => {
     await addAdaTo('approved');
     expect(await home()).toEqual({ person: { home: { nodes: [{ title: 'News' }] } } });
     await addAdaTo('blocked');
+    expect(await home()).toEqual({ person: { home: { nodes: [] } } });
+    await machine.data(`mutation { updatePerson(input: { id: "${ada}", isModerator: true }) { commit { index } } }`);
+    expect(await home()).toEqual({ person: { home: { nodes: [{ title: 'News' }] } } });
+    await machine.data(`mutation { deleteArticle(input: { id: "${news}" }) { commit { index } } }`, {}, asAda);
     expect(await home()).toEqual({ person: { home: { nodes: [] } } });
   });
 

@@ -1,8 +1,10 @@
 // Goal: if `check` does not warn, no change that a stranger may make gives them a right to another person's entity, unless the schema states that this is meant.
+// The summary of `check` lists each such right, also where it is meant.
 // Method: random rules for groups, on a gateway over a node in memory. Eve, who has a group of her own, tries every change that points to Ada's closed group.
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { ExplainedRight } from '#schema/generated/server.ts';
+import { exposureOf } from '#server/declarations/escalations/exposure.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
@@ -24,6 +26,11 @@ test.for(seeds)('seed %i', async (seed) => {
   // A warning of another kind, such as of a hidden end, does not excuse a gain.
   const isWarned = read.warnings.some((warning) => /, and so (read|create|update|delete|add|remove) /.test(warning));
   expect(isWarned ? [] : gained, `${text}\n${JSON.stringify(accepted)}`).toEqual([]);
+  const { visitor, stranger } = exposureOf({ ...read, triggerOf: () => undefined });
+  const listed = [...visitor, ...stranger].map(({ verb, place }) => `${verb} ${place.toLowerCase()}`);
+  // A right to a property ends with its name.
+  const ofEntities = gained.filter((each) => each.endsWith(' ')).map((each) => each.trim());
+  expect(listed, `${text}\n${JSON.stringify(accepted)}`).toEqual(expect.arrayContaining(ofEntities));
   if (!isWarned && accepted.length > 0) seen.silent++;
   if (gained.length > 0) seen.exploited++;
 });

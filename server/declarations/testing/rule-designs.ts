@@ -1,14 +1,11 @@
-// Goal: common designs get no warning, and each ordinary mistake in them gets one that `@intended` can end.
-import { describe, expect, test } from 'vitest';
-import { readNodeSchema } from '#server/node/node-schema.ts';
+/** Common designs of rules, which deserve no warning, and ordinary mistakes in each. */
 
 const people = `extend schema @strict
   type Person @entity(key: "name") @subject @access(read: ["everybody"], write: ["self"]) { name: String! }`;
 
-/** `~name` stands for an association of that name. */
-function read(sdl: string) {
-  const text = sdl.replaceAll(/~(\w+)/g, '@association(type: "$1", inverse: "$1of")');
-  return readNodeSchema({ social: false, functions: '' }, `${people}\n${text}`);
+/** A whole schema with these types. `~name` stands for an association of that name. */
+export function withPeople(sdl: string): string {
+  return `${people}\n${sdl.replaceAll(/~(\w+)/g, '@association(type: "$1", inverse: "$1of")')}`;
 }
 
 const me = '{ id: { isMe: true } }';
@@ -122,10 +119,73 @@ const chat = `
     author: Person! ~author
   }`;
 
+const applications = `
+  enum Stage { APPLIED INVITED MEMBER ADMIN }
+  type Club @entity @access(read: ["signedIn"], update: ["memberships(role: ADMIN).person"]) {
+    memberships: [Membership!]! @association(of: "club")
+  }
+  type Membership @entity @unique(fields: ["club", "person"])
+    @access(read: ["person", "mayUpdate(club)"], write: ["mayUpdate(club)"], delete: ["person"])
+    @access(create: ["person"], where: { role: { eq: APPLIED } })
+    @access(update: ["person"], where: { role: { eq: INVITED } }, after: { role: { eq: MEMBER } }) {
+    role: Stage! @index
+    nickname: String
+    club: Club! @access(remove: [])
+    person: Person! @access(remove: [])
+  }
+  type Note @entity @access(read: ["club.memberships(role: [MEMBER, ADMIN]).person"]) { club: Club! }`;
+
+const firms = `
+  enum Duty { STAFF BOSS }
+  type Firm @entity @access(read: ["signedIn"], update: ["jobs(duty: BOSS).person"]) { jobs: [Position!]! @association(of: "firm") }
+  type Position @entity @access(read: ["signedIn"], write: ["mayUpdate(firm)"], update: ["person"]) {
+    duty: Duty! @index @access(write: ["mayUpdate(firm)"])
+    title: String
+    firm: Firm! @access(remove: [])
+    person: Person! @access(remove: [])
+  }
+  type Project @entity @access(read: ["lead"]) @access(read: ["firm.jobs.person"], where: { isSecret: { eq: false } }) {
+    isSecret: Boolean! @index
+    lead: Person!
+    firm: Firm
+  }
+  type Task @entity @access(read: ["mayRead(project)"]) { project: Project! }
+  type Memo @entity @access(read: ["writer", "firm.jobs.person"], write: ["writer"]) {
+    firm: Firm! @access(add: ["target.jobs.person"])
+    writer: Person!
+  }`;
+
+const adverts = `
+  extend type Person {
+    isModerator: Boolean! @default(value: false) @index @access(write: [])
+    blocked: [Person!]! ~blocks @access(read: ["self"], add: ["self"], remove: ["self"])
+  }
+  type Advert @entity @access(read: ["everybody"], write: ["seller"])
+    @access(delete: ["everybody"], caller: { isModerator: { eq: true } })
+    @deny(read: ["seller.blocked", "seller.blocksof"], caller: { isModerator: { eq: false } }) {
+    seller: Person!
+  }`;
+
+const orders = `
+  type Shop @entity
+    @right(name: "boss", who: ["owner"])
+    @right(name: "staff", who: ["clerks", "may(boss)"])
+    @access(read: ["everybody"], write: ["may(boss)"], update: ["may(staff)"]) {
+    owner: Person! @access(remove: [])
+    clerks: [Person!]! @access(add: ["may(boss)"], remove: ["may(boss)"])
+    deputy: Person @access(add: ["may(boss)"], remove: ["may(boss)"])
+  }
+  type Order @entity
+    @right(name: "approve", who: ["shop.owner", "shop.deputy"])
+    @access(read: ["may(staff, shop)"], create: ["maker and may(staff, shop)"]) {
+    shop: Shop!
+    maker: Person!
+  }`;
+
 type Mistake = readonly [right: string, wrong: string, warning: string];
 
 const ofMembers = 'update: ["group.memberships.person"], where';
-const designs: readonly (readonly [name: string, sdl: string, readonly Mistake[]])[] = [
+export const designs: readonly (readonly [name: string, sdl: string, readonly Mistake[]])[] = [
   [
     'groups with roles',
     groups,
@@ -133,7 +193,11 @@ const designs: readonly (readonly [name: string, sdl: string, readonly Mistake[]
       ['delete: ["person"]', 'update: ["person"]', '"person" may set Membership.role, and so update Group'],
       ['delete: ["person"]', 'update: ["person"]', 'may change Membership.group'],
       ['delete: ["person"]', 'create: ["person"]', 'anybody, as "person", may create Membership'],
-      ['role: { eq: MEMBER }, group', 'group', 'limit Membership.role'],
+      [
+        'role: { eq: MEMBER }, group',
+        'group',
+        'limit "person" in create of Membership with where: { role: { eq: MEMBER } }',
+      ],
       [', role: { eq: MEMBER } })', ' })', '"group.invitations.guest" may create Membership, and so update Group'],
       [', where: { role: { in: [MEMBER, ADMIN] } }', '', 'may set Membership.role, and so delete Group'],
       ['create: ["group.memberships.person"], delete', 'write', 'may create Invitation, and so create Membership'],
@@ -154,7 +218,7 @@ const designs: readonly (readonly [name: string, sdl: string, readonly Mistake[]
     [
       ['[INVITED, MEMBER]', '[INVITED, MEMBER, BANNED]', 'may set Membership.role, and so read Group.address'],
       ['[INVITED, MEMBER]', '[MEMBER, ADMIN]', 'may set Membership.role, and so update Group'],
-      ['"], write:', '"], delete: ["person"], write:', 'may delete the Membership that bans them'],
+      ['"], write:', '"], delete: ["person"], write:', 'may delete their Membership while its role is BANNED'],
       ['@access(remove: [])', '', 'may change Membership.group'],
       ['["signedIn"], write', '["everybody"], write', 'the required Membership.group is hidden'],
     ],
@@ -197,57 +261,59 @@ const designs: readonly (readonly [name: string, sdl: string, readonly Mistake[]
       ['read: ["channel.members"]', 'read: ["everybody"]', 'the required Message.channel is hidden'],
     ],
   ],
+  [
+    'applications and invitations',
+    applications,
+    [
+      ['eq: APPLIED', 'eq: INVITED', 'may create Membership and then set Membership.role, and so read Note'],
+      ['{ eq: INVITED }', '{ in: [APPLIED, INVITED] }', 'may create Membership and then set Membership.role'],
+      ['where: { role: { eq: INVITED } }, ', '', '"person" may set Membership.role, and so read Note'],
+      ['after: { role: { eq: MEMBER } }', 'after: {}', 'may set Membership.role, and so update Club'],
+      ['Club! @access(remove: [])', 'Club!', 'may change Membership.club'],
+      ['delete: ["person"]', 'update: ["person"]', 'once for each VALUE'],
+    ],
+  ],
+  [
+    'firms',
+    firms,
+    [
+      [
+        '@index @access(write: ["mayUpdate(firm)"])',
+        '@index',
+        'protect Position.duty with @access(write: ["mayUpdate(firm)"])',
+      ],
+      [
+        '"mayRead(project)"',
+        '"project.firm.jobs.person"',
+        'with "project.firm.jobs.person and mayRead(project)", or state',
+      ],
+      ['@access(add: ["target.jobs.person"])', '', 'may create Memo in any Firm'],
+    ],
+  ],
+  [
+    'named rights',
+    orders,
+    [
+      [
+        'Person @access(add: ["may(boss)"], remove: ["may(boss)"])',
+        'Person',
+        'may change Shop.deputy, and so get the right Order.approve',
+      ],
+      ['"maker and may(staff, shop)"', '"maker"', 'protect Order.shop with @access(add: ["may(staff, target)"'],
+      ['Person! @access(remove: [])', 'Person!', '"may(staff)" may change Shop.owner, and so delete Shop'],
+    ],
+  ],
+  [
+    'moderators and blocks',
+    adverts,
+    [
+      [
+        ', caller: { isModerator: { eq: false } }',
+        '',
+        'to Person.blocked, and so take away their right to delete Advert',
+      ],
+      ['@access(write: [])', '', 'people can set their own isModerator'],
+      ['@default(value: false) @index @access(write: [])', '@index', 'with @default(value: false) @access(write: [])'],
+    ],
+  ],
 ];
-
-describe.each(designs)('%s', (_, sdl, mistakes) => {
-  test('has no warning', () => {
-    expect(read(sdl).warnings).toEqual([]);
-  });
-
-  test.each(mistakes)('%s becomes %s: %s', (right, wrong, warning) => {
-    expect(read(sdl.replace(right, wrong)).warnings.join('\n')).toContain(warning);
-  });
-});
-
-describe('@intended', () => {
-  const intended = '@intended(who: "admins", may: ["delete Club"])';
-  const club = (atOwner: string, more = '') =>
-    read(`type Club @entity @access(read: ["everybody"], update: ["owner", "admins"], delete: ["owner"]) {
-      owner: Person! ~owner ${atOwner}
-      admins: [Person!]! ~admins
-    } ${more}`);
-
-  test('is proposed by the warning, ends it, and leaves the digest', () => {
-    const [without, stated] = [club(''), club(intended)];
-    expect(without.warnings).toEqual([
-      `schema:4: "admins" may change Club.owner, and so delete Club: protect it with @access(remove: []), or state ${intended}`,
-    ]);
-    expect(stated.warnings).toEqual([]);
-    expect(stated.declarations.digest).toBe(without.declarations.digest);
-  });
-
-  test('can name its field at the type', () => {
-    expect(club('', `extend type Club ${intended.replace('(', '(field: "owner", ')}`).warnings).toEqual([]);
-  });
-
-  test.each([
-    ['{ account: String @access(read: ["owner"]) }', 'and so read Club.account:'],
-    ['@access(update: ["staff"]) { staff: [Person!]! ~staff }', '"staff" may change Club.owner'],
-    ['@access(field: "owner", remove: [])', '@intended has no effect'],
-  ])('does not hide what %s changes', (extension, warning) => {
-    expect(club(intended, `extend type Club ${extension}`).warnings).toEqual([expect.stringContaining(warning)]);
-  });
-
-  test('gives way to a directive of the app', () => {
-    const { warnings } = read('directive @intended(by: Int) on OBJECT extend type Person @intended(by: 1)');
-    expect(warnings).toEqual([expect.stringContaining('a directive that the app defines')]);
-  });
-});
-
-test('a search that is cut says so', () => {
-  const flags = Array.from({ length: 24 }, (_, nth) => `flag${nth}`);
-  const either = flags.map((flag) => `{ or: [{ ${flag}: { eq: 1 } }, { ${flag}: { eq: 2 } }] }`);
-  const { warnings } = read(`type Box @entity @access(read: ["everybody"], where: { and: [${either.join()}] }) {
-    ${flags.map((flag) => `${flag}: Int @index`).join(' ')} }`);
-  expect(warnings).toEqual([expect.stringContaining('warnings may be missing')]);
-});

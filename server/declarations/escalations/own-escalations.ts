@@ -1,17 +1,17 @@
 /** Finds the changes by which people give themselves a right. */
-import { declaredInverse, type PropertyDeclaration } from '#server/graph/declarations.ts';
-import { valueForm } from '#server/graph/query/property-indexes.ts';
+import { declaredInverse } from '#server/graph/declarations.ts';
 import { clausesOf, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { creating, deleting, linking, nameOfProperty, setting, waysToMake, type Change } from './changes.ts';
+import { creating, deleting, linking, setting, waysToMake } from './changes.ts';
 import { allows, grants, needsRole, ofEntity, type Demand } from './demands.ts';
 import { whoAfterwards, whoIn, type Finding } from './finding.ts';
-import { freeValueIn, isOrdinary, isOwnObstacle, standingIn, type Attempt } from './ordinary.ts';
+import { fixOfChange, fixOfOwnInvitation } from './fixes.ts';
+import { isOrdinary, isOwnObstacle, ownInvitation, standingIn, type Attempt } from './ordinary.ts';
 import { entryTypes, holderOf, pathOf, type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
-import { holds, isClient, type Edge, type Thing, type Value } from './sketch.ts';
+import { holds, isClient, type Edge, type SymbolicEntity } from './symbolic-graph.ts';
 
-export function* gainedRights(search: Search, rights: readonly Right[]): Generator<Finding> {
+export function* escalatedRights(search: Search, rights: readonly Right[]): Generator<Finding> {
   const entries = entryTypes(rights);
   for (const right of rights)
     for (const goal of right.ways) {
@@ -28,16 +28,27 @@ export function* gainedRights(search: Search, rights: readonly Right[]): Generat
         for (const way of waysToMake(search, change, isIdle)) {
           const isMovedIn = change.act === 'change' && standingIn(way, scope).length === 0;
           const who = isMovedIn ? whoAfterwards(way) : whoIn(way);
-          if (who === undefined || !allows(way, right) || isOrdinary(way, attempt, { right, entries })) continue;
-          const { place } = change;
-          yield { place, who, gain: right.name, location: clause.location, ...wordsFor(way, attempt, who) };
+          if (who === undefined || !allows(way, right)) continue;
+          const found = { place: change.place, who, privilege: right.name, location: clause.location, change, way };
+          if (!isOrdinary(way, attempt, { right, entries })) {
+            yield {
+              ...found,
+              action: actionOf(way, attempt, who),
+              fix: (offending) => fixOfChange({ way, ...attempt, offending }),
+            };
+            continue;
+          }
+          const asking = ownInvitation(search, way, attempt);
+          if (asking === undefined) continue;
+          const action = `anybody, as "${who}", may create ${entityTypeName(way.declarations, attempt.holder.type)} and then set ${change.place}`;
+          yield { ...found, action, fix: () => fixOfOwnInvitation(asking, change) };
         }
       }
     }
 }
 
 /** The same for what a `caller` asks for. Only the rule of a field leaves a role to others, or states that it is free. */
-export function* gainedRoles(search: Search, rights: readonly Right[]): Generator<Finding> {
+export function* escalatedRoles(search: Search, rights: readonly Right[]): Generator<Finding> {
   const { client, declarations } = search.empty;
   const actions = [...(declarations.rules?.actions ?? [])].map(([name, rule]) => ({ name: `use ${name}`, rule }));
   const demand = ofEntity(search.empty, 'read', client, 'after');
@@ -47,61 +58,28 @@ export function* gainedRoles(search: Search, rights: readonly Right[]): Generato
       if (caller === undefined || (origins.length > 0 && told.has(caller.key))) continue;
       told.add(caller.key);
       const where = caller.isOfDenial ? [{ kind: 'not', where: caller.where } as const] : caller.where;
-      for (const goal of search.meeting(search.empty, demand, [{ thing: client, where, time: 'after' }]))
-        for (const change of changesOfRole(search, demand, goal))
+      for (const goal of search.meeting(search.empty, demand, [{ entity: client, where, time: 'after' }]))
+        for (const { change, ...attempt } of changesOfRole(search, demand, goal))
           for (const way of search.passing(change.start, change.demands, isLeftToOthers)) {
             if (!holds(way, client, where, 'after')) continue;
             const { act, place, chosen } = change;
-            const own = chosen.find(({ thing }) => thing === client);
-            const deed = `people can ${act} ${own ? `their own ${propertyName(own.property)}` : place}`;
-            yield { place, who: whoIn(way) ?? 'everybody', gain: name, deed, mend: protection(change), location };
+            const own = chosen.find(({ entity }) => entity === client);
+            const action = `people can ${act} ${own ? `their own ${propertyName(own.property)}` : place}`;
+            const fix: Finding['fix'] = (offending) =>
+              fixOfChange({ ...attempt, scope: client, way, change, offending });
+            yield { place, who: whoIn(way) ?? 'everybody', privilege: name, action, fix, location, change, way };
           }
     }
 }
 
-/** No rule need name a banned membership: by `@unique`, it stands in the way of a new one. */
-export function* shedBans(search: Search, rights: readonly Right[]): Generator<Finding> {
-  for (const { at, ways, name } of rights.filter(({ right }) => right === 'create')) {
-    const declaration = search.empty.declarations.entities.get(at.type);
-    if (declaration?.combinations === undefined) continue;
-    for (const goal of ways.filter(({ aliases }) => aliases.some(({ via }) => via?.from === at)))
-      for (const ban of declaration.properties.values().flatMap((property) => bansIn(at, property))) {
-        const { start, demands, place } = deleting({ ...goal, values: [ban] }, at);
-        if (!demands.every((demand) => allows(start, demand))) continue;
-        const [way = start] = search.passing(start, demands);
-        const who = whoIn(way) ?? 'everybody';
-        const deed = `"${who}" may delete the ${place} that bans them`;
-        yield {
-          place,
-          who,
-          gain: name,
-          deed,
-          mend: 'limit that grant with a where',
-          location: goal.grants[0]?.clause.location,
-        };
-      }
-  }
-}
-
-/** The values of a property that are bans by their names. */
-function bansIn(thing: Thing, property: PropertyDeclaration): readonly Value[] {
-  const isBan = (name: string): boolean => /^(is)?(banned|blocked|suspended)$/i.test(name);
-  const bans =
-    property.kind === 'Boolean' && isBan(propertyName(property)) ? [true] : (property.values ?? []).filter(isBan);
-  const form = valueForm(property);
-  return bans.map((ban) => {
-    const condition = { kind: 'value', property: form.key, operator: '=', values: [form.valueOf(ban)] } as const;
-    return { thing, property, condition, isMet: true };
-  });
-}
-
 /** What a role needs can also be stated when an entity is created, as at signing up. */
-function* changesOfRole(search: Search, demand: Demand, goal: Way): Generator<Change> {
-  for (const { change, holder, isLifting } of attemptsAt(search, demand, goal)) {
-    yield change;
+function* changesOfRole(search: Search, demand: Demand, goal: Way): Generator<Attempt> {
+  for (const attempt of attemptsAt(search, demand, goal)) {
+    yield attempt;
+    const { change, holder, isLifting } = attempt;
     if (isLifting || change.act === 'create') continue;
     const { start, demands, chosen } = creating(goal, holder);
-    if (change.act !== 'set' || chosen.length > 0) yield { ...change, start, demands };
+    if (change.act !== 'set' || chosen.length > 0) yield { ...attempt, change: { ...change, start, demands } };
   }
 }
 
@@ -127,7 +105,8 @@ function* attemptsIn(
   { edges, values }: Pick<Way, 'edges' | 'values'>,
   { isLifting }: Pick<Attempt, 'isLifting'>,
 ): Generator<Attempt> {
-  const scopeOf = (thing: Thing): Thing => (isClient(way, thing) ? thing.via?.from : holderOf(way, thing)) ?? thing;
+  const scopeOf = (entity: SymbolicEntity): SymbolicEntity =>
+    (isClient(way, entity) ? entity.via?.from : holderOf(way, entity)) ?? entity;
   for (const edge of edges) {
     const { from, to, association } = edge;
     const known = { holder: from, scope: association.single ? scopeOf(from) : from, isLifting };
@@ -137,7 +116,7 @@ function* attemptsIn(
   }
   for (const value of values)
     for (const change of setting(way, value, isLifting ? 'before' : 'after'))
-      yield { change, holder: value.thing, scope: scopeOf(value.thing), isLifting };
+      yield { change, holder: value.entity, scope: scopeOf(value.entity), isLifting };
 }
 
 function belongsToEnd({ declarations }: Way, { association }: Edge): boolean {
@@ -152,28 +131,13 @@ function isAboutRight({ holder, change }: Attempt, { right, at }: Right, clause:
   const trail = [holder];
   for (const { via } of trail) if (via) trail.push(via.from);
   if (trail.includes(change.start.client) || (right === 'create' && holder === at)) return false;
-  const [, inherited, path = ''] = /^may(\w+)\((.*)\)$/s.exec(pathOf(clause)) ?? [];
+  const [, inherited, path = ''] = /^may(\w+)\(((?:(?! and ).)*)\)$/s.exec(pathOf(clause)) ?? [];
   if (inherited === undefined || (inherited === 'Read' && right !== 'read')) return true;
   const steps = path.split('.').filter((step) => step !== 'self' && step !== 'target');
   return trail.length <= steps.length + (path.endsWith(')') ? 1 : 0);
 }
 
-function wordsFor(way: Way, attempt: Attempt, who: string): Pick<Finding, 'deed' | 'mend'> {
-  const { change, scope } = attempt;
-  const { act, place } = change;
+function actionOf(way: Way, { change: { act, place }, scope, isLifting }: Attempt, who: string): string {
   const isStranger = standingIn(way, scope).length === 0 && !way.grants.some(({ clause }) => needsRole(clause));
-  const deed = `${isStranger && act !== 'set' && !attempt.isLifting ? `anybody, as "${who}",` : `"${who}"`} may ${act} ${place}`;
-  if (act !== 'create') return { deed, mend: protection(change) };
-  const free = freeValueIn(way, attempt);
-  const isAsked = way.reasons.some(({ demand, trail }) => demand.right !== 'read' && trail.includes(scope));
-  if (!isAsked)
-    return { deed, mend: `let the rule for create ask about its ${entityTypeName(way.declarations, scope.type)}` };
-  return { deed, mend: `limit ${free ? nameOfProperty(way, free) : 'that grant'} with a where` };
-}
-
-function protection({ act, demands }: Change): string {
-  if (act === 'create' || act === 'delete') return `grant ${act} to fewer people`;
-  const right = act === 'set' ? 'write' : act === 'change' ? 'remove' : act;
-  const isStated = demands.some((demand) => demand.right === right && demand.rule.grants !== null);
-  return isStated ? `narrow its @access(${right}:)` : `protect it with @access(${right}: [])`;
+  return `${isStranger && act !== 'set' && !isLifting ? `anybody, as "${who}",` : `"${who}"`} may ${act} ${place}`;
 }

@@ -1,18 +1,23 @@
+import type { Change } from './changes.ts';
 import { needsRole } from './demands.ts';
 import { pathOf } from './rights.ts';
 import type { Way } from './search.ts';
 
 /** Something that the rules allow, and that their author has probably not seen. */
 export interface Finding {
-  /** The type or field to mend, such as `Club.owner`. */
+  /** The type or field to fix, such as `Club.owner`. */
   readonly place: string;
   /** The path of the grant that allows it. */
   readonly who: string;
   /** What they can do then, as `@intended` states it, such as `delete Club`. */
-  readonly gain: string;
+  readonly privilege: string;
   /** The beginning of the sentence, such as `"admins" may change Club.owner`. */
-  readonly deed: string;
-  readonly mend: string;
+  readonly action: string;
+  /** The advice. It gets the texts of the grants by which this and the other findings at its place come about. */
+  readonly fix: (offending: ReadonlySet<string>) => string;
+  /** The change, and the way in which the rules allow it. Absent if the finding needs no change. */
+  readonly change?: Change;
+  readonly way?: Way;
   /** The line of the rule that is concerned. It is reported if the place is not in a file of the app. */
   readonly location: string | undefined;
 }

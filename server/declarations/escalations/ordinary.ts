@@ -1,33 +1,33 @@
-/** Tells the gains that an app is built for, such as by an invitation, from those that nobody has thought of. */
-import type { Change } from './changes.ts';
+/** Decides whether an escalation is probably meant, such as accepting an invitation. Those get no warning. */
+import { beforeChange, creating, waysToMake, type Change } from './changes.ts';
 import { allows, grants, needsRole, ofEdge, ofEntity, type Demand } from './demands.ts';
 import type { Right } from './rights.ts';
-import type { Reason, Way } from './search.ts';
-import { isClient, type Thing, type Value } from './sketch.ts';
+import type { Reason, Search, Way } from './search.ts';
+import { isClient, type SymbolicEntity, type Time, type Value } from './symbolic-graph.ts';
 
 /** A change that would give the client a right. */
 export interface Attempt {
   readonly change: Change;
-  /** The thing that has the property or association. */
-  readonly holder: Thing;
-  /** The thing in which the client gets a role. For the role of a membership, it is the group. */
-  readonly scope: Thing;
+  /** The entity that has the property or association. */
+  readonly holder: SymbolicEntity;
+  /** The entity in which the client gets a role. For the role of a membership, it is the group. */
+  readonly scope: SymbolicEntity;
   /** The change ends an obstacle, such as a ban. */
   readonly isLifting: boolean;
 }
 
-interface Gain {
+interface Escalation {
   readonly right: Right;
   /** See `entryTypes`. */
   readonly entries: ReadonlySet<string>;
 }
 
-export function isOrdinary(way: Way, attempt: Attempt, gain: Gain): boolean {
+export function isOrdinary(way: Way, attempt: Attempt, escalation: Escalation): boolean {
   const { change, scope, isLifting } = attempt;
-  const { right, at } = gain.right;
+  const { right, at } = escalation.right;
   const standing = standingIn(way, scope);
   const byRole = way.grants.filter(({ demand, clause }) => demand.right !== 'read' && needsRole(clause));
-  if (standing.length + byRole.length === 0) return !isLifting && isJoining(way, attempt, gain);
+  if (standing.length + byRole.length === 0) return !isLifting && isJoining(way, attempt, escalation);
   const takesOver = at === scope && (right === 'update' || right === 'delete') && !isLifting;
   // The right to update an entity is not about this field, unless its conditions name it.
   const isStated =
@@ -41,12 +41,12 @@ export function isOrdinary(way: Way, attempt: Attempt, gain: Gain): boolean {
 }
 
 /** What the rules of a change ask the client to be in the scope. */
-export function standingIn({ reasons }: Way, scope: Thing): readonly Reason[] {
+export function standingIn({ reasons }: Way, scope: SymbolicEntity): readonly Reason[] {
   return reasons.filter(({ demand, trail, value }) => demand.right !== 'read' && !value && trail.includes(scope));
 }
 
 /** Whether the rules of a change ask for a property of the scope, such as `isOpen`, or of what it belongs to. */
-export function isOpenToAll({ reasons }: Way, scope: Thing): boolean {
+export function isOpenToAll({ reasons }: Way, scope: SymbolicEntity): boolean {
   return reasons.some(
     ({ demand, trail, value }) =>
       demand.right !== 'read' &&
@@ -60,9 +60,11 @@ export function isOpenToAll({ reasons }: Way, scope: Thing): boolean {
 export function freeValueIn(way: Way, { change, scope }: Attempt): Value | undefined {
   const guards = [...standingIn(way, scope), ...way.grants.filter(({ clause }) => needsRole(clause))];
   if (guards.some(({ demand }) => demand.right === 'write')) return undefined;
-  const asked = way.reasons.flatMap(({ demand, value }) => (demand.right !== 'read' && value) || []);
+  const asked = way.reasons.flatMap(
+    ({ demand, value }) => (demand.right !== 'read' && value?.time !== 'before' && value) || [],
+  );
   return change.chosen.find(
-    ({ thing, property }) => !asked.some((value) => value.thing === thing && value.property === property),
+    ({ entity, property }) => !asked.some((value) => value.entity === entity && value.property === property),
   );
 }
 
@@ -78,12 +80,12 @@ export function isOwnObstacle({ change: { start, demands }, scope, isLifting }: 
 }
 
 /** People join what is open to them, and take part. That gives them no power over what others have made. */
-function isJoining(way: Way, attempt: Attempt, { right: { right, at, target }, entries }: Gain): boolean {
+function isJoining(way: Way, attempt: Attempt, { right: { right, at, target }, entries }: Escalation): boolean {
   const { change, scope } = attempt;
   if (freeValueIn(way, attempt)) return false;
   const isOwn = at !== scope && way.edges.some(({ from, to }) => from === at && isClient(way, to));
   if ((right === 'update' || right === 'delete') && !isOwn) return false;
-  if (change.act === 'set') return way.reasons.some(isAccepting);
+  if (change.act === 'set') return isAccepting(way);
   if (isOpenToAll(way, scope)) return true;
   if (change.act !== 'add' || !way.grants.some(({ demand }) => demand.right === 'add')) return false;
   // The list says that people add themselves. Either only some can see it, or it only lets them contribute.
@@ -91,17 +93,39 @@ function isJoining(way: Way, attempt: Attempt, { right: { right, at, target }, e
   return !entries.has(at.type) && (isOwn || right === 'create' || (right === 'add' && target === scope));
 }
 
-/** Whether a rule names the value before a change and that after it, and no other, as in `[INVITED, MEMBER]`. */
-function isAccepting({ demand, value }: Reason): boolean {
-  return demand.right === 'update' && value?.time === 'after' && value.isMet && value.condition.values.length === 2;
+/** Whether a rule names the values before and after a change: with `where` and `after`, or as the only two, as in `[INVITED, MEMBER]`. */
+function isAccepting({ grants, reasons }: Way): boolean {
+  const named = (time: Time) =>
+    reasons.flatMap(({ demand, value }) => (demand.right === 'update' && value?.time === time ? value : []));
+  if (grants.some(({ demand, clause }) => demand.isAfterUpdate && clause.after))
+    return named('after').every(({ property }) => named('before').some((each) => each.property === property));
+  return named('after').some(({ isMet, condition }) => isMet && condition.values.length === 2);
+}
+
+/**
+ * Accepting an invitation is ordinary only if somebody else has sent it. This finds a way in which a stranger creates the entry
+ * that they then accept, although they could not create the accepted one.
+ */
+export function ownInvitation(search: Search, way: Way, { change, holder, scope }: Attempt): Way | undefined {
+  const isInvolved = (each: Way): boolean =>
+    standingIn(each, scope).length > 0 || each.grants.some(({ clause }) => needsRole(clause));
+  if (change.act !== 'set' || holder === scope || isInvolved(way)) return undefined;
+  const accepted = way.values.filter(({ time }) => time === 'after');
+  const isChanged = ({ entity, property }: Value): boolean =>
+    entity === holder && accepted.some((each) => each.property === property);
+  return Iterator.from(waysToMake(search, creating(beforeChange(way), holder), isInvolved)).find((asking) => {
+    const values = [...asking.values.filter((value) => !isChanged(value)), ...accepted];
+    const { start, demands } = creating({ ...asking, values }, holder);
+    return !demands.every((demand) => allows(start, demand));
+  });
 }
 
 /** Whether the client is in a list of the scope, and not its one owner, or somebody above it. */
-function isOneOfMany({ trail }: Reason, scope: Thing): boolean {
+function isOneOfMany({ trail }: Reason, scope: SymbolicEntity): boolean {
   return trail[trail.indexOf(scope) + 1]?.via?.association.single === false;
 }
 
 /** Whether the same grant also asks that the role goes to the client, as in «the person, if invited». */
-function isInvited({ reasons }: Way, { demand }: Reason, scope: Thing): boolean {
+function isInvited({ reasons }: Way, { demand }: Reason, scope: SymbolicEntity): boolean {
   return reasons.some((other) => other.demand === demand && !other.value && !other.trail.includes(scope));
 }

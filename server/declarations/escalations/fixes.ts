@@ -1,0 +1,286 @@
+/**
+ * The advice of each warning: an edit of the schema that refuses the reported change, and leaves all others their rights.
+ * Where the rules cannot tell what is meant, it says what the author must decide. `tests/product/advice.test.ts` applies each one.
+ */
+import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
+import type { Clause } from '#server/graph/rules/access-rules.ts';
+import { nameOfEdge, needsValue, type Change } from './changes.ts';
+import { asStated, grants, needsRole, ofEdge, ofEntity, ofProperty } from './demands.ts';
+import { standingIn, type Attempt } from './ordinary.ts';
+import { pathOf } from './rights.ts';
+import { directivesText, grantText, pathsText, statementOf, valueText, whereText } from './rule-texts.ts';
+import type { Grant, Statement } from './rule-texts.ts';
+import type { Way } from './search.ts';
+import { endsOf, fits, isClient, knownOf, propertyOf, reversed, valuesMeeting } from './symbolic-graph.ts';
+import type { Edge, SymbolicEntity, Value } from './symbolic-graph.ts';
+
+/** An allowed change that gives the client a right. */
+interface Escalation extends Attempt {
+  readonly way: Way;
+  /** The texts of all grants that allow such a change. */
+  readonly offending: ReadonlySet<string>;
+}
+
+export function fixOfChange(escalation: Escalation): string {
+  const {
+    act,
+    chosen: [value],
+  } = escalation.change;
+  // People must still sign up, only without this association.
+  const isSignUp = act === 'create' && grantOf(escalation.way, 'create')?.demand.at.type === escalation.way.client.type;
+  if (!isSignUp && (act === 'create' || act === 'delete')) return fixOfEntry(escalation, act);
+  return act === 'set' && value ? fixOfProperty(escalation, value) : fixOfAssociation(escalation);
+}
+
+/** If the right comes from a value, such as a role, the grant can keep the other values. */
+function fixOfEntry(escalation: Escalation, act: 'create' | 'delete'): string {
+  const { way, change, scope } = escalation;
+  const grant = grantOf(way, act);
+  if (grant === undefined) return `state ${directivesText(act, [])} at ${change.place}`;
+  const isAsked = way.reasons.some(({ demand, trail }) => demand.right !== 'read' && trail.includes(scope));
+  const { at } = grant.demand;
+  for (const { property } of act === 'delete' || isAsked
+    ? change.start.values.filter(({ entity }) => entity === at)
+    : []) {
+    const harmful = valuesMeeting(property, knownOf(change.start, { entity: at, property }, 'after')) ?? [];
+    const granted = way.reasons.flatMap(({ demand, value }) =>
+      demand === grant.demand && value?.entity === at && value.property === property ? value : [],
+    );
+    const rest = valuesMeeting(property, granted)?.filter((value) => !harmful.includes(value)) ?? [];
+    if (rest.length > 0) return limiting(way, grant, whereText(property, rest));
+  }
+  return withdrawing(escalation, grant);
+}
+
+/** A rule at the property also binds those who create the entity, so it must name them or leave them a default. */
+function fixOfProperty(escalation: Escalation, value: Value): string {
+  const {
+    way,
+    change: { place },
+  } = escalation;
+  const { entity, property } = value;
+  const [stated, updating] = [
+    way.grants.find(({ demand }) => demand.rule === ofProperty(way, value).rule),
+    grantOf(way, 'update'),
+  ];
+  if (stated) return withdrawing(escalation, stated);
+  const asked = ({ where, after = [] }: Clause): readonly Value[] =>
+    leafConditions([...where, ...after]).flatMap((condition) =>
+      condition.kind === 'value' && propertyOf(way, entity, condition) === property
+        ? { entity, property, condition, isMet: true }
+        : [],
+    );
+  if (updating && asked(updating.clause).length > 0)
+    return `replace ${grantText(way, updating)} with one grant for each change of ${propertyName(property)} that is meant, by where and after`;
+  const kept = keptUpdaters(escalation, entity);
+  const creators = (ofEntity(way, 'create', entity).rule.grants ?? [{ text: 'everybody', where: [] }]).filter(
+    (clause) => !kept.some(({ path, conditions }) => path === pathOf(clause) && conditions === ''),
+  );
+  const needed = creators.flatMap(asked);
+  const hasDefault = creators.length === 0 || (!needsValue(property) && needed.every((each) => fits(each, null)));
+  const [suggested] = needsValue(property)
+    ? (valuesMeeting(property, needed)?.filter((each) => !fits(value, each)) ?? [])
+    : [];
+  // A rule for writing is checked only before the change, so it cannot carry a limit on the new value.
+  const isLimited = ofEntity(way, 'update', entity).rule.grants?.some((clause) => asked(clause).length > 0);
+  if (updating && (isLimited || (!hasDefault && needed.length > 0 && suggested === undefined)))
+    return keepingValue(escalation, updating, value);
+  const protection = directivesText('write', kept);
+  if (hasDefault) return `protect ${place} with ${protection}`;
+  return suggested === undefined
+    ? `give ${place} a @default, and protect it with ${protection}`
+    : `protect ${place} with @default(value: ${valueText(property, suggested)}) ${protection}`;
+}
+
+/** Lets a grant change only the other properties, if there are any. */
+function keepingValue(escalation: Escalation, grant: Grant, { entity, property }: Value): string {
+  const { way } = escalation;
+  const count = way.declarations.entities.get(entity.type)?.properties.size ?? 0;
+  if (count === 1 || !property.required || valuesMeeting(property) === undefined) return withdrawing(escalation, grant);
+  const same = `{ ${propertyName(property)}: { eq: VALUE } }`;
+  return `state ${grantText(way, grant)} once for each VALUE, with where: ${same}, after: ${same}`;
+}
+
+function fixOfAssociation(escalation: Escalation): string {
+  const { way, change, holder, scope, isLifting } = escalation;
+  const { before, after } = way.only;
+  const changed = [after, before].find((each) => each && 'to' in each) ?? way.edges.find(({ from }) => from === holder);
+  if (changed === undefined || !('to' in changed)) return `protect ${change.place} with ${directivesText('add', [])}`;
+  const edge = asStated(way.declarations, changed);
+  const isRequired =
+    before !== undefined && [edge, reversed(way.declarations, edge)].some((each) => each?.association.required);
+  const right = isLifting || isRequired ? 'remove' : 'add';
+  const stated = grantAt(way, edge, right);
+  if (stated) return withdrawing(escalation, stated);
+  const isMovedIn = edge.to === scope && !isClient(way, scope);
+  // A grant at an association replaces the right to update, so it must ask for that itself.
+  const atBothEnds = { path: `mayUpdate(self) and ${inChargeOf(escalation, 'target')}`, conditions: '' };
+  // Anybody may be in charge of the place from which they move an entity, so none of them may remove it there.
+  const kept = !isMovedIn ? keptUpdaters(escalation, edge.from) : isRequired ? [] : [atBothEnds];
+  return `protect ${nameOfEdge(way, edge)} with ${directivesText(right, kept)}`;
+}
+
+/** Those who may update an entity, and get no right by this change. */
+function keptUpdaters(escalation: Escalation, entity: SymbolicEntity): readonly Statement[] {
+  const demand = ofEntity(escalation.way, 'update', entity);
+  return (demand.rule.grants ?? []).flatMap((clause) => {
+    if (!escalation.offending.has(clause.text)) return statementOf(clause);
+    const path = narrowedPath(escalation, { demand, clause });
+    return path === undefined ? [] : { ...statementOf(clause), path };
+  });
+}
+
+function withdrawing(escalation: Escalation, grant: Grant): string {
+  const { way, scope } = escalation;
+  // The rule of a type cannot inherit from itself.
+  const isCircular = grant.demand.at === scope && ['update', 'delete'].includes(grant.demand.right);
+  const path = isCircular ? undefined : narrowedPath(escalation, grant);
+  if (path !== undefined) return replacing(way, grant, [path]);
+  const isLast = grant.demand.rule.grants?.every(({ text }) => text === grant.clause.text);
+  return `remove ${grantText(way, grant, 'from')}${isLast ? ', and keep the empty list' : ''}`;
+}
+
+/** A text such as `mayRead(self)` stands for several people, some of whom are in charge. They keep the grant. */
+function narrowedPath(escalation: Escalation, { demand: { at, target, rule }, clause }: Grant): string | undefined {
+  const { way, scope } = escalation;
+  const isSeveral =
+    clause.isToEverybody === true || (rule.grants ?? []).filter(({ text }) => text === clause.text).length > 1;
+  const step = way.edges
+    .flatMap((edge) => [edge, reversed(way.declarations, edge) ?? []].flat())
+    .find(
+      ({ association }) =>
+        association.single &&
+        endsOf(way, at, association.type, at === way.only.after ? 'after' : 'before').includes(scope),
+    );
+  const path = at === scope ? 'self' : target === scope ? 'target' : step && associationName(step.association);
+  const isMovedIn = escalation.change.act === 'change' && standingIn(way, scope).length === 0;
+  if (!isSeveral || path === undefined || isMovedIn || isClient(way, scope)) return undefined;
+  return joined(clause, inChargeOf(escalation, path));
+}
+
+/** The weakest right to the scope that the client lacks. */
+function inChargeOf({ way, scope }: Escalation, path: string): string {
+  return `${grants(way, ofEntity(way, 'update', scope)) ? 'mayDelete' : 'mayUpdate'}(${path})`;
+}
+
+/** `asking`: the way in which they create the entry. */
+export function fixOfOwnInvitation(asking: Way, { chosen: [value], place }: Change): string {
+  const grant = grantOf(asking, 'create');
+  if (grant === undefined) return `state who may create it`;
+  if (value?.property.values === undefined) return `remove ${grantText(asking, grant, 'from')}`;
+  return `add a value to the enum of ${place} for those who ask, and let ${grantText(asking, grant)} allow only that one`;
+}
+
+export function fixOfForgery(way: Way, edge: Edge): string {
+  const creating = grantOf(way, 'create');
+  const [place, field] = [nameOfEdge(way, edge), associationName(edge.association)];
+  if (creating && edge.association.required) return replacing(way, creating, [joined(creating.clause, field)]);
+  if (creating) return `protect ${place} with @access(add: ["target"], remove: [])`;
+  return edge.association.required
+    ? `protect ${place} with @access(remove: [])`
+    : `protect ${place} with @access(add: ["target and mayUpdate(self)"], remove: [])`;
+}
+
+export function fixOfShare(way: Way, edge: Edge): string {
+  const grant = grantAt(way, edge, 'add');
+  const stated = asStated(way.declarations, edge);
+  const own = `mayUpdate(${stated.from === edge.from ? 'self' : 'target'})`;
+  if (grant) return replacing(way, grant, [joined(grant.clause, own)]);
+  return `protect ${nameOfEdge(way, stated)} with @access(add: ["mayUpdate(self) and mayUpdate(target)"])`;
+}
+
+/** Those may put an entity there who read it by that association, who are in charge there, or who have a role in the app. */
+export function fixOfIntrusion(way: Way, edge: Edge): string {
+  const { from, to, association } = edge;
+  const field = associationName(association);
+  const through = (ofEntity(way, 'read', from).rule.grants ?? []).filter((clause) => follows(clause, edge));
+  const paths = through.map((clause) => atTarget(pathOf(clause), field));
+  if (paths.includes(undefined) || asStated(way.declarations, edge) !== edge)
+    return `let the grants to create and update ${entityTypeName(way.declarations, from.type)} ask about its ${field}, as those to read it do`;
+  const inCharge = ofEntity(way, 'update', to).rule.grants?.length ? ['mayUpdate(target)'] : [];
+  const allowed = [...paths.flatMap((path) => path ?? []), ...inCharge];
+  const stated = grantAt(way, edge, 'add');
+  if (stated)
+    return replacing(
+      way,
+      stated,
+      allowed.map((path) => joined(stated.clause, path)),
+    );
+  const writers = (['create', 'update'] as const).flatMap((right) => ofEntity(way, right, from).rule.grants ?? []);
+  // Nothing is removed when an optional association is first set, so nothing else would ask who changes the entity.
+  const prefixes = association.required
+    ? ['']
+    : writers.filter((clause) => !needsRole(clause)).map((clause) => `${pathOf(clause)} and `);
+  const statements = prefixes.flatMap((prefix) => allowed.map((path) => ({ path: prefix + path, conditions: '' })));
+  return `protect ${nameOfEdge(way, edge)} with ${directivesText('add', [...statements, ...writers.filter(needsRole).map(statementOf)])}`;
+}
+
+/** Restates `team.players` or `may(member, team)` from the other end of `team`. Undefined: the text does not begin there. */
+function atTarget(text: string, field: string): string | undefined {
+  const start = new RegExp(`^(may\\w*\\((?:\\w+, *)?)?${field}\\b`);
+  return text
+    .split(' and ')
+    .find((part) => start.test(part))
+    ?.replace(start, '$1target');
+}
+
+function follows({ where }: Clause, { association }: Edge): boolean {
+  return leafConditions(where).some((each) => each.kind === 'associated' && each.association === association.type);
+}
+
+/** A nullable field ends the error, but not a leak. So it is advised only for people who have a part in the entity itself. */
+export function fixOfHiddenEnd(way: Way, edge: Edge): string {
+  const { from, to, association } = edge;
+  const [place, inherited] = [nameOfEdge(way, edge), `mayRead(${associationName(association)})`];
+  const demand = ofEntity(way, 'read', from);
+  const grant = way.grants[0] ?? (demand.rule.openedBy?.[0] && { demand, clause: demand.rule.openedBy[0] });
+  const nullable = `make ${place} nullable`;
+  if (grant === undefined || from.type === to.type) return nullable;
+  const narrowing = replacing(way, grant, [joined(grant.clause, inherited)]);
+  if (way.reasons.some(({ trail, value }) => !value && trail.includes(to))) return narrowing;
+  if (way.aliases.length > 0 || to.type === way.client.type) return nullable;
+  return `${narrowing}; if they are meant to read it all the same, ${nullable}`;
+}
+
+/** `other`: the entry that meets the `where`. */
+export function fixOfOtherEntry(way: Way, grant: Grant, other: SymbolicEntity): string {
+  const field = other.via ? associationName(other.via.association) : '';
+  const conditions = [...new Set(way.values.flatMap(({ entity, property }) => (entity === other ? property : [])))].map(
+    (property) => {
+      const texts = valuesMeeting(property, knownOf(way, { entity: other, property }, 'after'))?.map((each) =>
+        valueText(property, each),
+      ) ?? ['…'];
+      return `${propertyName(property)}: ${texts.length === 1 ? texts.join() : `[${texts.join(', ')}]`}`;
+    },
+  );
+  const path = pathOf(grant.clause).replace(
+    new RegExp(`\\b${field}\\b(?!\\()`),
+    `${field}(${conditions.join(', ') || '…'})`,
+  );
+  return `replace ${grantText(way, grant)} and the condition of its where with ${JSON.stringify(path)}`;
+}
+
+export function limiting(way: Way, grant: Grant, where: string): string {
+  return `limit ${grantText(way, grant)} with where: ${where}`;
+}
+
+function replacing(way: Way, grant: Grant, paths: readonly string[]): string {
+  return `replace ${grantText(way, grant)} with ${pathsText(paths)}`;
+}
+
+/** The text for those who have a grant and also meet a path. */
+function joined(clause: Clause, path: string): string {
+  const own = pathOf(clause);
+  return own === 'everybody' || (own === 'signedIn' && !path.startsWith('mayRead')) ? path : `${own} and ${path}`;
+}
+
+function grantOf(way: Way, right: Grant['demand']['right']): Grant | undefined {
+  return way.grants.find(({ demand }) => demand.right === right);
+}
+
+/** The grant at one association. A new entity may have several associations with rules. */
+function grantAt(way: Way, edge: Edge, right: 'add' | 'remove'): Grant | undefined {
+  const [stated] = ofEdge(way, right, edge);
+  return way.grants.find(({ demand }) => demand.rule === stated?.rule);
+}

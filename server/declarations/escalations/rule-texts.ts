@@ -1,0 +1,86 @@
+/** Writes parts of rules as a schema states them, for advice. */
+import type { PropertyDeclaration } from '#server/graph/declarations.ts';
+import { clausesOf, textsOf, type Clause } from '#server/graph/rules/access-rules.ts';
+import { entityTypeName, propertyName, shownText } from '#server/graph/schema-names.ts';
+import { nameOfProperty } from './changes.ts';
+import type { Demand } from './demands.ts';
+import { pathOf } from './rights.ts';
+import type { Way } from './search.ts';
+import type { ListedValue } from './symbolic-graph.ts';
+
+/** A clause, and the rule that it is a part of. */
+export type Grant = Way['grants'][number];
+
+/** One path of an `@access`, with the other arguments of that directive. */
+export interface Statement {
+  readonly path: string;
+  readonly conditions: string;
+}
+
+/** Such as `"person" in create of Membership`. If the rule has that path twice, its conditions tell which is meant. */
+export function grantText(way: Way, { demand, clause }: Grant, preposition: 'in' | 'from' = 'in'): string {
+  const path = pathOf(clause);
+  const isTwice = textsOf(clausesOf(demand.rule).filter((each) => pathOf(each) === path)).length > 1;
+  const rest = isTwice ? clause.text.slice(path.length) || ' without conditions' : '';
+  return `${JSON.stringify(path)}${rest} ${preposition} ${demand.right} of ${placeOf(way, demand)}`;
+}
+
+/** The type or field that has the rule. */
+function placeOf(way: Way, { rule, right, at }: Demand): string {
+  const { entities, rules } = way.declarations;
+  const association = rules?.associations.values().find(({ read, add, remove }) => [read, add, remove].includes(rule));
+  const property = entities
+    .get(at.type)
+    ?.properties.values()
+    .find(({ name }) => {
+      const stated = rules?.properties.get(at.type)?.get(name);
+      return (right === 'write' ? stated?.write : stated?.read) === rule;
+    });
+  return (
+    association?.field ??
+    (property ? nameOfProperty(way, { entity: at, property }) : entityTypeName(way.declarations, at.type))
+  );
+}
+
+/** The statement of a clause, without its `after`. */
+export function statementOf(clause: Clause): Statement {
+  const path = pathOf(clause);
+  const conditions = clause.text
+    .slice(path.length)
+    .replace(/ (after \{|at a ).*/s, '')
+    .replace(/^ where /, ', where: ')
+    .replace(' if the caller has ', ', caller: ');
+  return { path, conditions };
+}
+
+/** The directives that grant a right to these. Without any, it is left to operators. */
+export function directivesText(right: string, statements: readonly Statement[]): string {
+  const directives = [...Map.groupBy(statements, ({ conditions }) => conditions)].map(
+    ([conditions, all]) => `@access(${right}: [${pathsText(all.map(({ path }) => path))}]${conditions})`,
+  );
+  return directives.join(' ') || `@access(${right}: [])`;
+}
+
+export function pathsText(paths: readonly string[]): string {
+  return [...new Set(paths)].map((path) => JSON.stringify(path)).join(', ');
+}
+
+/** Such as `{ role: { in: [MEMBER, ADMIN] } }`. */
+export function whereText(property: PropertyDeclaration, values: readonly ListedValue[]): string {
+  const name = propertyName(property);
+  if (values.includes(null)) {
+    const all: readonly ListedValue[] = property.values ?? [true, false];
+    return `{ not: ${whereText(
+      property,
+      all.filter((value) => !values.includes(value)),
+    )} }`;
+  }
+  const texts = values.map((value) => valueText(property, value));
+  if (property.kind === 'Boolean' && texts.length > 1)
+    return `{ or: [${values.map((value) => whereText(property, [value])).join(', ')}] }`;
+  return `{ ${name}: { ${texts.length === 1 ? `eq: ${texts.join()}` : `in: [${texts.join(', ')}]`} } }`;
+}
+
+export function valueText(property: PropertyDeclaration, value: ListedValue): string {
+  return typeof value === 'string' ? shownText(property, value) : String(value);
+}

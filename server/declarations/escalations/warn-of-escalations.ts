@@ -1,0 +1,146 @@
+/**
+ * Warns of privilege escalations: people get a right by changing something that a rule depends on.
+ *
+ * Take `@access(write: ["owner"], update: ["admins"])` at a club. The smallest graph in which the client may delete it
+ * has one fact: the client is its `owner`. The change that brings this about replaces another owner, which needs
+ * `update`. The search adds what each grant of that asks for. With `owner`, the client could delete the club before.
+ * With `admins`, they could not, so that is an escalation. `ordinary.ts` then decides whether it deserves a warning, and `fixes.ts`
+ * what to advise. All of this goes by the structure of the schema, and never by the words in its names.
+ */
+import { Kind, valueFromASTUntyped } from 'graphql';
+import type { ASTNode, ConstDirectiveNode, DocumentNode } from 'graphql';
+import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import { typeNamed } from '#server/graph/schema-names.ts';
+import { isBuiltIn } from '../later-files.ts';
+import { inWords } from '../in-words.ts';
+import type { SchemaErrors } from '../schema-errors.ts';
+import { directiveText, directiveValue, isEntityType } from '../type-nodes.ts';
+import { blockedRoles, shedEntries } from './bans.ts';
+import { needsValue } from './changes.ts';
+import type { Finding } from './finding.ts';
+import { forgedAuthors, forgery, misplacedEntities } from './foreign-writes.ts';
+import { hiddenEnds, otherEntries } from './loose-ends.ts';
+import { escalatedRights, escalatedRoles } from './own-escalations.ts';
+import { rightsIn } from './rights.ts';
+import { Search } from './search.ts';
+import { breaksCombination } from './symbolic-graph.ts';
+
+/** One privilege that an `@intended` states. */
+interface Intention extends Pick<Finding, 'place' | 'who' | 'privilege'> {
+  readonly directive: ConstDirectiveNode;
+}
+
+/** Returns the finding of each warning, by its message. */
+export function warnOfEscalations(
+  typeDefs: DocumentNode,
+  declarations: Declarations,
+  errors: SchemaErrors,
+): ReadonlyMap<string, Finding> {
+  const warned = new Map<string, Finding>();
+  const search = new Search(declarations);
+  const findings = findingsOf(search);
+  const intentions = intentionsIn(typeDefs);
+  const keyOf = ({ place, who, privilege }: Intention | Finding): string => `${place} ${who} ${privilege}`;
+  const [found, intended] = [new Set(findings.map(keyOf)), new Set(intentions.map(keyOf))];
+  const places = placesOfApp(typeDefs);
+  // Where a way needs two entries that @unique forbids, one entry usually does as well. Such a way is the worse example.
+  const rank = ({ way }: Finding): number => Number(way !== undefined && breaksCombination(way, 'before'));
+  const open = findings.filter((finding) => !intended.has(keyOf(finding))).toSorted((a, b) => rank(a) - rank(b));
+  // A hidden end has no location, and gets a separate warning.
+  // One fix often ends all escalations at a place. So only the first is reported, with all privileges of its action.
+  for (const [first, ...others] of Map.groupBy(open, ({ place, location }) => `${place} ${!location}`).values()) {
+    const at = first && (places.get(first.place) ?? first.location);
+    if (!first || !at) continue;
+    const same = others.filter(({ who, action }) => who === first.who && action === first.action);
+    const privileges = [...new Set([first, ...same].map(({ privilege }) => privilege))];
+    // An owner who hands something over names another person, but gets no right by it.
+    const used = [first, ...others.filter(({ privilege }) => privilege !== forgery)]
+      .flatMap(({ way }) => way?.grants ?? [])
+      // Afterwards they may hold the grant that they have just got.
+      .filter(({ demand }) => demand.right !== 'read' && !demand.isAfterUpdate);
+    const advice = `${first.fix(new Set(used.map(({ clause }) => clause.text)))}, or state ${intentionOf(first, privileges, places.has(first.place))}`;
+    const message = `${first.action}, and so ${inWords(privileges)}: ${advice}`;
+    errors.warn(at, message);
+    warned.set(message, first);
+  }
+  if (search.isCut)
+    errors.warn(
+      'schema',
+      `the search for ways to a right ended after ${search.stepsMax} steps, so warnings may be missing`,
+    );
+  const idle = search.isCut
+    ? []
+    : intentions.filter((each) => !found.has(keyOf(each)) && !mayBeOutdated(each, declarations));
+  for (const { directive, place, who, privilege } of idle)
+    errors.warn(directive, `@intended has no effect, since no warning of ${place} says that "${who}" may ${privilege}`);
+  return warned;
+}
+
+/**
+ * For schemas of 0.6.0: whether an `@intended` may have outlived a false warning. That release also went by the names of fields and values,
+ * and overlooked that a protected property can keep people from creating an entity.
+ */
+function mayBeOutdated({ place, privilege }: Intention, { entities, rules }: Declarations): boolean {
+  const entity = typeNamed(entities, place);
+  const protects = (property: PropertyDeclaration): boolean =>
+    needsValue(property) && Boolean(rules?.properties.get(entity?.type ?? '')?.get(property.name)?.write.grants);
+  return (
+    /^write (in|where) /.test(privilege) ||
+    privilege === `create ${place}` ||
+    [...(entity?.properties.values() ?? [])].some(protects)
+  );
+}
+
+function findingsOf(search: Search): readonly Finding[] {
+  if (search.empty.declarations.rules === undefined) return [];
+  const rights = rightsIn(search);
+  const finders = [
+    escalatedRoles,
+    otherEntries,
+    escalatedRights,
+    shedEntries,
+    forgedAuthors,
+    misplacedEntities,
+    blockedRoles,
+    hiddenEnds,
+  ];
+  return finders.flatMap((find) => [...find(search, rights)]);
+}
+
+function intentionOf({ place, who }: Finding, privileges: readonly string[], isOfApp: boolean): string {
+  const [type, field] = place.split('.');
+  const stated = `who: ${JSON.stringify(who)}, may: [${privileges.map((privilege) => `"${privilege}"`).join(', ')}]`;
+  return isOfApp ? `@intended(${stated})` : `@intended(${field ? `field: "${field}", ` : ''}${stated}) at ${type}`;
+}
+
+/** The entity types and fields that the app declares, by names such as `Club.owner`. */
+function placesOfApp({ definitions }: DocumentNode): ReadonlyMap<string, ASTNode> {
+  const places = definitions
+    .filter(isEntityType)
+    .flatMap(({ name, fields = [] }) => [
+      [name.value, name] as const,
+      ...fields.map((field) => [`${name.value}.${field.name.value}`, field.name] as const),
+    ]);
+  return new Map(places.filter(([, name]) => !isBuiltIn(name)));
+}
+
+function intentionsIn({ definitions }: DocumentNode): readonly Intention[] {
+  return definitions
+    .filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION)
+    .flatMap((object) =>
+      [object, ...(object.fields ?? [])].flatMap((node) =>
+        (node.directives ?? []).flatMap((directive) => {
+          const may = directive.name.value === 'intended' && directiveValue(directive, 'may');
+          if (!may) return [];
+          const field = node === object ? directiveText(directive, 'field') : node.name.value;
+          const [place, who] = [
+            [object.name.value, field ?? []].flat().join('.'),
+            directiveText(directive, 'who') ?? '',
+          ];
+          return [valueFromASTUntyped(may)]
+            .flat()
+            .map((privilege) => ({ directive, place, who, privilege: String(privilege) }));
+        }),
+      ),
+    );
+}
