@@ -29,7 +29,7 @@ async function download(run: Run, draws: Draws): Promise<void> {
     const who = session ? run.clientOf(session)() : run.as(String(person.values['handle']));
     const along = listsOf(app, person.type).filter(() => draws.chance(0.3));
     const client = clientOf({ ...who, urls: [draws.pick(site.urls)], atLeast: '0' });
-    const asked = { along: along.map((field) => associationType(app, field)) };
+    const asked = { along: along.map((field) => site.translate(associationType(app, field))) };
     run.trace.push(`${person.tag} downloads ${JSON.stringify(asked)}`);
     const file = await (await downloadMyData(client, asked).finally(() => client.close())).text();
     const lines = file
