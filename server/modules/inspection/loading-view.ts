@@ -40,7 +40,7 @@ export class LoadingView implements GraphView {
       // Rules look up only the keys of combinations, which the draft has not changed yet.
       unique: () => unknownHolder,
       association: (...key) => this.complete(() => draft.association(...key)),
-      list: (...key) => this.complete(() => draft.list(...key)),
+      list: (from, type, length) => this.complete(() => draft.list(from, type, length)),
       query: (query) => reader.query(query),
       holdsAll: () => false,
       charge: (lookups) => reader.charge(lookups),
