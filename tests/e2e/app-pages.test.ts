@@ -152,6 +152,13 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await rights().toEqual(['May create']);
     await checkEveryLook(page);
 
+    await page.goto(`${cluster.urls[0]}/data/Tool`);
+    await page.getByRole('link', { name: 'Drill', exact: true }).click();
+    await page.getByRole('heading', { name: 'Drill' }).waitFor();
+    await click(page, 'Explain rights');
+    await pick(page, 'Person', 'Ada');
+    await rights().toEqual(['May read', 'May update', 'May delete', 'Lacks the right review']);
+
     await page.goto(ofAda);
     await click(page, 'Viewing as operator');
     await pick(page, 'Person', 'Bob');

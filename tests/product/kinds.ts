@@ -9,6 +9,7 @@ export const kinds = {
     'no accounts',
     'no rules',
     'a strict schema',
+    'named rights',
     'a key',
     'a unique property',
     'a unique combination',

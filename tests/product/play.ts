@@ -241,6 +241,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'no accounts': !app.hasAccounts,
     'no rules': !app.hasRules,
     'a strict schema': app.isStrict,
+    'named rights': app.types.some(({ named }) => named !== undefined),
     'a key': app.types.some(({ key }) => key === 'code'),
     'a unique property': properties.some(({ isUnique }) => isUnique),
     'a unique combination': app.types.some(({ combination }) => combination !== undefined),

@@ -84,7 +84,7 @@ interface Place {
 
 function drawStatement(draws: Draws, app: App, stated: Place): Statement | undefined {
   const conditions = new QueryDraws(draws, new Graph(app), { isForRule: true });
-  const isDenial = draws.hasNamedRights && !stated.isInNamedRight && draws.chance(0.2);
+  const isDenial = draws.hasNamedRights && !stated.isInNamedRight && draws.chance(0.3);
   const place = { ...stated, ...(isDenial && { isInDenial: true }) };
   for (let tries = 0; tries < 10; tries++) {
     const statement = {
