@@ -82,6 +82,44 @@ test('the short form is compiled to the conditions of the long one', () => {
   );
 });
 
+const boxes = `type Box @entity
+  @right(name: "editor", who: ["mayUpdate(self)"])
+  @access(read: ["everybody"], update: ["everybody"]) @deny(read: ["barred"]) {
+  barred: [Person!]! @association(type: "bars")
+  links: [Box!]! @association(type: "links") @access(add: ["may(editor) and mayRead(target.next)", "target.barred"])
+  next: Box @association(type: "next")
+}
+type Sticker @entity @access(read: ["may(editor, box)"]) { box: Box @association(type: "on") }`;
+
+test('each part of «and» keeps its inherited denials, at its own end', async () => {
+  const { graph, people, write, tryAs } = await startWithRules(boxes);
+  const [ada] = await people('ada');
+  const [open, barred] = await write({ createBox: {} }, { createBox: { barred: [ada] } });
+  const [toOpen, toBarred] = await write({ createBox: { next: open } }, { createBox: { next: barred } });
+  const link = (from?: string, to?: string) => tryAs('ada', { addAssociation: { from, type: 'links', to } });
+  expect([await link(toBarred, toOpen), await link(toOpen, toBarred)]).toEqual(['done', 'FORBIDDEN']);
+  const question = {
+    subject: 'ada',
+    right: 'add',
+    association: 'links',
+    id: toOpen ?? '',
+    target: toBarred ?? '',
+  } as const;
+  expect((await graph.why(question)).text).toMatch(
+    /an inherited rule refuses:\n *denial holds: barred \(at target.next\)/,
+  );
+});
+
+test('mayUpdate(self) in a named right includes the right to read', async () => {
+  const { graph, people, write } = await startWithRules(boxes);
+  const [ada] = await people('ada', 'bob');
+  await write({ createBox: { barred: [ada] } }, { createSticker: { box: '#0' } });
+  const seenBy = (name: string | null) => graph.as(name).query('{ stickers { totalCount } }');
+  expect(await Promise.all(['ada', 'bob', null].map(seenBy))).toEqual(
+    [0, 1, 0].map((totalCount) => ({ stickers: { totalCount } })),
+  );
+});
+
 test('a page asks for a named right, and learns nothing of a hidden entity', async () => {
   const { graph, write } = await startWithRules(types());
   const [, bob, , , id] = await write(...founding);
