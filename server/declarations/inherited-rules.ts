@@ -173,7 +173,7 @@ export class RuleExpander {
     const { right, associations, toType } = inherits;
     if (use.isDenial && typeof right === 'string')
       throw new NotDeniable(`uses the right to ${right} (in ${this.#stack.at(-1)}), which ${onlyGrants}`);
-    // Nobody changes what they cannot read. For `self` and `target`, that is checked anyway, but not for a named right.
+    // A change needs the right to read. Authorization checks that for `self` and `target`, but a named right may be used from another entity.
     const needsReading = right !== 'read' && associations.length + use.depth > 0;
     return typesIn(toType).flatMap((type) => {
       const ofType = (clause: Clause): Clause =>
@@ -237,7 +237,7 @@ function combinationsOf(choices: readonly (readonly Limited[])[]): readonly (rea
 
 /**
  * One clause that holds where all the parts and the conditions of their directive hold. Its text and its `after` are those of `stated`.
- * So whoever may update an entity in some way counts for `mayUpdate`.
+ * So `mayUpdate` inherits only what a grant asks before the update.
  */
 function joined(stated: Clause, parts: readonly Limited[]): Limited {
   const grants = parts.map(({ grant }) => grant);

@@ -40,7 +40,7 @@ export function hasRight(graph: RemainingGraph, sender: Sender, right: RightToEn
   return refusal === null && !authorization.hiddenFrom(operation).has(entity.id);
 }
 
-/** Only the rule decides a named right: it says who somebody is, such as `banned`, whether or not they may read the entity. Throws as `hasRight`. */
+/** Whether the sender has a named right. It needs no right to read: a person who is `banned` often has none. Throws as `hasRight`. */
 export function hasNamedRight(graph: RemainingGraph, { actor }: Sender, rule: Rule, { id }: Entity): boolean {
   return actor === undefined || new CallerGraph(graph, actor).meets(rule, id);
 }

@@ -83,7 +83,7 @@ export function widerRights({ before, after }: Readonly<Record<'before' | 'after
       const reasons = gainsOf(right, was, is).join('; ');
       const users = usersOf(after, key, 'grants');
       const gained = reasons && `${wider}: ${reasons}${users && `. This also widens the rights ${users}`}`;
-      // Whoever loses a named right escapes the denials that use it.
+      // If fewer people have a named right, the denials that use it hold for fewer people.
       const denying = usersOf(before, key, 'denials');
       const lost = denying && was.grants?.filter((text) => !isCovered(text, is.grants ?? [])).join(', ');
       const escaped =
