@@ -201,6 +201,16 @@ test('`@was` at a field with `of` changes no stored name, and says so', () => {
   expect(read(text).warnings).toEqual([expect.stringMatching(/^schema:2: @was has no effect/)]);
 });
 
+test('a list that may lack its `of` is reported, unless a directive shows that it is meant', () => {
+  const warningsOf = (ofNote: string, ofPerson: string) => read(notes(ofNote, ofPerson)).warnings;
+  expect(warningsOf('author: Person!', 'notes: [Note!]!')).toEqual([
+    expect.stringMatching(/^schema:2: Person.notes is a list of its own, .* Note.author: .*\(of: "author"\); to keep/),
+  ]);
+  expect(warningsOf('author: Person!', 'notes: [Note!]! @association')).toEqual([]);
+  expect(warningsOf('author: Person!', `${back} saved: [Note!]!`)).toEqual([]);
+  expect(warningsOf('fans: [Person!]!', 'saved: [Note!]!')).toEqual([]);
+});
+
 test('a one-to-one association of a built-in type is read from both ends, and named by its fields', async () => {
   const gateway = new TestGateway(
     schemaWith(`type Desk @entity { label: String user: User @association(of: "desk") }

@@ -8,12 +8,12 @@
  * So the stored names of both directions depend only on the field without `of`.
  */
 import { GraphQLError, Kind, print } from 'graphql';
-import type { ConstArgumentNode, ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
+import type { ASTNode, ConstArgumentNode, ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
 import { listText } from '#server/graph/combinations.ts';
 import { derivedName, inverseName } from '#server/graph/derived-names.ts';
 import { associationEnds, isSymmetric, namedEnds, pathOf, statedName } from './association-ends.ts';
 import type { End, Report } from './association-ends.ts';
-import { directiveOf, directiveText, directiveValue, locatedAt, locationOf } from './type-nodes.ts';
+import { directiveOf, directiveText, directiveValue, itemOf, locatedAt, locationOf } from './type-nodes.ts';
 
 interface Names {
   readonly type: string;
@@ -25,7 +25,7 @@ interface Names {
 export interface ExpansionListener {
   /** Called for each error in the definition or the extension of a type. The expansion then goes on. */
   readonly onError: (type: string, error: GraphQLError) => void;
-  readonly onWarning: (at: ConstDirectiveNode, message: string) => void;
+  readonly onWarning: (at: ASTNode, message: string) => void;
 }
 
 /** `definitions`: with their extensions merged, and with the fields that they inherit. */
@@ -38,6 +38,7 @@ export function expandAssociations(
     listener.onError(entity.name.value, new GraphQLError(message, { nodes: field }));
   for (const end of ends) checkArguments(end, report);
   const named = namedEnds(ends, report);
+  warnOfForgottenPairs(ends, named, listener);
   const expanded = new Map<string, FieldDefinitionNode>();
   const inInterfaces = new Map<FieldDefinitionNode, ConstDirectiveNode>();
   // The types of an interface share one node of the directive, by which `declaringInterface` finds the interface.
@@ -96,6 +97,28 @@ function checkArguments(end: End, report: Report): void {
     report(end, `${listText(owners)} each declare ${name}: keep it in one of them, or state its type and inverse`);
   if (was !== undefined && directiveText(was, 'name') === name)
     report(end, `${pathOf(end)} has this name now: leave @was out`);
+}
+
+/** A list that lacks its `of` is valid, and stays empty. So a list without any directive is reported if a single field could be its other end. */
+function warnOfForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>, listener: ExpansionListener): void {
+  const paired = new Set([...named.values()].map(pathOf));
+  const alone = ends.filter((end) => !end.isLong && end.of === null && !paired.has(pathOf(end)));
+  const lists = alone.filter(({ field }) => itemOf(field.type) !== null && !field.directives?.length);
+  for (const [path, list] of new Map(lists.map((each) => [pathOf(each), each]))) {
+    const back = alone.filter(
+      ({ entity, field, targets }) =>
+        itemOf(field.type) === null &&
+        list.targets.includes(entity.name.value) &&
+        targets.includes(list.entity.name.value),
+    );
+    const others = listText([...new Set(back.map(pathOf))]);
+    const advice = [...new Set(back.map(({ field }) => `@association(of: "${field.name.value}")`))].join(' or ');
+    if (back.length > 0)
+      listener.onWarning(
+        list.field.name,
+        `${path} is a list of its own, which does not change with ${others}: for the other end, state ${advice}; to keep it so, state @association`,
+      );
+  }
 }
 
 /** The names of an end that has no `of`, or is symmetric. One with an error gets them too, so that no further errors follow. */
