@@ -1,5 +1,6 @@
 /** Finds bans that do not hold, and blocks that hold against the wrong people. */
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { entityRights, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { deleting, nameOfEdge, setting } from './changes.ts';
@@ -51,18 +52,24 @@ interface Entry {
   readonly property: PropertyDeclaration;
 }
 
+/** What the rights ask of a property at the entries through which they lead to the client. Every way to create an entry needs it. */
+const askedBy = oncePer((rights: readonly Right[]) =>
+  oncePer((property: PropertyDeclaration) =>
+    rights.flatMap((right) =>
+      right.ways.flatMap((way) =>
+        way.reasons
+          .flatMap(({ trail, value }) => (value ? [] : trail.slice(1)))
+          .map((entity) => knownOf(way, { entity, property }, 'after'))
+          .filter(({ length }) => length > 0),
+      ),
+    ),
+  ),
+);
+
 /** A ban is a value that gives no right, although a new entry would, and that its person can neither choose nor change. */
 function bansIn(search: Search, { rights, creation: { at, ways }, goal, property }: Entry): readonly ListedValue[] {
   const field = { entity: at, property };
-  // What each right asks of an entry through which it leads to the client.
-  const asked = rights.flatMap((right) =>
-    right.ways.flatMap((way) =>
-      way.reasons
-        .flatMap(({ trail, value }) => (value ? [] : trail.slice(1)))
-        .map((entity) => knownOf(way, { entity, property }, 'after'))
-        .filter(({ length }) => length > 0),
-    ),
-  );
+  const asked = askedBy(rights)(property);
   const givesRight = (value: ListedValue): boolean => asked.some((known) => known.every((each) => fits(each, value)));
   const choicesIn = (way: Way) => valuesMeeting(property, knownOf(way, field, 'after')) ?? [];
   if (!choicesIn(goal).some(givesRight)) return [];
