@@ -469,6 +469,23 @@ test('for a list within one type, `check` proposes one direction', { timeout: bo
   );
 });
 
+test('`check` counts the associations that lead to a former type', { timeout: boundMs }, async () => {
+  const graph = new StoredGraph();
+  const changed = notes({ author: 'author: Note', back: '' });
+  await graph.start(notes({}));
+  expect((await graph.check(changed)).findings).toEqual([]);
+  await addNote(graph);
+  const running = await graph.check(changed);
+  const message = expect.stringContaining('1 stored lead to a Person, and not to a Note');
+  expect(running.findings).toMatchObject([{ code: 'VALUES_REFUSED', subject: 'Note.author', message }]);
+  const widened = `union Author = Person | Note ${notes({ author: 'author: Author', back: '' })}`;
+  expect((await graph.check(widened)).findings).toEqual([]);
+  await graph.start(changed);
+  expect(await graph.check(changed)).toEqual(running);
+  await graph.stop();
+  expect(await graph.check(changed)).toEqual(running);
+});
+
 test('the other end comes and goes, and types are renamed, without a loss', { timeout: boundMs }, async () => {
   const graph = new StoredGraph();
   await graph.start(notes({ back: '' }));

@@ -4,6 +4,7 @@ import { associationName, entityTypeName, typeNamed } from '#server/graph/schema
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import { CombinationComparison } from './combination-comparison.ts';
+import { formerTargets } from './former-targets.ts';
 import { hiddenAssociations } from './hidden-associations.ts';
 import { RuleComparison } from './rule-comparison.ts';
 import { among, listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
@@ -70,7 +71,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
   }
   findings.push(...rules.findings(graph.associationTypes), ...widened.findings(), ...(undeclared?.findings() ?? []));
   findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
-  return [...findings, ...hiddenAssociations(declarations, graph)];
+  return [...findings, ...hiddenAssociations(declarations, graph), ...(await formerTargets(declarations, graph))];
 }
 
 /** The entities of one type that lack an association which the schema requires. */

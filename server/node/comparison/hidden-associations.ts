@@ -111,7 +111,7 @@ function adviceOn({ declared, stored }: Proposal, declarations: Declarations): s
 }
 
 /** Such as `Note.author`. */
-function placeOf({ type, fromType, field }: AssociationDeclaration, declarations: Declarations): string {
+export function placeOf({ type, fromType, field }: AssociationDeclaration, declarations: Declarations): string {
   const name = associationTypeName(declarations, type);
   return name.endsWith(`.${field}`) ? name : `${entityTypeName(declarations, fromType)}.${field}`;
 }
