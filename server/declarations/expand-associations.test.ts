@@ -209,6 +209,9 @@ test('a list that may lack its `of` is reported, unless a directive shows that i
   expect(warningsOf('author: Person!', 'notes: [Note!]! @association')).toEqual([]);
   expect(warningsOf('author: Person!', `${back} saved: [Note!]!`)).toEqual([]);
   expect(warningsOf('fans: [Person!]!', 'saved: [Note!]!')).toEqual([]);
+  expect(warningsOf('', 'blocked: [Person!]! @access(add: []) blockedBy: [Person!]!')).toContainEqual(
+    expect.stringContaining('Person.blockedBy is a list of its own, which does not change with Person.blocked'),
+  );
 });
 
 test('a one-to-one association of a built-in type is read from both ends, and named by its fields', async () => {

@@ -13,7 +13,7 @@ import { listText } from '#server/graph/combinations.ts';
 import { derivedName, inverseName } from '#server/graph/derived-names.ts';
 import { associationEnds, isSymmetric, namedEnds, pathOf, statedName } from './association-ends.ts';
 import type { End, Report } from './association-ends.ts';
-import { directiveOf, directiveText, directiveValue, itemOf, locatedAt, locationOf } from './type-nodes.ts';
+import { accessOf, directiveOf, directiveText, directiveValue, itemOf, locatedAt, locationOf } from './type-nodes.ts';
 
 interface Names {
   readonly type: string;
@@ -99,7 +99,10 @@ function checkArguments(end: End, report: Report): void {
     report(end, `${pathOf(end)} has this name now: leave @was out`);
 }
 
-/** A list that lacks its `of` is valid, and stays empty. So a list without any directive is reported if a single field could be its other end. */
+/**
+ * A list that lacks its `of` is valid, and stays empty. A denial through it would deny nothing. So a list without any
+ * directive is reported if its other end could be a single field, or a list with rules.
+ */
 function warnOfForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>, listener: ExpansionListener): void {
   const paired = new Set([...named.values()].map(pathOf));
   const alone = ends.filter((end) => !end.isLong && end.of === null && !paired.has(pathOf(end)));
@@ -107,7 +110,7 @@ function warnOfForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>
   for (const [path, list] of new Map(lists.map((each) => [pathOf(each), each]))) {
     const back = alone.filter(
       ({ entity, field, targets }) =>
-        itemOf(field.type) === null &&
+        (itemOf(field.type) === null || accessOf(field).length > 0) &&
         list.targets.includes(entity.name.value) &&
         targets.includes(list.entity.name.value),
     );
