@@ -54,6 +54,22 @@ test.each([
   ).toContain(line);
 });
 
+test.each([
+  ['eq: ASKED', 'eq: CANCELLED', undefined],
+  ['eq: ASKED', 'in: [CONFIRMED, CANCELLED]', 'create Booking with stage ASKED, then set Booking.stage to CONFIRMED'],
+  ['in: [ASKED, CONFIRMED]', 'eq: CANCELLED', 'create Booking with stage CONFIRMED'],
+])('the key of a booking that guests create with %s and update to %s', (created, updated, changes) => {
+  const summary = summaryOf(`enum Stage { ASKED CONFIRMED CANCELLED }
+    type Room @entity @access(read: ["signedIn"], write: ["host"]) { host: Person! }
+    type Booking @entity @access(read: ["guest", "room.host"]) @access(create: ["guest"], where: { stage: { ${created} } })
+      @access(update: ["room.host"], after: { stage: { eq: CONFIRMED } })
+      @access(update: ["guest"], where: { stage: { eq: ASKED } }, after: { stage: { ${updated} } }) {
+      stage: Stage! @index guest: Person! @access(remove: []) room: Room! @access(remove: []) }
+    type Key @entity @access(read: ["booking.guest"], where: { booking: { stage: { eq: CONFIRMED } } }) { booking: Booking! }`);
+  const [, heading] = /(if .*):\s+read Key/s.exec(summary) ?? [];
+  expect(heading?.replaceAll(/\s+/g, ' ')).toBe(changes && `if others add Key to their Booking, after they ${changes}`);
+});
+
 test('a field with a rule is listed only if they have that right', () => {
   const summary = summaryOf(`type Page @entity @access(read: ["everybody"], update: ["signedIn"]) {
     secret: String @access(read: []) title: String @access(read: ["signedIn"]) }`);

@@ -69,7 +69,8 @@ test.for(schemas)('the advice for %s', async ([, text]) => {
     // A grant that is narrowed still allows something.
     const [, narrowed] = /^replace .*? with "(.*?)"/.exec(advice) ?? /^(?:limit|state) "(.*?)"/.exec(advice) ?? [];
     const isBy = ({ way }: Use): boolean => way.grants.some(({ clause }) => clause.text.startsWith(narrowed ?? ''));
-    if (narrowed !== undefined) expect((await usesOf(fixed, isBy)).length, context).toBeGreaterThan(0);
+    if (narrowed !== undefined && !advice.includes(' in the right '))
+      expect((await usesOf(fixed, isBy)).length, context).toBeGreaterThan(0);
     for (const use of uses.filter((each) => !isTheHole(each, finding, advice))) {
       expect(
         await use.isAllowed(fixed),
@@ -95,15 +96,19 @@ test.for(schemas.filter((_, nth) => nth % 3 === 0))('the plans of a stranger in 
         const created = new Set(
           [...steps.map(({ way }) => way), last].flatMap((way) => [way.only.after, ...foundedWith(way)]),
         );
+        const later = new Set(steps.flatMap(({ supplied }) => supplied.map(({ from }) => from)));
         const context = `${goal.verb} ${goal.place} after ${steps.map(({ change }) => `${change.act} ${change.place}`).join(', ')}\n${text}`;
         expect(
           await graph.store(
-            first,
-            all.filter((entity) => !created.has(entity)),
+            { ...first, values: first.values.filter(({ entity }) => !later.has(entity)) },
+            all.filter((entity) => !created.has(entity) && !later.has(entity)),
           ),
           context,
         ).toBe(true);
-        for (const { way } of steps) expect(await graph.change(way), context).toBe('done');
+        for (const { way, supplied } of steps) {
+          expect(await graph.change(way), context).toBe('done');
+          if (supplied.length > 0) expect(await graph.store({ ...first, edges: supplied }, []), context).toBe(true);
+        }
         const [entity] = goal.named;
         if (goal.verb === 'read' && entity) expect(await graph.mayRead(last, entity), context).toBe(true);
         else if (goal.verb !== 'update') expect(await graph.change(last), context).toMatch(/done|CONFLICT/);
@@ -181,7 +186,11 @@ function isTheHole({ act, place, way }: Use, finding: Finding, advice: string): 
   const uses = (right: string, text: string): boolean =>
     way.grants.some(({ demand, clause }) => demand.right === right && clause.text.startsWith(text));
   const [, path, right = '', at = ''] =
-    /^(?:remove|replace|limit|add a value .* let) "(.*?)".*? (?:in|from) (\w+) of ([\w.]+)/.exec(advice) ?? [];
+    /^(?:remove|replace|limit|add a value .* let) "(.*?)".*? (?:in|from) (?:the right )?(\w+) of ([\w.]+)/.exec(
+      advice,
+    ) ?? [];
+  if (advice.includes(` in the right ${right} of `))
+    return way.grants.some(({ clause }) => clause.text.includes(`may(${right}`));
   // A right that is narrowed is also narrowed where it is inherited, or needed for a change.
   if (path !== undefined && finding.change === undefined) return act !== 'read' || place === at;
   if (path !== undefined) return uses(right, path);

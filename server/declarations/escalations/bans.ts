@@ -22,6 +22,8 @@ export function* shedEntries(search: Search, rights: readonly Right[]): Generato
     for (const goal of ways.filter(({ aliases }) => aliases.some(({ via }) => via?.from === at)))
       for (const property of declaration.properties.values()) {
         const bans = bansIn(search, { rights, creation, goal, property });
+        // A search that is cut finds no way to leave a value, so each would look like a ban.
+        if (search.isCut) return;
         for (const ban of bans) {
           const change = deleting({ ...goal, values: [havingValue(at, property, ban)] }, at);
           const { start, demands, place } = change;
@@ -69,7 +71,10 @@ const askedBy = oncePer((rights: readonly Right[]) =>
 /** A ban is a value that gives no right, although a new entry would, and that its person can neither choose nor change. */
 function bansIn(search: Search, { rights, creation: { at, ways }, goal, property }: Entry): readonly ListedValue[] {
   const field = { entity: at, property };
+  const count = valuesMeeting(property)?.length ?? 0;
+  if (count === 0 || search.isCut) return [];
   const asked = askedBy(rights)(property);
+  if (!search.charge(count + asked.length + ways.length)) return [];
   const givesRight = (value: ListedValue): boolean => asked.some((known) => known.every((each) => fits(each, value)));
   const choicesIn = (way: Way) => valuesMeeting(property, knownOf(way, field, 'after')) ?? [];
   if (!choicesIn(goal).some(givesRight)) return [];
@@ -88,6 +93,7 @@ function bansIn(search: Search, { rights, creation: { at, ways }, goal, property
 export function* blockedRoles(search: Search, rights: readonly Right[]): Generator<Finding> {
   for (const right of rights.filter(({ name, right }) => !name.includes('.') && right !== 'create'))
     for (const goal of right.ways) {
+      if (!search.charge(1)) return;
       const granted = goal.grants[0]?.clause;
       // An inherited role is reported where it is stated.
       const [, caller] = /if the caller has (\{.*?\})(?: after \{.*)?$/s.exec(granted?.text ?? '') ?? [];

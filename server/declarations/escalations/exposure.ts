@@ -228,7 +228,7 @@ function stepText({ change: { act, place, chosen }, way }: Step): string {
   return `create ${place}${stated.length === 0 ? '' : ` with ${stated.join(' and ')}`}`;
 }
 
-function conditionsOf({ last, values, edges, obstacles }: Plan): readonly string[] {
+function conditionsOf({ steps, last, values, edges, obstacles }: Plan): readonly string[] {
   const ofValues = values.map((value) => {
     const text = valuesText(knownOf({ values }, value, 'before'));
     return `${nameOfProperty(last, value)} ${text === undefined ? 'meets the rule' : `is ${text}`}`;
@@ -241,7 +241,10 @@ function conditionsOf({ last, values, edges, obstacles }: Plan): readonly string
         : [],
     ),
   );
-  return [...new Set([...ofValues, ...ofEdges, ...ofObstacles])];
+  const ofOthers = steps.flatMap(({ change, supplied: [first] }) =>
+    first ? `others add ${entityTypeName(last.declarations, first.from.type)} to their ${change.place}` : [],
+  );
+  return [...new Set([...ofOthers, ...ofValues, ...ofEdges, ...ofObstacles])];
 }
 
 /** The values of one property, such as `MEMBER or ADMIN`. Undefined if they cannot be listed. */

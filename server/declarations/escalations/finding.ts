@@ -13,8 +13,8 @@ export interface Finding {
   readonly privilege: string;
   /** The beginning of the sentence, such as `"admins" may change Club.owner`. */
   readonly action: string;
-  /** The advice. It gets the texts of the grants by which this and the other findings at its place come about. */
-  readonly fix: (offending: ReadonlySet<string>) => string;
+  /** The advice. It gets the ways in which this and the other findings at its place come about. */
+  readonly fix: (holes: readonly Way[]) => string;
   /** The change, and the way in which the rules allow it. Absent if the finding needs no change. */
   readonly change?: Change;
   readonly way?: Way;

@@ -2,10 +2,12 @@
  * The advice of each warning: an edit of the schema that refuses the reported change, and leaves all others their rights.
  * Where the rules cannot tell what is meant, it says what the author must decide. `tests/product/advice.test.ts` applies each one.
  */
+import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import type { Clause } from '#server/graph/rules/access-rules.ts';
-import { nameOfEdge, needsValue, type Change } from './changes.ts';
+import { nameOfEdge, needsValue } from './changes.ts';
 import { asStated, grants, needsRole, ofEdge, ofEntity, ofProperty } from './demands.ts';
 import { standingIn, type Attempt } from './ordinary.ts';
 import { pathOf } from './rights.ts';
@@ -13,13 +15,13 @@ import { directivesText, grantText, pathsText, statementOf, valueText, whereText
 import type { Grant, Statement } from './rule-texts.ts';
 import type { Way } from './search.ts';
 import { endsOf, fits, isClient, knownOf, propertyOf, reversed, valuesMeeting } from './symbolic-graph.ts';
-import type { Edge, SymbolicEntity, Value } from './symbolic-graph.ts';
+import type { Edge, ListedValue, SymbolicEntity, Value } from './symbolic-graph.ts';
 
 /** An allowed change that gives the client a right. */
 interface Escalation extends Attempt {
   readonly way: Way;
-  /** The texts of all grants that allow such a change. */
-  readonly offending: ReadonlySet<string>;
+  /** The ways of all findings at the same place. */
+  readonly holes: readonly Way[];
 }
 
 export function fixOfChange(escalation: Escalation): string {
@@ -40,10 +42,12 @@ function fixOfEntry(escalation: Escalation, act: 'create' | 'delete'): string {
   if (grant === undefined) return `state ${directivesText(act, [])} at ${change.place}`;
   const isAsked = way.reasons.some(({ demand, trail }) => demand.right !== 'read' && trail.includes(scope));
   const { at } = grant.demand;
-  for (const { property } of act === 'delete' || isAsked
-    ? change.start.values.filter(({ entity }) => entity === at)
-    : []) {
-    const harmful = valuesMeeting(property, knownOf(change.start, { entity: at, property }, 'after')) ?? [];
+  for (const { property } of change.start.values.filter(({ entity }) => entity === at)) {
+    // Somebody without a part in the scope keeps only the values that give no right at all.
+    const harmful =
+      act === 'delete' || isAsked
+        ? (valuesMeeting(property, knownOf(change.start, { entity: at, property }, 'after')) ?? [])
+        : harmfulValues(escalation, grant, property);
     const granted = way.reasons.flatMap(({ demand, value }) =>
       demand === grant.demand && value?.entity === at && value.property === property ? value : [],
     );
@@ -51,6 +55,28 @@ function fixOfEntry(escalation: Escalation, act: 'create' | 'delete'): string {
     if (rest.length > 0) return limiting(way, grant, whereText(property, rest));
   }
   return withdrawing(escalation, grant);
+}
+
+/** The values of a property by which a grant opens any of the holes. */
+function harmfulValues(
+  { holes }: Escalation,
+  { demand, clause }: Grant,
+  property: PropertyDeclaration,
+): readonly ListedValue[] {
+  return holes.flatMap((way) => {
+    const entity = way.grants.find((each) => each.demand.rule === demand.rule && each.clause.text === clause.text)
+      ?.demand.at;
+    return (entity && valuesMeeting(property, knownOf(way, { entity, property }, 'after'))) ?? [];
+  });
+}
+
+/** What conditions ask of one property of the entity at which they stand. */
+function askedOf(way: Way, { entity, property }: Value, where: Conditions): readonly Value[] {
+  return leafConditions(where).flatMap((condition) =>
+    condition.kind === 'value' && propertyOf(way, entity, condition) === property
+      ? { entity, property, condition, isMet: true }
+      : [],
+  );
 }
 
 /** A rule at the property also binds those who create the entity, so it must name them or leave them a default. */
@@ -65,12 +91,7 @@ function fixOfProperty(escalation: Escalation, value: Value): string {
     grantOf(way, 'update'),
   ];
   if (stated) return withdrawing(escalation, stated);
-  const asked = ({ where, after = [] }: Clause): readonly Value[] =>
-    leafConditions([...where, ...after]).flatMap((condition) =>
-      condition.kind === 'value' && propertyOf(way, entity, condition) === property
-        ? { entity, property, condition, isMet: true }
-        : [],
-    );
+  const asked = ({ where, after = [] }: Clause): readonly Value[] => askedOf(way, value, [...where, ...after]);
   if (updating && asked(updating.clause).length > 0)
     return `replace ${grantText(way, updating)} with one grant for each change of ${propertyName(property)} that is meant, by where and after`;
   const kept = keptUpdaters(escalation, entity);
@@ -118,14 +139,23 @@ function fixOfAssociation(escalation: Escalation): string {
   const atBothEnds = { path: `mayUpdate(self) and ${inChargeOf(escalation, 'target')}`, conditions: '' };
   // Anybody may be in charge of the place from which they move an entity, so none of them may remove it there.
   const kept = !isMovedIn ? keptUpdaters(escalation, edge.from) : isRequired ? [] : [atBothEnds];
-  return `protect ${nameOfEdge(way, edge)} with ${directivesText(right, kept)}`;
+  // Those who could give themselves a role could also take it from others.
+  const isRemovable =
+    right === 'add' && !isMovedIn && !isClient(way, scope) && ofEdge(way, 'remove', edge)[0]?.rule.grants === null;
+  return `protect ${nameOfEdge(way, edge)} with ${directivesText(isRemovable ? ['add', 'remove'] : right, kept)}`;
 }
 
 /** Those who may update an entity, and get no right by this change. */
 function keptUpdaters(escalation: Escalation, entity: SymbolicEntity): readonly Statement[] {
   const demand = ofEntity(escalation.way, 'update', entity);
+  const offending = new Set(
+    escalation.holes
+      .flatMap((way) => way.grants)
+      // Afterwards they may hold the grant that they have just got.
+      .flatMap((each) => (each.demand.right === 'read' || each.demand.isAfterUpdate ? [] : each.clause.text)),
+  );
   return (demand.rule.grants ?? []).flatMap((clause) => {
-    if (!escalation.offending.has(clause.text)) return statementOf(clause);
+    if (!offending.has(clause.text)) return statementOf(clause);
     const path = narrowedPath(escalation, { demand, clause });
     return path === undefined ? [] : { ...statementOf(clause), path };
   });
@@ -165,11 +195,54 @@ function inChargeOf({ way, scope }: Escalation, path: string): string {
 }
 
 /** `asking`: the way in which they create the entry. */
-export function fixOfOwnInvitation(asking: Way, { chosen: [value], place }: Change): string {
+export function fixOfOwnInvitation(escalation: Escalation, asking: Way): string {
+  const {
+    chosen: [value],
+    place,
+  } = escalation.change;
+  const narrowed = value && narrowedUpdate(escalation, asking, value);
+  if (narrowed !== undefined) return narrowed;
   const grant = grantOf(asking, 'create');
   if (grant === undefined) return `state who may create it`;
   if (value?.property.values === undefined) return `remove ${grantText(asking, grant, 'from')}`;
   return `add a value to the enum of ${place} for those who ask, and let ${grantText(asking, grant)} allow only that one`;
+}
+
+/** Narrows a grant with `after`, if the property has all the values that are needed. Undefined: it has not. */
+function narrowedUpdate(escalation: Escalation, asking: Way, value: Value): string | undefined {
+  const { entity, property } = value;
+  const grant = grantOf(escalation.way, 'update');
+  // Only a way that takes this grant both before and after tells which values it allows.
+  const way = escalation.holes.find(
+    (each) =>
+      each.changed.some((changed) => changed.entity === entity && changed.property === property) &&
+      each.grants.every(({ demand, clause }) => demand.right !== 'update' || clause === grant?.clause),
+  );
+  if (grant?.clause.after === undefined || way === undefined) return undefined;
+  const harmful = harmfulValues(escalation, grant, property);
+  const harmless = (time: 'before' | 'after'): readonly ListedValue[] => {
+    const granted = way.reasons.flatMap(({ demand, value: each }) => (demand.right === 'update' && each) || []);
+    return (
+      valuesMeeting(property, knownOf({ values: granted }, value, time))?.filter((each) => !harmful.includes(each)) ??
+      []
+    );
+  };
+  const chosen = asking.reasons.flatMap(({ demand, value: each }) => (demand.right === 'create' && each) || []);
+  const asked = valuesMeeting(property, knownOf({ values: chosen }, value, 'after')) ?? [];
+  const isOfOthers = (clause: Clause): boolean => pathOf(clause) !== pathOf(grant.clause);
+  const hasInviters = ofEntity(way, 'create', entity).rule.grants?.some(isOfOthers) === true;
+  const invited = harmless('before').filter((each) => !asked.includes(each));
+  // Those who were invited must still accept.
+  if (hasInviters && invited.length > 0) return limiting(way, grant, whereText(property, invited));
+  const isDecidedByOthers = grant.demand.rule.grants?.some(
+    (clause) =>
+      isOfOthers(clause) &&
+      askedOf(way, value, clause.after ?? []).some((each) => harmful.some((one) => fits(each, one))),
+  );
+  const rest = harmless('after');
+  return (!hasInviters || isDecidedByOthers) && rest.length > 0
+    ? `limit ${grantText(way, grant)} with after: ${whereText(property, rest)}`
+    : undefined;
 }
 
 export function fixOfForgery(way: Way, edge: Edge): string {
@@ -254,10 +327,16 @@ export function fixOfOtherEntry(way: Way, grant: Grant, other: SymbolicEntity): 
       return `${propertyName(property)}: ${texts.length === 1 ? texts.join() : `[${texts.join(', ')}]`}`;
     },
   );
-  const path = pathOf(grant.clause).replace(
-    new RegExp(`\\b${field}\\b(?!\\()`),
-    `${field}(${conditions.join(', ') || '…'})`,
+  const [stated, list] = [pathOf(grant.clause), new RegExp(`\\b${field}\\b(?!\\()`)];
+  // A text such as `may(member)` does not name the list, so its paths are spelled out.
+  const spelled = way.reasons.flatMap(({ trail, value }) =>
+    value ? [] : trail.flatMap(({ via }) => (via ? associationName(via.association) : [])).join('.'),
   );
+  const full =
+    list.test(stated) || !stated.includes('may')
+      ? stated
+      : [stated, ...spelled.filter((each) => list.test(each))].join(' and ');
+  const path = full.replace(list, `${field}(${conditions.join(', ') || '…'})`);
   return `replace ${grantText(way, grant)} and the condition of its where with ${JSON.stringify(path)}`;
 }
 

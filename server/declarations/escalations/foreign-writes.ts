@@ -22,6 +22,7 @@ export function* forgedAuthors(search: Search, rights: readonly Right[]): Genera
   for (const { at } of rights.filter(({ right, at }) => right === 'create' && !entries.has(at.type)))
     for (const association of associationsFrom(declarations, at.type)) {
       if (!association.single || !isOneOf(association.toType, client.type)) continue;
+      if (search.isCut) return;
       const isNamedBy = (granted: Right['right']): boolean =>
         rights
           .find((each) => each.at === at && each.right === granted)
@@ -82,6 +83,7 @@ export function* misplacedEntities(search: Search, rights: readonly Right[]): Ge
     if (right.name.includes('.') || right.right === 'create') continue;
     for (const goal of right.ways)
       for (const { trail, value } of goal.reasons) {
+        if (!search.charge(1)) return;
         const [from, to] = trail;
         if (value || from !== right.at || !to?.via || trail.length < 3 || holderOf(goal, to)) continue;
         const edge = { ...to.via, to };
@@ -152,6 +154,7 @@ function* intrusions(
   // Authors who read their own entry may be writing to the staff, unless it must belong to a group whose people read it.
   const readsThere = (way: Way): boolean =>
     right.ways.some(({ grants: [grant], reasons }) => {
+      if (!search.charge(1)) return true;
       const isOwn = reasons.some(({ trail, value }) => !value && trail.length === 2);
       return grant && !(isOwn && isForMembers) && applies(way, right, grant.clause);
     });

@@ -12,9 +12,28 @@ import { isSame, typesAt, type Edge } from './symbolic-graph.ts';
 
 /** `memberships.person` with `where: { memberships: { some: { role: … } } }` holds for every member, if anybody has the role. */
 export function* otherEntries(search: Search, rights: readonly Right[]): Generator<Finding> {
-  for (const right of rights)
+  const { declarations } = search.empty;
+  const named = [...(declarations.rules?.named ?? [])].flatMap(([type, byName]) =>
+    [...byName].map(([name, rule]) => {
+      const place = entityTypeName(declarations, type);
+      return {
+        rule,
+        right: 'read',
+        at: { type },
+        time: 'after',
+        place,
+        name: `get the right ${place}.${name}`,
+      } as const;
+    }),
+  );
+  const reported = new Set<string | undefined>();
+  for (const right of [...named, ...rights.filter(({ rule }) => !named.some((each) => each.rule === rule))])
     for (const clause of [...(right.rule.grants ?? []), ...right.rule.denials]) {
-      if (!clause.text.includes(' where ')) continue;
+      // A fault of a named right is reported only where it is stated.
+      const isInherited = clause.origins?.some(
+        ({ namedRight }) => namedRight !== undefined && reported.has(namedRight),
+      );
+      if (!clause.text.includes(' where ') || isInherited) continue;
       for (const way of search.meeting(search.empty, right, partsOf(search.empty, right, clause))) {
         const toClient = way.reasons.flatMap(({ trail, value }) => (value ? [] : trail));
         const others = way.reasons.flatMap(({ trail }) => trail).filter((entity) => !toClient.includes(entity));
@@ -24,6 +43,7 @@ export function* otherEntries(search: Search, rights: readonly Right[]): Generat
         const list = other?.via;
         if (other === undefined || list === undefined) continue;
         const who = pathOf(clause);
+        reported.add(clause.namedRight);
         yield {
           place: right.place,
           who,

@@ -34,14 +34,14 @@ export function* escalatedRights(search: Search, rights: readonly Right[]): Gene
             yield {
               ...found,
               action: actionOf(way, attempt, who),
-              fix: (offending) => fixOfChange({ way, ...attempt, offending }),
+              fix: (holes) => fixOfChange({ way, ...attempt, holes }),
             };
             continue;
           }
           const asking = ownInvitation(search, way, attempt);
           if (asking === undefined) continue;
           const action = `anybody, as "${who}", may create ${entityTypeName(way.declarations, attempt.holder.type)} and then set ${change.place}`;
-          yield { ...found, action, fix: () => fixOfOwnInvitation(asking, change) };
+          yield { ...found, action, fix: (holes) => fixOfOwnInvitation({ way, ...attempt, holes }, asking) };
         }
       }
     }
@@ -65,8 +65,7 @@ export function* escalatedRoles(search: Search, rights: readonly Right[]): Gener
             const { act, place, chosen } = change;
             const own = chosen.find(({ entity }) => entity === client);
             const action = `people can ${act} ${own ? `their own ${propertyName(own.property)}` : place}`;
-            const fix: Finding['fix'] = (offending) =>
-              fixOfChange({ ...attempt, scope: client, way, change, offending });
+            const fix: Finding['fix'] = (holes) => fixOfChange({ ...attempt, scope: client, way, change, holes });
             yield { place, who: whoIn(way) ?? 'everybody', privilege: name, action, fix, location, change, way };
           }
     }

@@ -24,6 +24,8 @@ export interface Goal extends Pick<Change, 'start' | 'demands' | 'named'> {
 export interface Step {
   readonly change: Change;
   readonly way: Way;
+  /** What others add to the new entity afterwards, such as the key of a booking. The last edge leads to that entity. */
+  readonly supplied: readonly Edge[];
 }
 
 export interface Plan {
@@ -58,7 +60,7 @@ export function* plansFor(search: Search, goal: Goal, changes: number): Generato
 function* completed(search: Search, remainder: Remainder, changes: number): Generator<Plan> {
   if (changes === 0) return yield planOf(remainder);
   const { goal, graph, steps, checks } = remainder;
-  for (const change of changesTo(graph, goal)) {
+  for (const { change, supplied } of stepsTo(remainder)) {
     // People may pass through several values of a property, but need not add the same thing twice.
     if (
       change.act !== 'set' &&
@@ -74,10 +76,14 @@ function* completed(search: Search, remainder: Remainder, changes: number): Gene
         way: { ...check.way, aliases: way.aliases, edges: [...check.way.edges, ...added] },
       }));
       if (!later.every((check) => check.demands.every((demand) => allows(check.way, demand)))) continue;
+      // What others supply is theirs only if the entry is at something of theirs, as a booking is at a room.
+      const parents = way.edges.flatMap(({ from, to }) =>
+        supplied.length > 0 && from === way.only.after && to.type !== way.client.type ? to : [],
+      );
       const longer = {
-        goal,
+        goal: { ...goal, foreign: [...goal.foreign, ...parents] },
         graph: earlier(way),
-        steps: [{ change, way }, ...steps],
+        steps: [{ change, way, supplied }, ...steps],
         checks: [{ way, demands }, ...later],
       };
       yield* completed(search, longer, changes - 1);
@@ -114,6 +120,40 @@ function withReading({ start, demands, named }: Pick<Change, 'start' | 'demands'
 /** The denials at `Mutation` hold for every change. */
 export function ofAnyChange({ declarations: { rules }, client }: Way): Demand {
   return { rule: rules ? ruleOfAction(rules, anyChange) : noRule, right: 'write', at: client, time: 'before' };
+}
+
+function* stepsTo(remainder: Remainder): Generator<Omit<Step, 'way'>> {
+  for (const change of changesTo(remainder.graph, remainder.goal)) yield { change, supplied: [] };
+  yield* suppliedCreations(remainder);
+}
+
+/**
+ * The goal may belong to an entry of the client, and ask for a value of it, as a key does of a confirmed booking.
+ * It cannot be older than the entry, so others add it after the client has created that.
+ */
+function* suppliedCreations({ goal, graph, checks }: Remainder): Generator<Omit<Step, 'way'>> {
+  const reasons = checks.at(-1)?.way.reasons ?? [];
+  const entries = new Set<SymbolicEntity>();
+  for (const { demand, trail, value } of reasons) {
+    const entry = value?.entity;
+    if (entry === undefined || entries.has(entry) || entry.type === graph.client.type) continue;
+    const dependents = trail.slice(0, -1);
+    const isOwn = reasons.some((each) => each.demand === demand && !each.value && each.trail.includes(entry));
+    if (!isOwn || !goal.foreign.includes(demand.at) || goal.foreign.includes(entry)) continue;
+    const supplied = dependents.flatMap(
+      (from, nth) =>
+        graph.edges.find((edge) => edge.from === from && edge.to === trail[nth + 1] && edge.association.single) ?? [],
+    );
+    const edges = graph.edges.filter(({ from, to }) => !dependents.includes(from) && !dependents.includes(to));
+    if (
+      supplied.length === 0 ||
+      supplied.length < dependents.length ||
+      edges.length + supplied.length < graph.edges.length
+    )
+      continue;
+    entries.add(entry);
+    yield { change: founding({ ...graph, edges }, entry), supplied };
+  }
 }
 
 /** Each change that brings about one fact of a graph. */

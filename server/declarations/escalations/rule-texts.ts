@@ -22,7 +22,13 @@ export function grantText(way: Way, { demand, clause }: Grant, preposition: 'in'
   const path = pathOf(clause);
   const isTwice = textsOf(clausesOf(demand.rule).filter((each) => pathOf(each) === path)).length > 1;
   const rest = isTwice ? clause.text.slice(path.length) || ' without conditions' : '';
-  return `${JSON.stringify(path)}${rest} ${preposition} ${demand.right} of ${placeOf(way, demand)}`;
+  const [name] =
+    way.declarations.rules?.named
+      ?.get(demand.at.type)
+      ?.entries()
+      .find(([, rule]) => rule === demand.rule) ?? [];
+  const right = name === undefined ? demand.right : `the right ${name}`;
+  return `${JSON.stringify(path)}${rest} ${preposition} ${right} of ${placeOf(way, demand)}`;
 }
 
 /** The type or field that has the rule. */
@@ -53,12 +59,17 @@ export function statementOf(clause: Clause): Statement {
   return { path, conditions };
 }
 
-/** The directives that grant a right to these. Without any, it is left to operators. */
-export function directivesText(right: string, statements: readonly Statement[]): string {
+/** The directives that grant rights to these. Without any, it is left to operators. */
+export function directivesText(rights: string | readonly string[], statements: readonly Statement[]): string {
+  const lists = (paths: string): string =>
+    [rights]
+      .flat()
+      .map((right) => `${right}: [${paths}]`)
+      .join(', ');
   const directives = [...Map.groupBy(statements, ({ conditions }) => conditions)].map(
-    ([conditions, all]) => `@access(${right}: [${pathsText(all.map(({ path }) => path))}]${conditions})`,
+    ([conditions, all]) => `@access(${lists(pathsText(all.map(({ path }) => path)))}${conditions})`,
   );
-  return directives.join(' ') || `@access(${right}: [])`;
+  return directives.join(' ') || `@access(${lists('')})`;
 }
 
 export function pathsText(paths: readonly string[]): string {

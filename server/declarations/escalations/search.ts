@@ -75,6 +75,12 @@ export class Search {
     return this.#steps > this.stepsMax;
   }
 
+  /** Counts work that is done outside of the search. False: it must end. */
+  charge(steps: number): boolean {
+    this.#steps += steps;
+    return !this.isCut;
+  }
+
   /** The ways in which all demands allow the client. `isIdle`: a way is of no interest, whatever is added to it. */
   passing(start: Way, demands: readonly Demand[], isIdle?: (way: Way) => boolean): IteratorObject<Way> {
     if (demands.some(({ rule }) => rule.grants?.length === 0) || isIdle?.(start)) return [].values();
@@ -92,8 +98,7 @@ export class Search {
 
   /** Counts one step for each fact, since a larger graph takes longer. False: the search must end. */
   #step({ edges, values }: Way): boolean {
-    this.#steps += 1 + edges.length + values.length;
-    return !this.isCut;
+    return this.charge(1 + edges.length + values.length);
   }
 
   *#passing(start: Way, demand: Demand): Generator<Way> {

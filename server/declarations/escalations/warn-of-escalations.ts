@@ -54,11 +54,8 @@ export function warnOfEscalations(
     const same = others.filter(({ who, action }) => who === first.who && action === first.action);
     const privileges = [...new Set([first, ...same].map(({ privilege }) => privilege))];
     // An owner who hands something over names another person, but gets no right by it.
-    const used = [first, ...others.filter(({ privilege }) => privilege !== forgery)]
-      .flatMap(({ way }) => way?.grants ?? [])
-      // Afterwards they may hold the grant that they have just got.
-      .filter(({ demand }) => demand.right !== 'read' && !demand.isAfterUpdate);
-    const advice = `${first.fix(new Set(used.map(({ clause }) => clause.text)))}, or state ${intentionOf(first, privileges, places.has(first.place))}`;
+    const holes = [first, ...others.filter(({ privilege }) => privilege !== forgery)].flatMap(({ way }) => way ?? []);
+    const advice = `${first.fix(holes)}, or state ${intentionOf(first, privileges, places.has(first.place))}`;
     const message = `${first.action}, and so ${inWords(privileges)}: ${advice}`;
     errors.warn(at, message);
     warned.set(message, first);

@@ -182,6 +182,48 @@ const orders = `
     maker: Person!
   }`;
 
+const purchases = `
+  type Product @entity @access(read: ["everybody"], write: ["seller"]) @right(name: "buyer", who: ["orders(isPaid: true).buyer"]) {
+    seller: Person!
+    orders: [Order!]! @association(of: "product")
+  }
+  type Order @entity @access(read: ["buyer", "product.seller"], update: ["product.seller"])
+    @access(create: ["buyer"], where: { isPaid: { eq: false } }) {
+    isPaid: Boolean! @default(value: false) @index
+    buyer: Person! @access(remove: [])
+    product: Product! @access(remove: [])
+  }
+  type Review @entity @access(read: ["everybody"], write: ["author and may(buyer, product)"]) { author: Person! product: Product! }`;
+
+const bookings = `
+  enum Stage { ASKED CONFIRMED CANCELLED }
+  type Room @entity @access(read: ["signedIn"], write: ["host"]) { host: Person! bookings: [Booking!]! @association(of: "room") }
+  type Booking @entity @access(read: ["guest", "room.host"])
+    @access(create: ["guest"], where: { stage: { eq: ASKED } })
+    @access(update: ["room.host"], where: { stage: { eq: ASKED } }, after: { stage: { in: [CONFIRMED, CANCELLED] } })
+    @access(update: ["guest"], where: { stage: { in: [ASKED, CONFIRMED] } }, after: { stage: { eq: CANCELLED } }) {
+    stage: Stage! @index
+    guest: Person! @access(remove: [])
+    room: Room! @access(remove: [])
+  }
+  type Code @entity @access(read: ["room.host", "room.bookings(stage: CONFIRMED).guest"], write: ["room.host"]) { room: Room! }
+  type Key @entity @access(read: ["booking.room.host"], write: ["booking.room.host"])
+    @access(read: ["booking.guest"], where: { booking: { stage: { eq: CONFIRMED } } }) {
+    booking: Booking!
+  }`;
+
+const spaces = `
+  enum Rank { READER EDITOR }
+  type Space @entity @right(name: "member", who: ["seats.person"]) @right(name: "editor", who: ["seats(rank: EDITOR).person"])
+    @access(read: ["everybody"], write: ["owner"], update: ["admins"]) {
+    owner: Person @access(add: ["owner"], remove: ["owner"])
+    admins: [Person!]! @access(add: ["owner"], remove: ["owner"])
+    seats: [Seat!]! @association(of: "space")
+    notes: String @access(read: ["may(editor)"])
+  }
+  type Seat @entity @access(read: ["everybody"], write: ["space.owner"]) { rank: Rank! @index space: Space! person: Person! }
+  type Page @entity @access(read: ["may(member, space)"], delete: ["may(editor, space)"]) { space: Space! }`;
+
 type Mistake = readonly [right: string, wrong: string, warning: string];
 
 const ofMembers = 'update: ["group.memberships.person"], where';
@@ -267,6 +309,11 @@ export const designs: readonly (readonly [name: string, sdl: string, readonly Mi
     [
       ['eq: APPLIED', 'eq: INVITED', 'may create Membership and then set Membership.role, and so read Note'],
       ['{ eq: INVITED }', '{ in: [APPLIED, INVITED] }', 'may create Membership and then set Membership.role'],
+      [
+        '{ eq: INVITED }',
+        '{ in: [APPLIED, INVITED] }',
+        'in update of Membership with where: { role: { eq: INVITED } }',
+      ],
       ['where: { role: { eq: INVITED } }, ', '', '"person" may set Membership.role, and so read Note'],
       ['after: { role: { eq: MEMBER } }', 'after: {}', 'may set Membership.role, and so update Club'],
       ['Club! @access(remove: [])', 'Club!', 'may change Membership.club'],
@@ -301,6 +348,55 @@ export const designs: readonly (readonly [name: string, sdl: string, readonly Mi
       ],
       ['"maker and may(staff, shop)"', '"maker"', 'protect Order.shop with @access(add: ["may(staff, target)"'],
       ['Person! @access(remove: [])', 'Person!', '"may(staff)" may change Shop.owner, and so delete Shop'],
+    ],
+  ],
+  [
+    'purchases',
+    purchases,
+    [
+      [
+        ', where: { isPaid: { eq: false } }',
+        '',
+        'limit "buyer" in create of Order with where: { isPaid: { eq: false } }',
+      ],
+    ],
+  ],
+  [
+    'bookings',
+    bookings,
+    [
+      [
+        'after: { stage: { eq: CANCELLED } }',
+        'after: {}',
+        'limit "guest" in update of Booking with after: { stage: { in: [ASKED, CANCELLED] } }',
+      ],
+      ['{ eq: CANCELLED }', '{ in: [CONFIRMED, CANCELLED] }', 'with after: { stage: { eq: CANCELLED } }'],
+      [
+        '["guest"], where: { stage: { eq: ASKED } }',
+        '["guest"]',
+        'limit "guest" in create of Booking with where: { stage: { in: [ASKED, CANCELLED] } }',
+      ],
+    ],
+  ],
+  [
+    'spaces',
+    spaces,
+    [
+      [
+        'Person @access(add: ["owner"], remove: ["owner"])',
+        'Person',
+        'protect Space.owner with @access(add: ["owner"], remove: ["owner"])',
+      ],
+      [
+        '["seats(rank: EDITOR).person"]',
+        '["seats.person"], where: { seats: { some: { rank: { eq: EDITOR } } } }',
+        'replace "seats.person" in the right editor of Space and the condition of its where with "seats(rank: EDITOR).person"',
+      ],
+      [
+        ', delete: ["may(editor, space)"]',
+        ') @access(delete: ["may(member, space)"], where: { space: { seats: { some: { rank: { eq: EDITOR } } } } }',
+        'with "may(member, space) and space.seats(rank: EDITOR).person"',
+      ],
     ],
   ],
   [

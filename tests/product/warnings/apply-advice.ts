@@ -12,7 +12,7 @@ interface Line {
 }
 
 const conditionNames = new Set(['where', 'after', 'caller']);
-const grant = String.raw`(?<path>"(?:[^"\\]|\\.)*")(?<rest>.*?) (?:in|from) (?<right>\w+) of (?<place>[\w.]+)`;
+const grant = String.raw`(?<path>"(?:[^"\\]|\\.)*")(?<rest>.*?) (?:in|from) (?<right>(?:the right )?\w+) of (?<place>[\w.]+)`;
 
 /** Returns null for advice that leaves a decision to the author. Throws if it has no known form. */
 export function applyAdvice(sdl: string, advice: string): string | null {
@@ -29,9 +29,9 @@ export function applyAdvice(sdl: string, advice: string): string | null {
     const paths: string[] = JSON.parse(`[${found['paths']}]`);
     return editing(found, (line) => paths.map((path) => ({ ...line, path })));
   }
-  if ((found = match(`limit ${grant} with where: (?<where>.*)`))) {
-    const { where = '' } = found;
-    return editing(found, (line) => [limited(line, { where })]);
+  if ((found = match(`limit ${grant} with (?<name>where|after): (?<condition>.*)`))) {
+    const { name = '', condition = '' } = found;
+    return editing(found, (line) => [limited(line, { [name]: condition })]);
   }
   if ((found = match(`state ${grant} once for each VALUE, with where: (?<same>\\{ (?<property>\\w+).*), after: .*`))) {
     const { same = '', property = '' } = found;
@@ -69,7 +69,7 @@ export function applyAdvice(sdl: string, advice: string): string | null {
 }
 
 function isNamed({ directive, right, path, conditions }: Line, found: Record<string, string>): boolean {
-  if (directive !== 'access' || right !== found['right'] || JSON.stringify(path) !== found['path']) return false;
+  if (directive === 'deny' || right !== found['right'] || JSON.stringify(path) !== found['path']) return false;
   const { rest = '' } = found;
   if (rest === ' without conditions') return Object.keys(conditions).length === 0;
   const stated = Object.values(conditions);
@@ -79,7 +79,7 @@ function isNamed({ directive, right, path, conditions }: Line, found: Record<str
 function limited(line: Line, further: Line['conditions']): Line {
   const both = Object.entries(further).map(([name, text]) => [
     name,
-    line.conditions[name] ? `{ and: [${line.conditions[name]}, ${text}] }` : text,
+    (line.conditions[name] ?? '{}') === '{}' ? text : `{ and: [${line.conditions[name]}, ${text}] }`,
   ]);
   return { ...line, conditions: { ...line.conditions, ...Object.fromEntries(both) } };
 }
@@ -87,7 +87,7 @@ function limited(line: Line, further: Line['conditions']): Line {
 /** Rewrites the rules of a type or field. At a type, `write` becomes the three rights that it stands for. */
 function withLines(sdl: string, place: string, change: (lines: readonly Line[]) => readonly Line[]): string {
   return atPlace(sdl, place, (directives) => {
-    const isRule = ({ name }: ConstDirectiveNode): boolean => name.value === 'access' || name.value === 'deny';
+    const isRule = ({ name }: ConstDirectiveNode): boolean => ['access', 'deny', 'right'].includes(name.value);
     const lines = directives.filter(isRule).flatMap((directive) => linesOf(directive, !place.includes('.')));
     const changed = change(lines);
     const emptied = lines
@@ -108,6 +108,12 @@ function linesOf({ name, arguments: stated = [] }: ConstDirectiveNode, isAtType:
     const paths = [valueFromASTUntyped(value)].flat().map(String);
     return paths.length === 0 ? [null] : paths;
   };
+  if (name.value === 'right') {
+    const [[right] = [], paths = []] = ['name', 'who'].map((key) =>
+      stated.flatMap((each) => (each.name.value === key ? pathsIn(each.value) : [])),
+    );
+    return paths.map((path) => ({ directive: 'right', right: `the right ${right}`, path, conditions }));
+  }
   return stated
     .filter((each) => !conditionNames.has(each.name.value))
     .flatMap(({ name: { value: right }, value }) =>
@@ -119,7 +125,8 @@ function linesOf({ name, arguments: stated = [] }: ConstDirectiveNode, isAtType:
 
 function lineText({ directive, right, path, conditions }: Line): string {
   const rest = Object.entries(conditions).filter(([name]) => name !== 'after' || right === 'update');
-  return `@${directive}(${right}: [${path === null ? '' : JSON.stringify(path)}] ${rest.map(([name, text]) => `${name}: ${text}`).join(' ')})`;
+  const list = right.replace(/^the right (\w+)/, 'name: "$1", who');
+  return `@${directive}(${list}: [${path === null ? '' : JSON.stringify(path)}] ${rest.map(([name, text]) => `${name}: ${text}`).join(' ')})`;
 }
 
 function withDirectives(sdl: string, place: string, text: string): string {
