@@ -52,7 +52,7 @@ describePage('README.md', (page) => {
     await app.prints("[ { text: 'Call Bob' }, { text: 'Buy milk' } ]");
 
     const pids = await machine.run('cat .instaface/n?/node.pid | xargs');
-    expect(pids).toMatch(/^\d+ \d+ \d+\n$/);
+    expect(pids).toMatch(/^\d+\n$/);
     await up.stop();
     expect(await machine.run(`for pid in ${pids.trim()}; do [ ! -e /proc/$pid ] || echo $pid; done`)).toBe('');
     // As with pnpm, which does not give scripts the Node of the package.
