@@ -103,8 +103,8 @@ test('its entities can be created, found by key, linked, paged, and counted from
   for (let nth = 0; nth < 5; nth += 1) {
     const id = await photo(nth, nth);
     ids.push(id);
-    await write(nth + 1, 'addAssociation', { from: ann, type: 'owns', to: id }, 'commit { index }');
-    await write(nth + 2, 'addAssociation', { from: id, type: 'tags', to: bob }, 'commit { index }');
+    await write(nth + 1, 'addAssociation', { from: ann, type: 'User.photos', to: id }, 'commit { index }');
+    await write(nth + 2, 'addAssociation', { from: id, type: 'Photo.tags', to: bob }, 'commit { index }');
   }
   for (let at = 0; at < cluster.urls.length; at += 1) {
     const { entity } = await read<{ entity: unknown }>(
@@ -135,7 +135,7 @@ test('its entities can be created, found by key, linked, paged, and counted from
     }>(
       at,
       `node(id: "${ann}") { ... on User { photos(first: 3, after: "${endCursor}") { ${page} } } } ` +
-        `associations(from: "${bob}", type: "taggedin", first: 2) { totalCount edges { node { id } } }`,
+        `associations(from: "${bob}", type: "Photo.tags.inverse", first: 2) { totalCount edges { node { id } } }`,
     );
     expect([first.node.photos.totalCount, first.node.photos.pageInfo.hasNextPage]).toEqual([5, true]);
     expect([...first.node.photos.nodes, ...rest.node.photos.nodes].map((node) => node.url)).toEqual(
@@ -153,7 +153,7 @@ test('lists and exports contain all its entities, with their associations', asyn
   const { code, stderr } = await new CommandProcess(args, { program: copy.program }).ended;
   expect([code, stderr]).toEqual([0, '']);
   const lines = readFileSync(file, 'utf8').trim().split('\n');
-  const counts = ['Photo', 'owns', 'tags'].map(
+  const counts = ['Photo', 'Photo.owner', 'Photo.tags'].map(
     (type) => lines.filter((line) => (JSON.parse(line) as { readonly type?: string }).type === type).length,
   );
   expect(counts).toEqual([5, 5, 5]);
@@ -171,16 +171,16 @@ test('entities and associations that its declaration does not allow are refused 
     'entity(type: "Photo", key: "https://photos.example/0") { id }',
   );
   // The photo has an owner already, and `owner` is not a list.
-  expect(await refusal('addAssociation', { from: bob, type: 'owns', to: entity.id })).toBe('CONFLICT');
-  expect(await refusal('addAssociation', { from: entity.id, type: 'ownedby', to: bob })).toBe('CONFLICT');
+  expect(await refusal('addAssociation', { from: bob, type: 'User.photos', to: entity.id })).toBe('CONFLICT');
+  expect(await refusal('addAssociation', { from: entity.id, type: 'Photo.owner', to: bob })).toBe('CONFLICT');
   expect(await refusal('addAssociation', { from: bob, type: 'friend', to: entity.id })).toBe('BAD_INPUT');
 });
 
 test('clients can subscribe to its lists, and deleting an entity also deletes its edges both ways', async () => {
-  const follower = followByWebSocket({ urls: cluster.urls, from: ann, type: 'owns' });
+  const follower = followByWebSocket({ urls: cluster.urls, from: ann, type: 'User.photos' });
   onTestFinished(() => follower.stop());
   const id = await photo(0, 9);
-  await write(1, 'addAssociation', { from: id, type: 'ownedby', to: ann }, 'commit { index }');
+  await write(1, 'addAssociation', { from: id, type: 'Photo.owner', to: ann }, 'commit { index }');
   await waitFor('the new photo to be received', () => follower.received.some(({ to }) => to === id));
   const countBefore = follower.received.length;
   await write(2, 'deleteEntity', { id }, 'commit { index }');

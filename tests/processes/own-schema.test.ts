@@ -74,12 +74,12 @@ test('types of a file are served, kept over a restart, and exported', { timeout:
   await writeBatch(url, [
     { createEntity: { type: 'User', properties: { handle: 'ada', name: 'Ada' } } },
     { createEntity: { type: 'Photo', properties: { url: 'b', caption: 'x' } } },
-    { addAssociation: { from: '#0', type: 'owns', to: '#1' } },
+    { addAssociation: { from: '#0', type: 'User.photos', to: '#1' } },
   ]);
   const next = `type Photo @entity(key: "url") { url: String! width: Int!
-    owner: User @association(type: "ownedby", inverse: "owns", properties: "Owning") }
+    owner: User @association(properties: "Owning") }
     type Owning { since: Int! }
-    extend type User { photos: [Photo!]! @association(type: "owns", inverse: "ownedby", properties: "Owning") }`;
+    extend type User { photos: [Photo!]! @association(of: "owner", properties: "Owning") }`;
   writeFileSync(join(app, 'next.graphql'), next);
   const served = instaface('check', '--schema', 'next.graphql', '--url', url);
   expect(served.status).toBe(0);
