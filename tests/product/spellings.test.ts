@@ -3,6 +3,7 @@
 import { printSchema } from 'graphql';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
+import { stopClock } from '#server/gateway/testing/stopped-clock.ts';
 import { TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
 import { questionAbout } from './checks/explanations.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
@@ -14,6 +15,9 @@ import { idOf } from './model/reads.ts';
 import { write } from './model/writes.ts';
 import { drawPlainApp, served } from './plain-apps.ts';
 import { mutationRequest, queryRequest, typedOperation, type Request } from './site/documents.ts';
+
+// Errors are listed in the order in which their fields complete. That would depend on where a time slice ends.
+stopClock();
 
 test.for(Array.from({ length: scaled(40) }, (_, nth) => 4_000 + nth))('seed %i', async (seed) => {
   const draws = new Draws(seed, 0);
