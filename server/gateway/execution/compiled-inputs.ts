@@ -155,8 +155,8 @@ export function compileArguments(
 }
 
 /**
- * Compiles the arguments of a field, or an input object that is written in the document, if its members are variables or what `compileValue` takes. Null:
- * it has others, which are rare. The returned function gives null where graphql-js has to decide.
+ * Compiles the arguments of a field, or an input object that is written in the document, if its members are variables, `null` or what `compileValue` takes.
+ * Null: it has others, which are rare. The returned function gives null where graphql-js has to decide.
  */
 function compileMembers(
   declared: readonly (GraphQLArgument | GraphQLInputField)[],
@@ -166,17 +166,18 @@ function compileMembers(
   const members = declared.map(({ name, type, defaultValue }) => {
     const value = given.get(name);
     const variable = value?.kind === Kind.VARIABLE ? value.name.value : null;
+    const isNull = value?.kind === Kind.NULL;
     const read = value === undefined ? null : compileValue(type, value);
-    const isPlain = isOrdinary(name) && (value === undefined || variable !== null || read !== null);
-    return { name, variable, read, isPlain, defaultValue, isRequired: isNonNullType(type) };
+    const isPlain = isOrdinary(name) && (value === undefined || isNull || variable !== null || read !== null);
+    return { name, variable, read, isPlain, fallback: isNull ? null : defaultValue, isRequired: isNonNullType(type) };
   });
   if (!members.every(({ isPlain }) => isPlain)) return null;
   return (variables) => {
     const values: Record<string, unknown> = {};
-    for (const { name, variable, read, defaultValue, isRequired } of members) {
+    for (const { name, variable, read, fallback, isRequired } of members) {
       // The type of the variable was checked when the document was validated, and its value when the variables were read.
       const isGiven = variable !== null && Object.hasOwn(variables, variable);
-      const value = read === null ? (isGiven ? variables[variable] : defaultValue) : read(variables);
+      const value = read === null ? (isGiven ? variables[variable] : fallback) : read(variables);
       if ((isRequired || read !== null) && (value === undefined || value === null)) return null;
       if (value !== undefined) values[name] = value;
     }
