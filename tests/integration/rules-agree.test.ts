@@ -21,6 +21,25 @@ describe.each([
   ['in memory', {}],
   ['in the database', sqlOnly],
 ])('with the indexes %s', (_where, env) => {
+  test('a rule that is inherited from a union asks no type for the properties of another', async () => {
+    const types = `
+      union Topic = Person | Tool
+      type Tool @entity @access(read: []) @access(where: { size: { lt: 7 } }, update: ["signedIn"]) { size: Int @index }
+      type Loan @entity { topic: Topic @access(read: ["mayUpdate(target)"]) }`;
+    const { graph, people, write } = await startWithRules(types, { env });
+    const [ada, bob] = await people('ada', 'bob');
+    const [tool] = await write({ createTool: { size: 1 } });
+    await write(...[ada, ada, bob, tool].map((topic) => ({ createLoan: { topic } })));
+    const query = '{ loansAggregate { groups(by: [topic]) { keys { topic { ... on Person { name } } } count } } }';
+    const { loansAggregate } = await graph.as('ada').query<{ loansAggregate: { groups: object[] } }>(query);
+    expect(new Set(loansAggregate.groups)).toEqual(
+      new Set([
+        { keys: { topic: { name: 'ada' } }, count: 2 },
+        { keys: { topic: null }, count: 2 },
+      ]),
+    );
+  });
+
   test('of a list that has become single, only the newest edge counts', async () => {
     const data = testFolder();
     const typesWith = (owner: string) => `

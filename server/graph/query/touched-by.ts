@@ -55,15 +55,19 @@ interface Scope {
   /** The association type of the list. Empty if the entities are in no list. */
   readonly association: AssociationType;
   readonly isOfAssociated: boolean;
+  /** Rules on a union can ask one entity for two types. No value matters then, and one type may lack the indexes of the other. */
+  readonly isImpossible?: boolean;
 }
 
 function addTouched(touched: Touched[], where: Conditions, outer: Scope): void {
   const narrowed = narrowedType(outer.type, where);
-  const scope = narrowed === outer.type ? outer : { ...outer, type: narrowed };
+  const isImpossible = where.some((each) => each.kind === 'type' && each.type !== narrowed);
+  const typed = narrowed === outer.type ? outer : { ...outer, type: narrowed };
+  const scope = isImpossible ? { ...typed, isImpossible } : typed;
   for (const condition of where) {
     switch (condition.kind) {
       case 'value':
-        touched.push(propertyIn(scope, condition));
+        if (scope.isImpossible !== true) touched.push(propertyIn(scope, condition));
         break;
       // The time changes only with the list, on which the query depends anyway.
       case 'time':
