@@ -53,7 +53,7 @@ export interface GraphResultError {
   readonly message: string;
   readonly locations?: readonly { readonly line: number; readonly column: number }[];
   readonly path?: readonly (string | number)[];
-  /** `code` classifies the error, such as `NOT_FOUND` or `CONFLICT`. `docs/errors.md` says how to handle each. */
+  /** `code` classifies the error, such as `NOT_FOUND` or `CONFLICT`. `docs/reference/errors.md` says how to handle each. */
   readonly extensions: { readonly code: string; readonly [name: string]: unknown };
 }
 
@@ -65,7 +65,7 @@ export interface GraphResultError {
  */
 export class GraphError extends Error {
   override readonly name = 'GraphError';
-  /** One of `docs/errors.md`; `NO_ANSWER` if no node has answered. */
+  /** One of `docs/reference/errors.md`; `NO_ANSWER` if no node has answered. */
   readonly code: string;
   /** The property or argument that is wrong, if the error names one. */
   readonly field: string | undefined;

@@ -1,7 +1,7 @@
 /** `account`: shows or changes one account, or gives many people their email addresses. */
 import { connect, GraphError } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { readTextFile } from '#server/files/text/read-text-file.ts';
+import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import { operate, type ClusterTarget } from './cluster-commands.ts';
 import { emailRows } from './email-table.ts';
 import { readPassword } from './read-password.ts';

@@ -10,7 +10,7 @@ import { readArchiveHours } from '#server/config/archive-settings.ts';
 import { ConfigSource, readSettings } from '#server/config/config-source.ts';
 import { readOperatorToken } from '#server/config/credentials/token-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { isStandardOutput } from '#server/files/transfer/export-target.ts';
+import { isStandardOutput } from '#server/import-export/transfer/export-target.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { dailyBackupPath, dailyBackupsIn, isFolder } from './backup-folder.ts';
 import { noteBackup } from './cluster-commands.ts';

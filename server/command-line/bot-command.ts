@@ -1,7 +1,7 @@
 import { runBot } from '#bot/bot.ts';
 import type { BotCounters } from '#bot/report.ts';
 import { endBySignal, handleStopSignals } from '#server/node/process/stop-signals.ts';
-import { noteWaiting } from '#server/files/transfer/wait-for-cluster.ts';
+import { noteWaiting } from '#server/import-export/transfer/wait-for-cluster.ts';
 
 export interface BotCommand {
   readonly urls: readonly string[];

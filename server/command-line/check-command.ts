@@ -23,13 +23,13 @@ import { createLogger } from '#server/observability/logger.ts';
 import { withDatabase, type StoredGraph } from '#server/node/comparison/stored-graph.ts';
 import { writtenSchemaHeader } from './written-schema.ts';
 import { databaseOf } from './start/cluster-plan.ts';
-import { missesUndeclared } from '#server/files/seed/declared-entities.ts';
+import { missesUndeclared } from '#server/import-export/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import type { DeclaredType } from '#server/files/seed/declared-entities.ts';
+import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import type { Guard } from '#server/graph/former-rules.ts';
 import { GraphError } from '#server/client/client.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
-import { ExportReader, storedTypeOf, unknownRights } from '#server/files/transfer/export-reader.ts';
+import { ExportReader, storedTypeOf, unknownRights } from '#server/import-export/transfer/export-reader.ts';
 
 export interface CheckCommand {
   readonly flags: Readonly<Record<string, string>>;

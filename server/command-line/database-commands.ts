@@ -11,12 +11,12 @@ import { forgetRemoved } from './start/added-nodes.ts';
 import { databaseOf } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { DiskMap } from '#server/files/transfer/disk-map.ts';
-import { cannotWrite, isStandardOutput, openExportTarget } from '#server/files/transfer/export-target.ts';
-import { ExportReader } from '#server/files/transfer/export-reader.ts';
-import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
-import { asFile } from '#server/files/transfer/import-source.ts';
-import { backUpPictures, copyPictures, fromBackup } from '#server/modules/pictures/backed-up-pictures.ts';
+import { DiskMap } from '#server/import-export/transfer/disk-map.ts';
+import { cannotWrite, isStandardOutput, openExportTarget } from '#server/import-export/transfer/export-target.ts';
+import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
+import { untilMaterialized } from '#server/import-export/transfer/wait-for-cluster.ts';
+import { asFile } from '#server/import-export/transfer/import-source.ts';
+import { backUpPictures, copyPictures, fromBackup } from '#server/modules/files/backed-up-pictures.ts';
 import { propertiesAt } from '#server/store/backup-store.ts';
 import { pictureStoreFor, reportMissingPictures, type PictureStoreFlags } from './picture-store.ts';
 

@@ -23,7 +23,7 @@ import { defaultLinkLimits } from '#consensus/transport/link-limits.ts';
 import { dial } from '#consensus/transport/sockets.ts';
 import { certificateMistakes } from '#server/cluster/telemetry/health.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
-import { pictureChecks, type PictureCheck } from '#server/modules/pictures/picture-checks.ts';
+import { pictureChecks, type PictureCheck } from '#server/modules/files/picture-checks.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { backupStateAt, describeBackup } from './backup-state.ts';
 
@@ -37,7 +37,7 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
   const unknown = unknownVariables(input.env).map((name) =>
     warning('CONFIG', name, {
       message: 'unknown variable',
-      advice: 'probably a typing error: docs/configuration.md lists all variables',
+      advice: 'probably a typing error: docs/reference/configuration.md lists all variables',
     }),
   );
   let config: Config;

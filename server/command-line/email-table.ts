@@ -1,9 +1,9 @@
 /** Reads the names and email addresses from a table of people, for `account --emails`. */
 import { UsageError } from '#server/config/usage-error.ts';
-import { isMissing, isSurelyMissing } from '#server/files/formats/cell-values.ts';
-import { withoutApostrophe } from '#server/files/formats/column.ts';
-import { plain } from '#server/files/formats/columns.ts';
-import { tableRows } from '#server/files/formats/table-form.ts';
+import { isMissing, isSurelyMissing } from '#server/import-export/formats/cell-values.ts';
+import { withoutApostrophe } from '#server/import-export/formats/column.ts';
+import { plain } from '#server/import-export/formats/columns.ts';
+import { tableRows } from '#server/import-export/formats/table-form.ts';
 
 /** `email` is null for a person without an address. */
 export type EmailRow = { readonly line: number } & (

@@ -1,9 +1,9 @@
 import type { PictureStoreAddress } from '#server/config/config.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { defaultPictureStore, describePictureStore, readPictureStore } from '#server/config/picture-settings.ts';
-import type { MissingPicture } from '#server/modules/pictures/backed-up-pictures.ts';
-import type { ObjectStore } from '#server/modules/pictures/store/object-store.ts';
-import { openObjectStore } from '#server/modules/pictures/store/open-object-store.ts';
+import type { MissingPicture } from '#server/modules/files/backed-up-pictures.ts';
+import type { ObjectStore } from '#server/modules/files/store/object-store.ts';
+import { openObjectStore } from '#server/modules/files/store/open-object-store.ts';
 
 export interface PictureStoreFlags {
   readonly data: string;

@@ -1,17 +1,17 @@
 import { constants } from 'node:os';
 import { SingleBar } from 'cli-progress';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import type { DryRun } from '#server/files/transfer/import-records.ts';
+import type { DryRun } from '#server/import-export/transfer/import-records.ts';
 import { withCluster, type ClusterFlags } from './cluster-access.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import type { ExportSummary } from '#server/files/transfer/export-graph.ts';
-import type { ImportOptions } from '#server/files/transfer/import-source.ts';
+import type { ExportSummary } from '#server/import-export/transfer/export-graph.ts';
+import type { ImportOptions } from '#server/import-export/transfer/import-source.ts';
 import type {
   ExportedGraphSummary,
   FileImportOptions,
   ForeignGraphSummary,
   ImportSummary,
-} from '#server/files/transfer/import-file.ts';
+} from '#server/import-export/transfer/import-file.ts';
 
 interface ImportFlags extends ClusterFlags, Omit<FileImportOptions, 'file' | 'urls' | 'onProgress' | 'onNotice'> {
   readonly dryRun: boolean;
@@ -64,7 +64,7 @@ export function addTransferCommands(program: Command): void {
 }
 
 async function seedCommand(file: string, flags: ClusterFlags & { readonly type?: string }): Promise<void> {
-  const { seedGraph } = await import('#server/files/transfer/seed-graph.ts');
+  const { seedGraph } = await import('#server/import-export/transfer/seed-graph.ts');
   exitAtSignals();
   const summary = await seedGraph({ ...flags, file });
   const { created, present, leftOut, doubts, commitIndex } = summary;
@@ -86,7 +86,7 @@ function names(text: string): readonly string[] {
 
 async function importCommand(file: string, flags: ImportFlags): Promise<void> {
   const { json, dryRun } = flags;
-  const { importFile, tryImport } = await import('#server/files/transfer/import-file.ts');
+  const { importFile, tryImport } = await import('#server/import-export/transfer/import-file.ts');
   const print = (summary: object, text: string): void =>
     void process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
   const onNotice = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -109,10 +109,10 @@ async function exportCommand(file: string, { urls, json, format, type, edge }: E
     throw new UsageError('--type and --edge choose a table: name a .csv file, or add --format csv.');
   if (type !== undefined && edge !== undefined)
     throw new UsageError('A CSV file has one table: give either --type or --edge.');
-  const { isStandardOutput } = await import('#server/files/transfer/export-target.ts');
+  const { isStandardOutput } = await import('#server/import-export/transfer/export-target.ts');
   const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
-  const { exportGraph } = await import('#server/files/transfer/export-graph.ts');
-  const { exportTable } = await import('#server/files/transfer/export-table.ts');
+  const { exportGraph } = await import('#server/import-export/transfer/export-graph.ts');
+  const { exportTable } = await import('#server/import-export/transfer/export-table.ts');
   await withBar(json, async (onProgress) => {
     const summary = await (isTable ? exportTable : exportGraph)({ file, urls, onProgress, type, edge });
     const held = isTable ? (type ?? edge ?? 'friend') : null;

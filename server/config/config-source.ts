@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { readTextFile, type ReadOptions } from '#server/files/text/read-text-file.ts';
-import { TextFileError } from '#server/files/text/text-file-error.ts';
+import { readTextFile, type ReadOptions } from '#server/import-export/text/read-text-file.ts';
+import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { ConfigError } from './config.ts';
 import { switchVariables } from './module-settings.ts';

@@ -5,7 +5,7 @@ interface NumberSetting {
   readonly fallback: number;
   readonly min: number;
   readonly max: number;
-  /** One line, for docs/configuration.md and `instaface config`. */
+  /** One line, for docs/reference/configuration.md and `instaface config`. */
   readonly about: string;
 }
 
@@ -13,7 +13,7 @@ const kibibyte = 1_024;
 const mebibyte = 1_024 * kibibyte;
 const gibibyte = 1_024 * mebibyte;
 
-/** docs/configuration.md holds the same table; a test compares them. */
+/** docs/reference/configuration.md holds the same table; a test compares them. */
 export const timingSettings = {
   tickMs: { fallback: 25, min: 5, max: 1_000, about: 'one tick of the consensus' },
   heartbeatTicks: { fallback: 4, min: 1, max: 100, about: 'between two heartbeats of a leader' },

@@ -359,8 +359,8 @@ describe('a configuration that cannot be used', () => {
   });
 });
 
-describe('docs/configuration.md', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/configuration.md'), 'utf8');
+describe('docs/reference/configuration.md', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../docs/reference/configuration.md'), 'utf8');
   const rows = page
     .split('\n')
     .filter((line) => line.startsWith('| `INSTAFACE_'))

@@ -1,5 +1,5 @@
-import { parseJson } from '#server/files/text/parse-json.ts';
-import { TextFileError } from '#server/files/text/text-file-error.ts';
+import { parseJson } from '#server/import-export/text/parse-json.ts';
+import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 import type { Config } from './config.ts';
 import type { ConfigSource, Given } from './config-source.ts';
 

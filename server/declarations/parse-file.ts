@@ -8,8 +8,8 @@ import {
   type DocumentNode,
 } from 'graphql';
 import { interned } from '#server/graph/interned.ts';
-import { readTextFile } from '#server/files/text/read-text-file.ts';
-import { TextFileError } from '#server/files/text/text-file-error.ts';
+import { readTextFile } from '#server/import-export/text/read-text-file.ts';
+import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 
 export interface ParsedFile {
   readonly definitions: readonly DefinitionNode[];

@@ -13,9 +13,9 @@ import type { RequestErrorResult } from '#server/gateway/execution/operation-exe
 import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
 import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
-import { labelOf } from '#server/modules/pictures/file-limits.ts';
-import type { FileLabel } from '#server/modules/pictures/stored-pictures.ts';
-import type { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
+import { labelOf } from '#server/modules/files/file-limits.ts';
+import type { FileLabel } from '#server/modules/files/stored-pictures.ts';
+import type { PictureUploads } from '#server/modules/files/picture-uploads.ts';
 import { askWhy } from './ask-why.ts';
 import type {
   ChangeQuestion,

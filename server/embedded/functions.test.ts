@@ -1,4 +1,4 @@
-// Goal: the functions of an app run inside commits and after them, as docs/functions.md promises. Method: small apps in a temporary folder, each in this
+// Goal: the functions of an app run inside commits and after them, as docs/reference/functions.md promises. Method: small apps in a temporary folder, each in this
 // process.
 import { expect, test, vi } from 'vitest';
 import { start, type Graph } from './start.ts';

@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { importFile } from '#server/files/transfer/import-file.ts';
-import { ExportReader } from '#server/files/transfer/export-reader.ts';
-import { allEntities } from '#server/files/transfer/graph-pages.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
+import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
+import { allEntities } from '#server/import-export/transfer/graph-pages.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { withDatabase } from '#server/node/comparison/stored-graph.ts';

@@ -284,7 +284,7 @@ test('every option that cannot be used is named', async () => {
 });
 
 test('the manual names every option', async () => {
-  const manual = fs.readFileSync(join(programFolder, 'docs', 'embedding.md'), 'utf8');
+  const manual = fs.readFileSync(join(programFolder, 'docs', 'reference', 'embedding.md'), 'utf8');
   const error = await start({ none: 1 } as StartOptions).catch((reason: unknown) => reason);
   const names = /allowed: (.*)$/.exec(String(error))?.[1]?.split(', ') ?? [];
   expect(names.length).toBeGreaterThan(5);

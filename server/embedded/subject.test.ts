@@ -1,4 +1,4 @@
-// Goal: a program can act as several people, each bound by the rules of the schema. Method: the schema of docs/rules.md.
+// Goal: a program can act as several people, each bound by the rules of the schema. Method: the schema of docs/reference/rules.md.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, afterAll, expect, test } from 'vitest';
@@ -6,7 +6,7 @@ import { programFolder } from '#server/config/program-folder.ts';
 import type { Graph } from './start.ts';
 import { startPatiently } from './testing/start-patiently.ts';
 
-const manual = readFileSync(join(programFolder, 'docs', 'rules.md'), 'utf8');
+const manual = readFileSync(join(programFolder, 'docs', 'reference', 'rules.md'), 'utf8');
 const [schema = ''] = /(?<=```graphql\n)extend schema.*?(?=```)/s.exec(manual) ?? [];
 let graph: Graph;
 let ids: Record<string, string>;

@@ -1,5 +1,5 @@
 /**
- * Every code that a client can meet in `errors[].extensions.code`. `docs/errors.md` explains each code and what to do about it.
+ * Every code that a client can meet in `errors[].extensions.code`. `docs/reference/errors.md` explains each code and what to do about it.
  */
 export const errorCodes = [
   'BAD_INPUT',

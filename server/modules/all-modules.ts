@@ -5,7 +5,7 @@ import { importMarks } from './import-marks/module.ts';
 import { inspection } from './inspection/module.ts';
 import type { Module } from './module.ts';
 import { myData } from './my-data/module.ts';
-import { pictures } from './pictures/module.ts';
+import { pictures } from './files/module.ts';
 import { noSocialGraph, socialGraph } from './social/module.ts';
 import { undelete } from './undelete/module.ts';
 

@@ -14,8 +14,8 @@ import { watchCredentials } from '#server/config/credentials/watch-credentials.t
 import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { followBuilds } from '#server/gateway/pages/kept-assets.ts';
-import { pictureChecks } from '#server/modules/pictures/picture-checks.ts';
-import { PictureWatch } from '#server/modules/pictures/picture-watch.ts';
+import { pictureChecks } from '#server/modules/files/picture-checks.ts';
+import { PictureWatch } from '#server/modules/files/picture-watch.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import { openAsyncFunctions } from './async-functions.ts';

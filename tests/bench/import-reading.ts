@@ -62,7 +62,7 @@ function writeEdges(file: string, count: number): string {
 
 /** Reads the file in a separate process, like the command. */
 function read(file: string): Reading {
-  const importFile = fileURLToPath(new URL('../../server/files/transfer/import-file.ts', import.meta.url));
+  const importFile = fileURLToPath(new URL('../../server/import-export/transfer/import-file.ts', import.meta.url));
   const program = `import { tryImport } from ${JSON.stringify(importFile)};
     const startedAt = performance.now();
     const { associations } = await tryImport({ file: ${JSON.stringify(file)}, urls: [], onProgress: () => {} });

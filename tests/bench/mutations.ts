@@ -3,7 +3,7 @@
 // database server, the same mutations are also sent to mercurius with that server, alternating: one process without
 // replication.
 import { connect } from '#server/client/client.ts';
-import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
+import { untilMaterialized } from '#server/import-export/transfer/wait-for-cluster.ts';
 import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { costOf, type LoadStats } from '#tests/support/load/measured-load.ts';

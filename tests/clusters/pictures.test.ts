@@ -2,25 +2,25 @@
 // which nothing refers is removed everywhere. Method: real nodes in one process, where leases end at once.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { socialDeclarations as declarations } from '#server/graph/testing/social-declarations.ts';
-import type { pictureExpiry } from '#server/modules/pictures/picture-expiry.ts';
-import { PictureFiles } from '#server/modules/pictures/picture-files.ts';
-import { storageOf } from '#server/modules/pictures/picture-storage.ts';
-import { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
+import type { pictureExpiry } from '#server/modules/files/picture-expiry.ts';
+import { PictureFiles } from '#server/modules/files/picture-files.ts';
+import { storageOf } from '#server/modules/files/picture-storage.ts';
+import { PictureUploads } from '#server/modules/files/picture-uploads.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { keyOfPicture } from '#server/modules/pictures/stored-pictures.ts';
+import { keyOfPicture } from '#server/modules/files/stored-pictures.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { createUser, mutate } from '#tests/support/graphs/graph-operations.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-vi.mock('#server/modules/pictures/stored-pictures.ts', async (importOriginal) => ({
+vi.mock('#server/modules/files/stored-pictures.ts', async (importOriginal) => ({
   ...(await importOriginal()),
   unusedPictureMs: 0,
 }));
 
 // A leader looks for ended leases ten seconds after its election, and then every hour. Here it looks again and again, once the test allows it.
 let mayExpire = false;
-vi.mock('#server/modules/pictures/picture-expiry.ts', async (importOriginal) => {
+vi.mock('#server/modules/files/picture-expiry.ts', async (importOriginal) => {
   const original = await importOriginal<{ pictureExpiry: typeof pictureExpiry }>();
   const lookMs = 500;
   const whenAllowed: typeof pictureExpiry = (leader) => {

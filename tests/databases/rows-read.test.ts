@@ -74,7 +74,7 @@ const pagesIn = (isDescending: boolean): Readonly<Record<string, StoreQuery>> =>
     'a later page of one value': { ...byId, where: ofLevel },
     'a later page of a type': byId,
     'the first page of associations': { ...edges, isOldestFirst, after: null },
-    // With different times, MySQL sorts the newer ones for an ascending page: see docs/queries.md.
+    // With different times, MySQL sorts the newer ones for an ascending page: see docs/reference/queries.md.
     'a later page of associations with the same time': { ...edges, isOldestFirst, after: { time: 5, to: middle } },
   };
 };

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { importEdges } from '#tests/support/graphs/import-graph.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { buildImage, composeNodes, ComposeStack } from '#tests/support/services/compose-stack.ts';

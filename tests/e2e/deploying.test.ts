@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields, type Client } from '#server/client/client.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
-import { photo } from '#server/modules/pictures/testing/photos.ts';
+import { photo } from '#server/modules/files/testing/photos.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';

@@ -1,5 +1,5 @@
 // Goal: each mailed link works on another device, and brings its reader to the app, signed in. Method: a browser with a
-// phone's screen, one node, and an app made of the components in docs/accounts.md.
+// phone's screen, one node, and an app made of the components in docs/reference/accounts.md.
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
@@ -34,7 +34,7 @@ const main = `
   createRoot(document.querySelector('main')).render(location.pathname === '/welcome' ? <Welcome /> : <App />);`;
 
 async function buildApp(root: string): Promise<void> {
-  const manual = join(programFolder, 'docs/accounts.md');
+  const manual = join(programFolder, 'docs/reference/accounts.md');
   const files = {
     'index.html': '<!doctype html><main></main><script type="module" src="/main.tsx"></script>',
     'main.tsx': main,

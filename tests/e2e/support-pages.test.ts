@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
-import { photo } from '#server/modules/pictures/testing/photos.ts';
+import { photo } from '#server/modules/files/testing/photos.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { checkEveryLook } from './every-look.ts';

@@ -5,7 +5,7 @@ import { StoreReads } from '#server/cluster/leader/store-reads.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { prefixLengthMax } from '#server/gateway/resolvers/pages.ts';
-import { pictureLease } from '#server/modules/pictures/stored-pictures.ts';
+import { pictureLease } from '#server/modules/files/stored-pictures.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const schema = `

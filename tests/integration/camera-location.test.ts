@@ -7,11 +7,11 @@ import sharp from 'sharp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { idsPerEntryMax, type EntityId } from '#server/graph/identifiers.ts';
-import { keyOfPicture, pictureType } from '#server/modules/pictures/stored-pictures.ts';
-import { animation, download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { keyOfPicture, pictureType } from '#server/modules/files/stored-pictures.ts';
+import { animation, download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const schema = `extend schema @strict

@@ -6,10 +6,10 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
 import { change, codeOf, newFolder } from '#server/embedded/testing/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
-import { exportTable } from '#server/files/transfer/export-table.ts';
-import { importFile } from '#server/files/transfer/import-file.ts';
-import { seedGraph } from '#server/files/transfer/seed-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
+import { exportTable } from '#server/import-export/transfer/export-table.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
+import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 
 const schema = `
   type Writer @entity(key: "login") {

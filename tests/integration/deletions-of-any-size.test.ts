@@ -8,7 +8,7 @@ import { scaled } from '#consensus/collections/testing/scale.ts';
 import { LargeDeletions } from '#server/cluster/leader/large-deletions.ts';
 import { appWith, change, codeOf, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
 import type { App } from '#server/embedded/testing/app-with-functions.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 

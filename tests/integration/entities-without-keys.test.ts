@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { exportTable } from '#server/files/transfer/export-table.ts';
-import { importFile, type FileImportOptions } from '#server/files/transfer/import-file.ts';
-import { seedGraph } from '#server/files/transfer/seed-graph.ts';
+import { exportTable } from '#server/import-export/transfer/export-table.ts';
+import { importFile, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
+import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 
 const schema = `
   type Person @entity(key: "handle", plural: "people") { handle: String! @index }

@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';

@@ -7,7 +7,7 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { appWith, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const schema = `extend schema @strict

@@ -4,7 +4,7 @@ import { appWith, change, inTime } from '#server/embedded/testing/app-with-funct
 import { examplesOf } from '#tests/manual/examples.ts';
 
 function exampleOf({ chapter, language }: Readonly<Record<'chapter' | 'language', string>>, part: string): string {
-  const examples = examplesOf('docs/functions.md').filter(
+  const examples = examplesOf('docs/reference/functions.md').filter(
     (each) => each.chapter === chapter && each.language === language,
   );
   return examples.find(({ text }) => text.includes(part))?.text ?? expect.unreachable(part);

@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
-import { exportTable } from '#server/files/transfer/export-table.ts';
-import { importFile, tryImport, type FileImportOptions } from '#server/files/transfer/import-file.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
+import { exportTable } from '#server/import-export/transfer/export-table.ts';
+import { importFile, tryImport, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
 const schema = `

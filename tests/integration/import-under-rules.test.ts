@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { newFolder } from '#server/embedded/testing/app-with-functions.ts';
-import { importFile, type FileImportOptions } from '#server/files/transfer/import-file.ts';
+import { importFile, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
 
 const schema = `
   type Person @entity(key: "key", plural: "people") @subject {

@@ -6,8 +6,8 @@ import { connect } from '#server/client/client.ts';
 import { importMarkProperty } from '#server/graph/entity.ts';
 import { migrateCommand } from '#server/command-line/migrate-command.ts';
 import { appWith, change, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
-import { importFile } from '#server/files/transfer/import-file.ts';
-import { seedGraph } from '#server/files/transfer/seed-graph.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
+import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 
 type Rows = readonly Readonly<Record<string, string>>[];
 

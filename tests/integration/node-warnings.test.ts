@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const app = { schema: 'type Note @entity { text: String! photo: Picture }', social: false, port: 0 };

@@ -6,9 +6,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
-import { addressPeriodMs } from '#server/modules/pictures/private-pictures.ts';
-import { keyOfPicture, largePictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
-import { animation, download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { addressPeriodMs } from '#server/modules/files/private-pictures.ts';
+import { keyOfPicture, largePictureBytesMax } from '#server/modules/files/stored-pictures.ts';
+import { animation, download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const schema = `

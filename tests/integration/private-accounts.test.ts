@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
-const manual = readFileSync(new URL('../../docs/rules.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../docs/reference/rules.md', import.meta.url), 'utf8');
 const [, recipe = ''] = /## Private accounts.*?```graphql\n(.*?)```/s.exec(manual) ?? [];
 
 /** Ada is public, and has blocked Eve. Bob is private, and has approved Ada. Each of the three has an article and a draft. Nobody is «visitor». */

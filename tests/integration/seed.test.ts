@@ -4,11 +4,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { type SeedSummary } from '#server/files/seed/write-seed.ts';
-import { seedGraph } from '#server/files/transfer/seed-graph.ts';
+import { type SeedSummary } from '#server/import-export/seed/write-seed.ts';
+import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { keyOfPicture, pictureAddress } from '#server/modules/pictures/stored-pictures.ts';
+import { keyOfPicture, pictureAddress } from '#server/modules/files/stored-pictures.ts';
 
 const schema = `
   type Neighbour @entity(key: "email") {

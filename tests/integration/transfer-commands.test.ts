@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { describeOn } from '#consensus/storage/testing/requirements.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { appWith } from '#server/embedded/testing/app-with-functions.ts';
-import { tryImport } from '#server/files/transfer/import-file.ts';
+import { tryImport } from '#server/import-export/transfer/import-file.ts';
 import { CommandProcess } from '#tests/support/command-process.ts';
 
 /** Makes the program treat its pipe for messages as a terminal. */

@@ -9,9 +9,9 @@ import { checkCommand } from '#server/command-line/check-command.ts';
 import { purgeCommand } from '#server/command-line/purge-command.ts';
 import { appWith, codeOf } from '#server/embedded/testing/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { importFile } from '#server/files/transfer/import-file.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { credentialsProperty } from '#server/graph/entity.ts';
-import { pictureUse } from '#server/modules/pictures/stored-pictures.ts';
+import { pictureUse } from '#server/modules/files/stored-pictures.ts';
 
 const timeout = 180_000;
 const schemaOf = (ofPerson = '', ofTie = '') => `extend schema @strict

@@ -6,9 +6,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { change, codeOf, newFolder } from '#server/embedded/testing/app-with-functions.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
-import { exportTable } from '#server/files/transfer/export-table.ts';
-import { importFile } from '#server/files/transfer/import-file.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
+import { exportTable } from '#server/import-export/transfer/export-table.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 
 const long = 'String @constraint(maxLength: 200000)';

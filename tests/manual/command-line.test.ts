@@ -1,4 +1,4 @@
-// Goal: every command of docs/command-line.md works as written, with and without accounts. Method: a cluster from the package on its default
+// Goal: every command of docs/reference/command-line.md works as written, with and without accounts. Method: a cluster from the package on its default
 // ports. Placeholders get values, and options in brackets are given.
 import { expect, test } from 'vitest';
 import { commands } from './examples.ts';
@@ -27,7 +27,7 @@ function commandsOf(page: Page, machine: Machine, used = new Set<string>()) {
   };
 }
 
-describePage('docs/command-line.md', (page) => {
+describePage('docs/reference/command-line.md', (page) => {
   const used = new Set<string>();
 
   test.each(['', '--accounts'])('operates a cluster and moves its data: up %s', async (accounts) => {

@@ -32,7 +32,7 @@ const wholeExamples = [
   /^(extend )?type \w+ /,
 ];
 
-/** The name of a command, as in "`instaface check` counts them". The test of docs/command-line.md runs each command. */
+/** The name of a command, as in "`instaface check` counts them". The test of docs/reference/command-line.md runs each command. */
 const commandName = new RegExp(`^(npx )?instaface (COMMAND|${commands.join('|')})$`);
 
 /** The scripts of a clone test and measure the project, so no test runs them. `other-pages.test.ts` looks each one up. */

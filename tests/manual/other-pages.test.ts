@@ -47,7 +47,7 @@ test('the headline figures of README.md are those of docs/performance.md', () =>
   expect(statsIn(read('docs/performance.md'))).toEqual(expect.arrayContaining([...headlines]));
 });
 
-describePage('docs/configuration.md', (page) => {
+describePage('docs/reference/configuration.md', (page) => {
   test('refuses a file with the message that it shows', async () => {
     const machine = await newMachine();
     machine.write('documents.json', '{\n  "a": "{ __typename }",\n}\n');

@@ -1,5 +1,5 @@
 // Goal: a new entity type needs only a file in schema/. Method: a cluster under load is moved, node by node, to a copy of the program with
-// one more file, that of docs/types.md. Then the type is used at every node, each step at another one, only through GraphQL.
+// one more file, that of docs/reference/types.md. Then the type is used at every node, each step at another one, only through GraphQL.
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -14,7 +14,7 @@ import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const [block] = codeBlocks(join(root, 'docs/types.md'), { chapter: 'Declare', language: 'graphql' });
+const [block] = codeBlocks(join(root, 'docs/reference/types.md'), { chapter: 'Declare', language: 'graphql' });
 const photos = block?.text ?? '';
 const stopMsMax = 10_000;
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createClient } from 'graphql-ws';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { photo } from '#server/modules/pictures/testing/photos.ts';
+import { photo } from '#server/modules/files/testing/photos.ts';
 import { ask, askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';

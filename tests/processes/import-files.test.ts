@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { DiskMap } from '#server/files/transfer/disk-map.ts';
-import { importFile } from '#server/files/transfer/import-file.ts';
-import type { ImportOptions } from '#server/files/transfer/import-source.ts';
+import { DiskMap } from '#server/import-export/transfer/disk-map.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
+import type { ImportOptions } from '#server/import-export/transfer/import-source.ts';
 import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { runCommand } from '#tests/support/command-process.ts';
 

@@ -13,9 +13,9 @@ import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const page = join(root, 'docs/types.md');
+const page = join(root, 'docs/reference/types.md');
 const [photos] = codeBlocks(page, { chapter: 'Declare', language: 'graphql' });
-const [start] = codeBlocks(join(root, 'docs/command-line.md'), { chapter: 'In a clone', language: 'sh' });
+const [start] = codeBlocks(join(root, 'docs/reference/command-line.md'), { chapter: 'In a clone', language: 'sh' });
 const boundMs = 120_000;
 const env = { ...process.env, ...steadyEnv };
 

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { connect, downloadMyData } from '#server/client/client.ts';
 import { dailyBackupPath } from '#server/command-line/backup-folder.ts';
-import { FolderStore } from '#server/modules/pictures/store/folder-store.ts';
+import { FolderStore } from '#server/modules/files/store/folder-store.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 

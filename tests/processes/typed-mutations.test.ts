@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { runCommand } from '#tests/support/command-process.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import { ask, askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';

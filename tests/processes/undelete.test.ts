@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import { start } from '#server/embedded/start.ts';
-import { sendBackedUpPictures } from '#server/modules/pictures/backed-up-pictures.ts';
+import { sendBackedUpPictures } from '#server/modules/files/backed-up-pictures.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';

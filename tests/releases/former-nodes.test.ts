@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { status } from '#server/command-line/cluster-commands.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { importEdges, importGraph } from '#tests/support/graphs/import-graph.ts';
 import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import type { NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { download } from '#server/modules/pictures/testing/photos.ts';
+import { download } from '#server/modules/files/testing/photos.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { untilPreloaded } from '#tests/support/cluster/preloading.ts';

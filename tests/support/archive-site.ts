@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { backupCommand } from '#server/command-line/database-commands.ts';
-import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { findCommits } from '#server/node/archive/find-commits.ts';
 import { steadyEnv } from './cluster/steady-timings.ts';
 import { runCommand } from './command-process.ts';

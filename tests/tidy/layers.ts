@@ -18,7 +18,7 @@ const consensus = [
 const engine = [
   ...consensus,
   'schema',
-  'server/files/text',
+  'server/import-export/text',
   'server/graph',
   'server/observability',
   'server/config',
@@ -29,7 +29,7 @@ const engine = [
   'server/gateway',
   'server/functions',
 ];
-const files = ['server/files/text', 'server/files/formats', 'server/files/seed'];
+const files = ['server/import-export/text', 'server/import-export/formats', 'server/import-export/seed'];
 
 export const layers: Readonly<Record<string, Layer>> = {
   // General data structures, timers and retries, which do not depend on their use.
@@ -45,10 +45,10 @@ export const layers: Readonly<Record<string, Layer>> = {
   // What servers and clients share. The page imports these layers, so they load nothing that only Node has.
   schema: { imports: [], packages: ['graphql', 'node:fs', 'node:path'] },
   'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react', 'uuid'] },
-  'server/files/text': { imports: [], packages: ['node:'] },
-  'server/files/formats': { imports: ['schema'], packages: ['sax'] },
-  'server/files/seed': {
-    imports: ['schema', 'server/client', 'server/files/text', 'server/files/formats'],
+  'server/import-export/text': { imports: [], packages: ['node:'] },
+  'server/import-export/formats': { imports: ['schema'], packages: ['sax'] },
+  'server/import-export/seed': {
+    imports: ['schema', 'server/client', 'server/import-export/text', 'server/import-export/formats'],
     packages: [],
   },
   'server/graph/posts': { imports: [], packages: [] },
@@ -57,11 +57,11 @@ export const layers: Readonly<Record<string, Layer>> = {
   'server/graph': { imports: ['server/graph/posts'], packages: ['node:crypto', 'node:url', 'node:zlib', 'msgpackr'] },
   'server/observability': { imports: ['server/graph'], packages: ['node:', 'pino', 'prom-client', '@opentelemetry/'] },
   'server/config': {
-    imports: ['consensus/collections', 'server/graph', 'server/observability', 'server/files/text'],
+    imports: ['consensus/collections', 'server/graph', 'server/observability', 'server/import-export/text'],
     packages: ['node:', 'ioredis', 'pino'],
   },
   'server/declarations': {
-    imports: ['schema', 'server/files/text', 'server/graph', 'server/config'],
+    imports: ['schema', 'server/import-export/text', 'server/graph', 'server/config'],
     packages: ['node:', 'graphql'],
   },
   'server/store': {
@@ -121,7 +121,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['schema', 'server/client'],
     packages: ['node:', '@faker-js/faker', 'graphql', 'graphql-ws', 'ws', 'uuid'],
   },
-  'server/files/transfer': {
+  'server/import-export/transfer': {
     imports: [
       'consensus/storage',
       'schema',
@@ -134,7 +134,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     packages: ['node:', 'cli-progress', 'lru-cache', 'papaparse', 'sax'],
   },
   'server/node': {
-    imports: [...engine, 'server/modules', 'server/files/transfer'],
+    imports: [...engine, 'server/modules', 'server/import-export/transfer'],
     packages: ['node:', 'birpc', 'graphql', 'pino'],
   },
   'server/embedded': {
@@ -142,11 +142,19 @@ export const layers: Readonly<Record<string, Layer>> = {
     packages: ['node:', 'graphql'],
   },
   'server/command-line': {
-    imports: [...engine, 'server/client', ...files, 'server/modules', 'bot', 'server/files/transfer', 'server/node'],
+    imports: [
+      ...engine,
+      'server/client',
+      ...files,
+      'server/modules',
+      'bot',
+      'server/import-export/transfer',
+      'server/node',
+    ],
     packages: ['node:', 'commander', 'cli-progress', 'graphql-ws', 'ws'],
   },
   'server/build': { imports: ['server/config'], packages: ['node:', 'vite'] },
-  web: { imports: ['schema', 'server/client', 'server/graph/posts', 'server/files/seed'], packages: ['*'] },
+  web: { imports: ['schema', 'server/client', 'server/graph/posts', 'server/import-export/seed'], packages: ['*'] },
   // An app like those that install the package. It has its own packages.
   'docs/example-app': { imports: [], packages: ['*'] },
   'docs/photo-app': { imports: [], packages: ['*'] },

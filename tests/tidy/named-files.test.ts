@@ -28,6 +28,16 @@ test('links lead to existing files', () => {
   expect(broken).toEqual([]);
 });
 
+test('links lead to existing headings', () => {
+  const anchors = new Map(pages.map(({ path, text }) => [path, anchorsOf(text)]));
+  const broken = pages.flatMap(({ path, text }) =>
+    [...text.matchAll(/\]\((?!https?:)([^)\s#]*)#([^)\s]+)\)/g)]
+      .filter(([, page, anchor = '']) => !anchors.get(page ? join(dirname(path), page) : path)?.includes(anchor))
+      .map(([, page, anchor]) => `${path}: ${page}#${anchor}`),
+  );
+  expect(broken).toEqual([]);
+});
+
 test('source files that the documentation and comments name exist', () => {
   const comments = readSources().map(({ path, text }) => ({
     path,
@@ -48,5 +58,15 @@ test('source files that the documentation and comments name exist', () => {
 function isThere(folder: string, named: string): boolean {
   return (
     existsSync(join(root, named)) || existsSync(join(root, folder, named)) || (!named.includes('/') && names.has(named))
+  );
+}
+
+/** The anchors that GitHub gives to the headings of a page. */
+function anchorsOf(page: string): readonly string[] {
+  return [...page.replaceAll(/^```[^]*?^```/gm, '').matchAll(/^#+ (.*)/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
   );
 }

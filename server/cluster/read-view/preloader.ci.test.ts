@@ -11,7 +11,7 @@ import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
-import { pictureType } from '#server/modules/pictures/stored-pictures.ts';
+import { pictureType } from '#server/modules/files/stored-pictures.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';

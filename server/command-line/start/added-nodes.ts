@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { UsageError } from '#server/config/usage-error.ts';
-import { parseJson } from '#server/files/text/parse-json.ts';
-import { readTextFile } from '#server/files/text/read-text-file.ts';
+import { parseJson } from '#server/import-export/text/parse-json.ts';
+import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import { nodesMax, portOffsetOf, writeWhole } from './cluster-plan.ts';
 import type { NodeProcessOptions } from './node-process.ts';
 

@@ -7,8 +7,8 @@ import { variablesOfSwitches, switchVariables, type ModuleSwitches } from '#serv
 import { defaultDatabase } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { parseJson } from '#server/files/text/parse-json.ts';
-import { readTextFile } from '#server/files/text/read-text-file.ts';
+import { parseJson } from '#server/import-export/text/parse-json.ts';
+import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import { commandName } from '#server/config/program-folder.ts';
 import type { NodeProcessOptions } from './node-process.ts';
 

@@ -1,6 +1,6 @@
-import { TextFileError } from '#server/files/text/text-file-error.ts';
-import { parseJson } from '#server/files/text/parse-json.ts';
-import { readBytes } from '#server/files/text/read-text-file.ts';
+import { TextFileError } from '#server/import-export/text/text-file-error.ts';
+import { parseJson } from '#server/import-export/text/parse-json.ts';
+import { readBytes } from '#server/import-export/text/read-text-file.ts';
 import { type Config } from '../config.ts';
 import { type ConfigSource, type Given } from '../config-source.ts';
 import { secretIn } from './secret-files.ts';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { readBytes } from '#server/files/text/read-text-file.ts';
-import { decodeText, UndecodableBytes } from '#server/files/text/text-encoding.ts';
+import { readBytes } from '#server/import-export/text/read-text-file.ts';
+import { decodeText, UndecodableBytes } from '#server/import-export/text/text-encoding.ts';
 import { type ConfigSource } from '../config-source.ts';
 
 const secretLengthMin = 16;

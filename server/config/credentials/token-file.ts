@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { TextFileError, type TextLocation } from '#server/files/text/text-file-error.ts';
+import { TextFileError, type TextLocation } from '#server/import-export/text/text-file-error.ts';
 import { clientRoles, type ClientRole, type Config } from '../config.ts';
 import { type ConfigSource } from '../config-source.ts';
 

@@ -1,4 +1,4 @@
-/** Goal: there is one list of error codes, docs/errors.md explains it, and the code answers with these and no others. */
+/** Goal: there is one list of error codes, docs/reference/errors.md explains it, and the code answers with these and no others. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -11,8 +11,8 @@ const sourcesOf = (rooms: string): string =>
     .map((file) => readFileSync(join(server, file), 'utf8'))
     .join('\n');
 
-test('docs/errors.md explains every code, in this order', () => {
-  const page = readFileSync(join(server, '..', 'docs', 'errors.md'), 'utf8');
+test('docs/reference/errors.md explains every code, in this order', () => {
+  const page = readFileSync(join(server, '..', 'docs', 'reference', 'errors.md'), 'utf8');
   const explained = [...page.matchAll(/^\| `([A-Z_]+)` +\| .+ \| .+ \|$/gm)].map(([, code]) => code);
   expect(explained).toEqual(errorCodes);
 });

@@ -1,4 +1,4 @@
-/** What `docs/paths.md` says a list holds, found by trying every way. It shares no code with the product. */
+/** What `docs/reference/paths.md` says a list holds, found by trying every way. It shares no code with the product. */
 import type { Link } from './path-graph.ts';
 
 export interface NaiveField {

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { GraphError } from '#server/graph/errors.ts';
-import { inParts } from '../pictures/in-parts.ts';
-import { readPicture, type PictureFiles } from '../pictures/picture-files.ts';
-import { contentOf, isFileKey, isTakenDown, pictureAddress } from '../pictures/stored-pictures.ts';
+import { inParts } from '../files/in-parts.ts';
+import { readPicture, type PictureFiles } from '../files/picture-files.ts';
+import { contentOf, isFileKey, isTakenDown, pictureAddress } from '../files/stored-pictures.ts';
 import type { DataLine } from './lines.ts';
 import type { ReadAsPerson } from './person-walk.ts';
 

@@ -8,8 +8,8 @@ import type { Association, Entity, JsonValue, Properties } from '#server/graph/e
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { associationTypeName, entityTypeName, shownProperties } from '#server/graph/schema-names.ts';
 import { toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
-import { HeldPicture } from '../pictures/held-picture.ts';
-import { pictureKey } from '../pictures/stored-pictures.ts';
+import { HeldPicture } from '../files/held-picture.ts';
+import { pictureKey } from '../files/stored-pictures.ts';
 
 export type DataLine =
   | (EntityLine & { readonly updatedAt: string })

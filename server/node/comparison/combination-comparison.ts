@@ -1,4 +1,4 @@
-import { allAssociations, type StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import { allAssociations, type StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import { combinedKey, listText, spaceName } from '#server/graph/combinations.ts';
 import type { Combination, Declarations } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Declarations, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { compareSchema } from './compare-schema.ts';
 import type { StoredGraph } from './stored-graph.ts';
-import type { StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 
 function property(name: string, options: Partial<PropertyDeclaration> = {}): [string, PropertyDeclaration] {
   return [name, { name, kind: 'String', list: false, required: false, defaultValue: undefined, ...options }];

@@ -16,7 +16,7 @@ import {
   allEntities,
   type ListPosition,
   type StoredEntity,
-} from '#server/files/transfer/graph-pages.ts';
+} from '#server/import-export/transfer/graph-pages.ts';
 
 /** How many entities the message of a finding lists. */
 const shownMax = 10;

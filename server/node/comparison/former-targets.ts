@@ -1,5 +1,5 @@
 /** Finds stored associations that lead to a type which their field no longer allows. It reads them from that end. */
-import { allAssociations, allEntities } from '#server/files/transfer/graph-pages.ts';
+import { allAssociations, allEntities } from '#server/import-export/transfer/graph-pages.ts';
 import { isOneOf, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { placeOf } from './hidden-associations.ts';

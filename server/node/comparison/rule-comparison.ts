@@ -4,7 +4,7 @@ import type { Properties } from '#server/graph/entity.ts';
 import { formerGuards, guardsOf, type Guard } from '#server/graph/former-rules.ts';
 import { jsonEqual } from '#server/graph/json.ts';
 import { associationTypeName, entityTypeName, propertyName, valueIn } from '#server/graph/schema-names.ts';
-import type { StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 
 /** How many entities a finding lists. */

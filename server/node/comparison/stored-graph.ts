@@ -1,5 +1,5 @@
 import { decodeCursor, encodeCursor, decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { GraphPages } from '#server/files/transfer/graph-pages.ts';
+import type { GraphPages } from '#server/import-export/transfer/graph-pages.ts';
 import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import type { Guard } from '#server/graph/former-rules.ts';

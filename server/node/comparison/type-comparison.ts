@@ -6,7 +6,7 @@ import { jsonEqual } from '#server/graph/json.ts';
 import { inStoredNames, propertyName, shownProperties, renamedParts, typeNamed } from '#server/graph/schema-names.ts';
 import { isOwnAssociationName, shownValue, storedValue, type RenamedPart } from '#server/graph/schema-names.ts';
 import type { SchemaFinding } from './schema-finding.ts';
-import type { StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 
 /** As `StoredGraph.defaultOf`, for one type. */
 type DefaultOf = (property: PropertyDeclaration) => JsonValue | undefined;

@@ -1,6 +1,6 @@
 import type { EntityDeclaration } from '#server/graph/declarations.ts';
 import { declaresProperty } from '#server/graph/schema-names.ts';
-import type { StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 
 /** Undeclared properties may have any names. So many are listed for a type. */

@@ -2,7 +2,7 @@
  * For stored data of 0.5.0. Where a path went on after a list, that release followed only the newest 100 entries. Now the older ones give their rights
  * too. This finds the longer lists, and the rules that go through them.
  */
-import { allAssociations, type GraphPages, type StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import { allAssociations, type GraphPages, type StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import { associationsFrom, declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';

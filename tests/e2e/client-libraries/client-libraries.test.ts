@@ -1,6 +1,6 @@
 /**
  * Goal: common client libraries work with a cluster behind a proxy, even while its leader is killed. Method: the expressions of
- * docs/clients.md, clients without them, and nginx with the file of docs/operating.md.
+ * docs/reference/clients.md, clients without them, and nginx with the file of docs/operating.md.
  */
 import { once } from 'node:events';
 import { inspect } from 'node:util';

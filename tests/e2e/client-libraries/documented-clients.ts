@@ -14,7 +14,7 @@ import type { ProxiedCluster } from './proxied-cluster.ts';
 import { compileForRelay } from './relay-artefacts.ts';
 
 export interface ClientLibraries {
-  /** With the expressions of docs/clients.md. */
+  /** With the expressions of docs/reference/clients.md. */
   readonly apollo: ApolloClient;
   readonly urql: UrqlClient;
   readonly relay: Environment;
@@ -39,7 +39,7 @@ export async function clientLibraries({ url, token, folder }: ProxiedCluster): P
   };
 }
 
-/** What the expressions of docs/clients.md import, by the first words of the comment above each. */
+/** What the expressions of docs/reference/clients.md import, by the first words of the comment above each. */
 const imports = {
   'Apollo Client': "import { ApolloLink, Observable } from '@apollo/client';",
   urql: "import { subscriptionExchange } from '@urql/core'; import { urqlTransport } from '#server/client/client.ts';",
@@ -50,7 +50,7 @@ const imports = {
 function documentedExpressions(folder: string): {
   readonly load: <Value>(library: keyof typeof imports, graph: Client) => Promise<Value>;
 } {
-  const page = resolve(import.meta.dirname, '../../../docs/clients.md');
+  const page = resolve(import.meta.dirname, '../../../docs/reference/clients.md');
   const [block] = codeBlocks(page, { chapter: 'Apollo Client, urql, Relay', language: 'js' });
   const parts = (block?.text ?? '').split(/^\/\/ /m);
   return {

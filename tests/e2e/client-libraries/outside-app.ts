@@ -32,9 +32,9 @@ const statusPosted = '`subscription { statusPosted { entity { ... on Status { te
 const postStatus = '`mutation ($input: PostStatusInput!) { postStatus(input: $input) { status { text } } }`';
 const newest = '`query Newest($first: Int) { statuses(first: $first) { nodes { id text } } }`';
 
-/** The component of docs/clients.md in a page, as a new user would write it. */
+/** The component of docs/reference/clients.md in a page, as a new user would write it. */
 function reactPage(): string {
-  const [component] = codeBlocks(join(root, 'docs/clients.md'), { chapter: 'React', language: 'tsx' });
+  const [component] = codeBlocks(join(root, 'docs/reference/clients.md'), { chapter: 'React', language: 'tsx' });
   return `import { createRoot } from 'react-dom/client';
 ${begin}
 ${component?.text.replace('useLive(', 'useLive<{ statuses: { nodes: { id: string; text: string }[] } }>(')}
@@ -49,9 +49,15 @@ void (async () => {
 }
 
 function listPage(): string {
-  const [component] = codeBlocks(join(root, 'docs/clients.md'), { chapter: 'Endless lists', language: 'tsx' });
+  const [component] = codeBlocks(join(root, 'docs/reference/clients.md'), {
+    chapter: 'Endless lists',
+    language: 'tsx',
+  });
   // The button is only compiled. `tests/processes/until-shown.test.ts` runs such an action.
-  const [button] = codeBlocks(join(root, 'docs/clients.md'), { chapter: 'Optimistic updates', language: 'tsx' });
+  const [button] = codeBlocks(join(root, 'docs/reference/clients.md'), {
+    chapter: 'Optimistic updates',
+    language: 'tsx',
+  });
   return `import { createRoot } from 'react-dom/client';
 ${begin}
 ${component?.text}
@@ -60,7 +66,7 @@ createRoot(document.querySelector('main')!).render(<Endless graph={graph} />);`;
 }
 
 function urqlPage(): string {
-  const { text } = codeBlocks(join(root, 'docs/clients.md'), {
+  const { text } = codeBlocks(join(root, 'docs/reference/clients.md'), {
     chapter: 'Apollo Client, urql, Relay',
     language: 'js',
   })[0] ?? { text: '' };

@@ -18,7 +18,7 @@ interface Listener {
 const pauseBefore = (tries: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, Math.min(100 * 2 ** tries, 5_000)));
 
-/** Clients that follow the table «Other languages» of docs/clients.md by themselves. */
+/** Clients that follow the table «Other languages» of docs/reference/clients.md by themselves. */
 export function plainClients({ url, token }: { readonly url: string; readonly token: () => Promise<string> }): {
   readonly live: SocketClient;
   readonly sse: StreamClient;

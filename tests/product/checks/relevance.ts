@@ -1,4 +1,4 @@
-/** A search by relevance is ordered by BM25 over the entities that the client sees, as `docs/types.md` describes it. */
+/** A search by relevance is ordered by BM25 over the entities that the client sees, as `docs/reference/types.md` describes it. */
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { lastWord, words } from '../draw/draw-changes.ts';
 import type { Property } from '../model/app.ts';

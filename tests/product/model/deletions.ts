@@ -1,4 +1,4 @@
-/** What a deletion does, as `docs/types.md` describes it. */
+/** What a deletion does, as `docs/reference/types.md` describes it. */
 import { isOf, type App, type Field } from './app.ts';
 import { sum, type Entity, type Graph } from './graph.ts';
 

@@ -1,4 +1,4 @@
-/** What the download of a person's data holds, as `docs/accounts.md` describes it. */
+/** What the download of a person's data holds, as `docs/reference/accounts.md` describes it. */
 import { fieldOf, isOf, type App, type Field } from './app.ts';
 import type { Actor, Entity, Graph } from './graph.ts';
 import { View } from './reads.ts';

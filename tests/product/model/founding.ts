@@ -1,4 +1,4 @@
-/** A change cannot give the right to make it, as «Changes» in `docs/rules.md` describes it. */
+/** A change cannot give the right to make it, as «Changes» in `docs/reference/rules.md` describes it. */
 import { Graph, type Actor, type Entity } from './graph.ts';
 
 /** What the changes of a commit need in the graph after it. A change is named by the tag of its entity, or by its association. */

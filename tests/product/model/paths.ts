@@ -1,4 +1,4 @@
-/** Lists along paths, as `docs/paths.md` describes them. */
+/** Lists along paths, as `docs/reference/paths.md` describes them. */
 import { throughOf, type Through } from './app.ts';
 import { sum, type Entity, type Graph } from './graph.ts';
 

@@ -1,4 +1,4 @@
-/** The answers to queries, as `docs/queries.md` and `docs/rules.md` describe them. */
+/** The answers to queries, as `docs/reference/queries.md` and `docs/reference/rules.md` describe them. */
 import {
   fieldOf,
   fieldsOf,

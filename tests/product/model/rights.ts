@@ -1,4 +1,4 @@
-/** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
+/** Which changes a person may make, as `docs/reference/rules.md` and `docs/reference/accounts.md` describe it. */
 import { fieldOf, permits, propertyOf, ruleOf, type Field, type Statement } from './app.ts';
 import { isFounded, type Claims } from './founding.ts';
 import type { Actor, Entity, Graph } from './graph.ts';

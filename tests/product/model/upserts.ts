@@ -1,4 +1,4 @@
-/** What an upsert turns out to be, as `docs/queries.md` describes it. */
+/** What an upsert turns out to be, as `docs/reference/queries.md` describes it. */
 import { fieldOf, propertyOf, typeOf } from './app.ts';
 import type { Change, Link } from './changes.ts';
 import type { Actor, Entity, Graph } from './graph.ts';

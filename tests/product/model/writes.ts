@@ -1,4 +1,4 @@
-/** What a mutation does to the graph, as `docs/types.md` and `docs/functions.md` describe it. */
+/** What a mutation does to the graph, as `docs/reference/types.md` and `docs/reference/functions.md` describe it. */
 import { fieldOf, fieldsOf, keptSize, lengthMax, refusedSize, typeOf } from './app.ts';
 import type { Change, Link } from './changes.ts';
 import { isDuplicate } from './combinations.ts';

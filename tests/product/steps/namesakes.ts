@@ -1,6 +1,6 @@
 /** The types of an app that have the names of built-in ones work like any other. */
 import { deepStrictEqual } from 'node:assert/strict';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/files/testing/photos.ts';
 import type { Run } from '../run.ts';
 import type { Steps } from './step.ts';
 

@@ -1,6 +1,6 @@
 /** A person has a large private portrait for a while. The model needs no such property: whoever sees the person sees the file. */
 import { deepStrictEqual } from 'node:assert/strict';
-import { download, photo } from '#server/modules/pictures/testing/photos.ts';
+import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { Draws } from '../draw/draws.ts';
 import { idOf, View } from '../model/reads.ts';

@@ -3,7 +3,7 @@ import {
   type FileImportOptions,
   type ForeignGraphSummary,
   importFile,
-} from '#server/files/transfer/import-file.ts';
+} from '#server/import-export/transfer/import-file.ts';
 
 /** Imports a list of edges. */
 export async function importEdges(options: FileImportOptions): Promise<ForeignGraphSummary> {

@@ -8,7 +8,7 @@ import {
   OwnStatusesDocument,
 } from '../../generated/later/graphql.ts';
 import { isPicture } from '../../parts/picture.tsx';
-import { chunks } from '#server/files/seed/look-up.ts';
+import { chunks } from '#server/import-export/seed/look-up.ts';
 
 /** Everything that a person has written, and whom and what they have chosen, as a file that `instaface seed` and the page read. */
 export async function ownData(

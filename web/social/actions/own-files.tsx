@@ -1,9 +1,9 @@
 import { Download, Upload } from 'lucide-react';
 import { useRef, useState, type ReactNode } from 'react';
 import { newKey } from '#server/client/idempotency-key.ts';
-import { parseLocatedJson } from '#server/files/seed/located-json.ts';
-import { sendLines } from '#server/files/seed/send-lines.ts';
-import { writeSeed } from '#server/files/seed/write-seed.ts';
+import { parseLocatedJson } from '#server/import-export/seed/located-json.ts';
+import { sendLines } from '#server/import-export/seed/send-lines.ts';
+import { writeSeed } from '#server/import-export/seed/write-seed.ts';
 import { graph } from '../../connection/page-client.ts';
 import { countOf } from '../../parts/format.ts';
 import { saveFile } from '../../parts/save-file.ts';

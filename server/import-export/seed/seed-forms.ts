@@ -1,0 +1,75 @@
+/** The forms in which people write entities in JSON, and in which exports of Firebase, Prisma, Supabase and MongoDB have them. */
+import { ofEveryEntity, plain } from '#server/import-export/formats/columns.ts';
+import { isObject, plainValue, stringOrJson } from '#server/import-export/formats/json-values.ts';
+import { isComment, type JsonObject } from './located-json.ts';
+
+/** Beside the types: the files to which entities refer. */
+export const filesMember = '$files';
+
+/** A file that cannot be written as it is. The message names the file and the line. */
+export class SeedError extends Error {
+  override readonly name = 'SeedError';
+}
+
+/** An entity in a file. `name`: what an object of entities calls it. */
+export interface SeedItem {
+  readonly name?: string;
+  readonly fields: JsonObject;
+}
+
+const fieldsOfCluster = new Set([...ofEveryEntity].map(plain));
+
+/** Whether the cluster sets this field of each entity. */
+export function isOfCluster(field: string): boolean {
+  return fieldsOfCluster.has(plain(field));
+}
+
+/** The groups of entities, by the names of their types. */
+export function groupsIn(value: JsonObject): readonly (readonly [name: string, group: unknown])[] {
+  const { __collections__: collections } = value;
+  return Object.entries(isObject(collections) ? collections : value).filter(
+    ([name]) => !isComment(name) && name !== filesMember,
+  );
+}
+
+/** A list of entities, an object that names them, or a single one. Null: something else. */
+export function itemsIn(group: unknown): readonly SeedItem[] | null {
+  if (Array.isArray(group)) return group.every(isObject) ? group.map((fields) => ({ fields })) : null;
+  return isObject(group) ? (namedItems(group) ?? [{ fields: group }]) : null;
+}
+
+function namedItems(group: JsonObject): readonly SeedItem[] | null {
+  const members = Object.entries(group);
+  const areItems = members.every((member): member is [string, JsonObject] => isObject(member[1]));
+  return areItems ? members.map(([name, fields]) => ({ name, fields })) : null;
+}
+
+/** The parts of an entity. `type` is the name of its type, if it has no property called so. */
+export function entityParts(fields: JsonObject, hasProperty: (name: string) => boolean) {
+  // Firestore has the lists below an entity apart from its values.
+  const { __collections__: lists, ...own } = fields;
+  const all = Object.entries({ ...own, ...(isObject(lists) ? lists : {}) }).filter(([name]) => !isComment(name));
+  const isType = (name: string): boolean => /^(?:type|__typename|_type)$/.test(name) && !hasProperty(name);
+  const isId = (name: string): boolean => /^_?id$/.test(name);
+  const first = (isIt: (name: string) => boolean): string | null => {
+    const [, value = null] = all.find(([name]) => isIt(name)) ?? [];
+    return value === null ? null : stringOrJson(plainValue(value));
+  };
+  return { type: first(isType), id: first(isId), values: all.filter(([name]) => !isType(name) && !isId(name)) };
+}
+
+/** The entities at the other end of an association: a text refers to one. */
+export function endsIn(value: unknown, isList: boolean): readonly (string | SeedItem)[] {
+  const given = plainValue(value);
+  if (given === null) return [];
+  if (Array.isArray(given)) return given.flatMap((each) => endsIn(each, false));
+  if (!isObject(given)) return [stringOrJson(given)];
+  const members = Object.entries(given);
+  // Prisma writes `{ create: [{ … }], connect: { id: 1 } }`.
+  if (members.every(([name]) => name === 'create' || name === 'connect'))
+    return members.flatMap(([, each]) => endsIn(each, isList));
+  if (!isList) return [{ fields: given }];
+  // Firebase writes `{ ada: true, bob: true }`.
+  if (members.every(([, each]) => each === true)) return members.map(([name]) => name);
+  return namedItems(given) ?? [{ fields: given }];
+}

@@ -1,0 +1,84 @@
+/** The types of an app as a seed needs them: what their entities take, and by what they are found. */
+import type { Client } from '#server/client/client.ts';
+import type { ItemKind } from '#server/import-export/formats/column.ts';
+import { plain } from '#server/import-export/formats/columns.ts';
+import { askForCombinations, askForDeclaredTypes, kindOfValue, type DeclaredType } from './declared-entities.ts';
+
+export interface SeedProperty {
+  readonly name: string;
+  readonly kind: ItemKind;
+  readonly isList: boolean;
+  /** The value of `@default`. Null if there is none. */
+  readonly defaultValue: unknown;
+}
+
+export interface SeedAssociation {
+  readonly field: string;
+  /** The association type. */
+  readonly type: string;
+  readonly inverse: string | null;
+  readonly isList: boolean;
+  /** The entity types at its other end. */
+  readonly targets: readonly string[];
+  readonly properties: ReadonlyMap<string, SeedProperty>;
+}
+
+export interface SeedType {
+  readonly type: string;
+  /** The queries that read one entity, and all of them. */
+  readonly singular: string;
+  readonly plural: string;
+  /** The properties by which an entity is found, the key first. */
+  readonly unique: readonly string[];
+  /** The fields of each unique combination. */
+  readonly combinations: readonly (readonly string[])[];
+  readonly properties: ReadonlyMap<string, SeedProperty>;
+  readonly associations: ReadonlyMap<string, SeedAssociation>;
+  /** The computed properties. A file that was saved from a query has them. */
+  readonly computed: ReadonlySet<string>;
+}
+
+/** The entity types that the nodes declare, by their names. */
+export async function askForSeedTypes(client: Client): Promise<ReadonlyMap<string, SeedType>> {
+  const [types, combinations] = await Promise.all([askForDeclaredTypes(client), askForCombinations(client)]);
+  return new Map(types.map((each) => [each.type, seedTypeOf(each, combinations.get(each.type) ?? [])]));
+}
+
+function seedTypeOf(
+  { type, key, singular, plural, properties, associations }: DeclaredType,
+  combinations: SeedType['combinations'],
+): SeedType {
+  const others = properties.filter(({ name, isUnique }) => isUnique && name !== key).map(({ name }) => name);
+  return {
+    type,
+    singular,
+    plural,
+    combinations,
+    unique: [...(key === null ? [] : [key]), ...others],
+    properties: propertiesOf(properties),
+    computed: new Set(properties.filter(({ isComputed }) => isComputed).map(({ name }) => name)),
+    associations: new Map(
+      associations.map((each) => [
+        each.field,
+        { ...each, targets: each.to, properties: propertiesOf(each.properties) },
+      ]),
+    ),
+  };
+}
+
+/** Those that can be written. */
+function propertiesOf(declared: DeclaredType['properties']): ReadonlyMap<string, SeedProperty> {
+  return new Map(
+    declared
+      .filter(({ isComputed }) => !isComputed)
+      .map((property) => {
+        const { name, isList, defaultValue } = property;
+        return [name, { name, kind: kindOfValue(property), isList, defaultValue }];
+      }),
+  );
+}
+
+/** The item that a name in a file stands for, also if it has other capital letters or signs. */
+export function namedIn<Item>(items: ReadonlyMap<string, Item>, name: string): Item | undefined {
+  return items.get(name) ?? [...items].find(([each]) => plain(each) === plain(name))?.[1];
+}

@@ -1,0 +1,53 @@
+/** Gives the values of a seed their meaning with the reader of `import`: all values of a property are one column, and decide together. */
+import { hasBrackets } from '#server/import-export/formats/cell-lists.ts';
+import { Column, noHabits, writtenByPrograms } from '#server/import-export/formats/column.ts';
+import { FormatError } from '#server/import-export/formats/format-error.ts';
+import type { PropertyValue } from '#server/import-export/formats/cell-values.ts';
+import { plainValue, stringOrJson } from '#server/import-export/formats/json-values.ts';
+import type { SeedProperty } from './seed-types.ts';
+
+/** People type numbers into texts as they would into a spreadsheet. */
+const writing = { ...writtenByPrograms, hasDecimalCommas: true, hasGroupingDots: true };
+
+/** All functions throw FormatError, with the line and the name of the property. */
+export class SeedValues {
+  readonly #columns = new Map<SeedProperty, Column>();
+
+  /** Notes a value. The returned function reads it, after all values are noted and `check` has passed. Null: there is none. */
+  see(property: SeedProperty, given: unknown, line: number): () => PropertyValue | null {
+    const { name, isList } = property;
+    const kind = isList ? (`${property.kind}[]` as const) : property.kind;
+    if (given === null || kind === 'given') return () => given as PropertyValue | null;
+    // Unlike an empty cell, an empty string in JSON is a value.
+    if (kind === 'text') return () => stringOrJson(plainValue(given));
+    // Unlike in a cell, semicolons do not separate strings.
+    const isOneString = (kind === 'text[]' || kind === 'given[]') && typeof given === 'string' && !hasBrackets(given);
+    const value = isOneString ? [given] : given;
+    const column = this.#columns.get(property) ?? new Column({ title: name, name, kind, isDeclared: true, writing });
+    this.#columns.set(property, column);
+    inLine({ name, line }, () => column.see(value, line));
+    return () => inLine({ name, line }, () => column.valueOf(value, noHabits) ?? null);
+  }
+
+  /** Refuses a value whose meaning the other values of its property leave open. */
+  check(): void {
+    for (const [{ name }, { refusal }] of this.#columns)
+      if (refusal !== null) throw new FormatError(`${name}: ${refusal.cause}`, refusal.line);
+  }
+
+  /** Values that were read in one of two possible ways. */
+  get doubts(): readonly string[] {
+    return [...this.#columns.values()].flatMap((column) => column.doubts(noHabits));
+  }
+}
+
+export function inLine<Result>(
+  { name, line }: { readonly name: string; readonly line: number },
+  read: () => Result,
+): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof FormatError ? new FormatError(`${name}: ${error.message}`, line) : error;
+  }
+}

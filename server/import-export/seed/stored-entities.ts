@@ -1,0 +1,118 @@
+/** Reads all entities of a type, and compares them with those of a file. `seed` and `import` find entities without a key so. */
+import { GraphError, type Client } from '#server/client/client.ts';
+import { isObject } from '#server/import-export/formats/json-values.ts';
+import { fittingPage, readLists, type Found } from './look-up.ts';
+import type { RowMarks } from './row-marks.ts';
+import type { SeedProperty, SeedType } from './seed-types.ts';
+
+export interface EntityValues {
+  readonly properties: ReadonlyMap<string, unknown>;
+  /** The ids at the other ends of its single associations, by field. */
+  readonly ends: ReadonlyMap<string, string | null>;
+}
+
+export interface StoredEntity extends EntityValues {
+  readonly id: string;
+  readonly createdAtMs: number;
+  /** The mark of the row from which it was made. Null if it has none, or none was asked for. */
+  readonly mark: string | null;
+}
+
+interface Page {
+  readonly nodes: readonly (Found | null)[];
+  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
+}
+
+/** An entity may have 16 KiB, beside its long texts. */
+const entitiesPerPage = 100;
+
+/** Yields pages, the newest entities first. Those that lack a required association are among them. */
+export async function* storedEntities(
+  client: Client,
+  type: SeedType,
+  marks?: RowMarks,
+): AsyncGenerator<readonly StoredEntity[]> {
+  for (let after: string | null = null, isLast = false; !isLast;) {
+    const page: Page = await pageWithEnds(client, type, after);
+    const nodes = page.nodes.filter((node) => node !== null);
+    const marked = await marks?.read(nodes.map(({ id }) => id));
+    yield nodes.map((node, nth) => ({
+      mark: marked?.[nth] ?? null,
+      ...presentOf(node, type),
+      createdAtMs: Date.parse(String(node['createdAt'])),
+      properties: new Map(Object.entries(isObject(node['properties']) ? node['properties'] : {})),
+    }));
+    after = page.pageInfo.endCursor;
+    isLast = !page.pageInfo.hasNextPage;
+  }
+}
+
+async function pageWithEnds(client: Client, type: SeedType, after: string | null): Promise<Page> {
+  const read = async (ends: string): Promise<Page> => {
+    const document = `query Alike($first: Int!, $after: String) { page: ${type.plural}(first: $first, after: $after) {
+      nodes { id createdAt properties ${ends} } pageInfo { hasNextPage endCursor } } }`;
+    return (await fittingPage(entitiesPerPage, (first) => client.query<{ page: Page }>(document, { first, after })))
+      .page;
+  };
+  const singles = singlesOf(type);
+  try {
+    return await read(endsOf(singles.map(({ field }) => field)));
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+  }
+  // The field of a required association fails until an import has added it. Its list can be read, but more slowly.
+  const { nodes, pageInfo } = await read('');
+  const found = nodes.filter((node) => node !== null);
+  const lists = found.flatMap((node) => singles.map(({ field, type }) => ({ node, field, type, id: node.id })));
+  for await (const [{ node, field }, [id]] of readLists(client, lists, 1))
+    if (id !== undefined) Object.assign(node, { [field]: { id } });
+  return { nodes: found, pageInfo };
+}
+
+export function singlesOf({ associations }: SeedType) {
+  return [...associations.values()].filter(({ isList }) => !isList);
+}
+
+/** The selection of these single associations. */
+export function endsOf(fields: readonly string[]): string {
+  return [...new Set(fields)].map((field) => `${field} { ... on Node { id } }`).join(' ');
+}
+
+export function presentOf(node: Found, { associations }: SeedType): Pick<StoredEntity, 'id' | 'ends'> {
+  const ends = [...associations.keys()].map((field) => {
+    const end = node[field];
+    return [field, isObject(end) ? String(end['id']) : null] as const;
+  });
+  return { id: node.id, ends: new Map(ends) };
+}
+
+/** A string for each unique property and combination of which the entity has all values. No other entity has it. */
+export function identitiesOf(type: SeedType, { properties, ends }: EntityValues): readonly string[] {
+  const valueOf = (field: string): unknown => {
+    const property = type.properties.get(field);
+    if (property === undefined) return ends.get(field) ?? null;
+    const value = comparable(properties.get(field) ?? property.defaultValue, property);
+    return typeof value === 'string' ? value.normalize('NFC') : value;
+  };
+  return [...type.unique.map((name) => [name]), ...type.combinations].flatMap((fields) => {
+    const values = fields.map(valueOf);
+    return values.includes(null) ? [] : JSON.stringify([fields, values]);
+  });
+}
+
+/** Equal for entities with the same values, whichever order and form they have. A missing value is the default. */
+export function looks(type: SeedType, given: readonly (readonly [name: string, value: unknown])[]): string {
+  const defaults = [...type.properties.values()].map(({ name, defaultValue }) => [name, defaultValue] as const);
+  const values = new Map([...defaults, ...given].filter(([name, value]) => value !== null && !type.computed.has(name)));
+  const compared = [...values].map(([name, value]) => [name, comparable(value, type.properties.get(name))] as const);
+  return JSON.stringify([type.type, ...compared.toSorted(([left], [right]) => (left < right ? -1 : 1))]);
+}
+
+function comparable(value: unknown, property: SeedProperty | undefined): unknown {
+  if (value === null || value === undefined) return null;
+  if (Array.isArray(value)) return value.map((item) => comparable(item, property));
+  if (property?.kind === 'time' && typeof value === 'string') return Date.parse(value);
+  if (!isObject(value)) return value;
+  const members = Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1));
+  return members.map(([name, member]) => [name, comparable(member, undefined)]);
+}

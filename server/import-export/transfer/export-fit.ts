@@ -1,0 +1,245 @@
+/**
+ * Whether the file of an export fits into a graph. Its entities get new ids, and its associations come after all of them. So an import that stopped
+ * halfway would leave entities without their associations, and doubles of those that have no key. This finds the causes before anything is sent.
+ */
+import { GraphError, type Client } from '#server/client/client.ts';
+import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import { DiskMap } from './disk-map.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
+import { inRequests, lookUp, type UniqueValue } from '#server/import-export/seed/look-up.ts';
+
+/** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */
+export const adviceOnConflict = 'import the file into an empty cluster, such as one that `up --no-demo` starts';
+
+interface Fit {
+  readonly file: string;
+  readonly client: Client;
+  readonly cluster: string;
+  /** Lines that the cluster refuses may be left out, unless other entities need them. */
+  readonly skipsErrors: boolean;
+}
+
+/** An entity of the file that cannot be created. */
+interface Misfit extends Pick<EntityRecord, 'line' | 'name'> {
+  readonly code: 'CONFLICT' | 'BAD_INPUT';
+  readonly cause: string;
+  /** The cluster would create it a second time. */
+  readonly isDouble?: boolean;
+}
+
+/** Throws GraphError with the line. */
+export async function checkExportFits(graph: CheckedGraph, content: ExportContent, fit: Fit): Promise<void> {
+  const { client, file, skipsErrors } = fit;
+  const declared = await askForDeclaredTypes(client);
+  const types = new Map(declared.flatMap((each) => namesOf(each, null).map((name) => [name, each] as const)));
+  const associationNames = await askForAssociationNames(client, declared);
+  const refuse = ({ line, code, cause }: Omit<Misfit, 'name'>, advice?: string): never => {
+    advice ??= code === 'CONFLICT' ? adviceOnConflict : 'start the nodes with the schema of the export';
+    throw new GraphError([
+      { message: `${file}, line ${line}: ${cause}. Nothing was imported; ${advice}`, extensions: { code } },
+    ]);
+  };
+  const areTypesKnown = [...content.entityTypes].every((name) => types.has(name));
+  // A missing entity type says more than its missing associations.
+  for (const [type, line] of content.associationTypes)
+    if (areTypesKnown && !skipsErrors && !associationNames.has(type))
+      refuse({ line, code: 'BAD_INPUT', cause: `there is no association type ${type}` });
+  const second = skipsErrors ? null : await secondOfSingle(graph, content, { declared, associationNames });
+  if (second !== null)
+    refuse(second, 'declare the field as a list for the import, and make it single again afterwards');
+  const used = await typesInUse(client, [
+    ...new Set([...content.entityTypes].flatMap((name) => types.get(name) ?? [])),
+  ]);
+  if (used.size === 0 && areTypesKnown) return;
+
+  const misfits = new DiskMap('');
+  try {
+    const isOwn = content.cluster === fit.cluster;
+    for await (const entities of inRequests(entitiesOf(graph))) {
+      const found = await misfitsAmong(entities, { client, types, used, isOwn });
+      for (const misfit of found) if (!skipsErrors || misfit.isDouble === true) refuse(misfit);
+      misfits.atomically(() => {
+        for (const misfit of found) misfits.set(misfit.name, JSON.stringify(misfit));
+      });
+    }
+    const needed = skipsErrors ? await neededMisfit(graph, { declared, associationNames, misfits }) : null;
+    if (needed !== null) refuse(needed);
+  } finally {
+    misfits.close();
+  }
+}
+
+/** The name of a type, or of one of its properties, and the former one. */
+function namesOf({ type, renamed }: DeclaredType, property: string | null): readonly string[] {
+  const former = renamed.filter((part) => part.property === property && part.value === null);
+  return [property ?? type, ...former.map(({ was }) => was)];
+}
+
+/** The association types by every name that an operation may use for them, which may be a former one. */
+export async function askForAssociationNames(
+  client: Client,
+  declared: readonly DeclaredType[],
+): Promise<ReadonlyMap<string, string>> {
+  const { undeclared } = await client.query<{
+    readonly undeclared: { readonly associationTypes: readonly { type: string; declaredAs: string | null }[] };
+  }>('query AssociationNames { undeclared(all: true) { associationTypes { type declaredAs } } }');
+  const own = declared.flatMap(({ associations }) =>
+    associations.flatMap(({ type, inverse }) => [type, inverse ?? type]),
+  );
+  return new Map([
+    ...own.map((name) => [name, name] as const),
+    ...undeclared.associationTypes.flatMap(({ type, declaredAs }) =>
+      declaredAs === null ? [] : [[type, declaredAs] as const],
+    ),
+  ]);
+}
+
+async function typesInUse(client: Client, types: readonly DeclaredType[]): Promise<ReadonlySet<DeclaredType>> {
+  const used = new Set<DeclaredType>();
+  for (const each of types) {
+    const { entities } = await client.query<{ readonly entities: { readonly nodes: readonly unknown[] } }>(
+      'query AnyEntity($type: String!) { entities(type: $type, first: 1) { nodes { id } } }',
+      { type: each.type },
+    );
+    if (entities.nodes.length > 0) used.add(each);
+  }
+  return used;
+}
+
+/** Without texts and pictures, which may be large. */
+type Entity = Pick<EntityRecord, 'line' | 'name' | 'type' | 'properties'>;
+
+async function* entitiesOf(graph: CheckedGraph): AsyncGenerator<readonly Entity[]> {
+  for await (const records of graph.records()) {
+    yield records.flatMap((record) => {
+      if (record?.kind !== 'node') return [];
+      const { line, name, type, properties } = record;
+      return [{ line, name, type, properties }];
+    });
+    if (records.some((record) => record?.kind === 'edge')) return;
+  }
+}
+
+/** `isOwn`: this cluster has written the file, so its ids tell which entities without a key are still there. */
+async function misfitsAmong(
+  entities: readonly Entity[],
+  of: {
+    readonly client: Client;
+    readonly types: ReadonlyMap<string, DeclaredType>;
+    readonly used: ReadonlySet<DeclaredType>;
+    readonly isOwn: boolean;
+  },
+): Promise<readonly Misfit[]> {
+  const { client, types, used, isOwn } = of;
+  const misfits: Misfit[] = [];
+  const keyed: (UniqueValue & Entity)[] = [];
+  const keyless: Entity[] = [];
+  for (const entity of entities) {
+    const { line, name } = entity;
+    const type = types.get(entity.type);
+    if (type === undefined)
+      misfits.push({ line, name, code: 'BAD_INPUT', cause: `there is no entity type ${entity.type}` });
+    if (type === undefined || !used.has(type)) continue;
+    const values = uniqueValuesOf(entity, type);
+    keyed.push(...values.map((value) => ({ ...entity, ...value })));
+    if (values.length === 0 && isOwn) keyless.push(entity);
+  }
+  const holders = await lookUp(client, keyed);
+  for (const { line, name, type, property, value } of keyed.filter((_, nth) => holders[nth] !== null))
+    misfits.push({
+      line,
+      name,
+      code: 'CONFLICT',
+      cause: `the graph has a ${type} with the ${property} ${value} already`,
+    });
+  for (const { line, name, type } of await stillThere(client, keyless))
+    misfits.push({ line, name, code: 'CONFLICT', cause: `the graph still has the ${type} ${name}`, isDouble: true });
+  return misfits.toSorted((one, other) => one.line - other.line);
+}
+
+function uniqueValuesOf({ properties }: Entity, type: DeclaredType): readonly UniqueValue[] {
+  return type.properties
+    .filter(({ isUnique }) => isUnique)
+    .flatMap(({ name: property }) => {
+      const value = namesOf(type, property)
+        .map((name) => properties?.[name])
+        .find((each) => each !== undefined);
+      return typeof value === 'string' ? [{ singular: type.singular, property, value }] : [];
+    });
+}
+
+async function stillThere(client: Client, entities: readonly Entity[]): Promise<readonly Entity[]> {
+  if (entities.length === 0) return [];
+  // A name that is no id has an error, and is null.
+  const { data, errors = [] } = await client.ask({
+    query: 'query StillThere($ids: [ID!]!) { nodes(ids: $ids) { id } }',
+    variables: { ids: entities.map(({ name }) => name) },
+  });
+  const { nodes } = (data ?? {}) as { readonly nodes?: readonly (object | null)[] };
+  if (nodes === undefined) throw new GraphError(errors);
+  return entities.filter((_, nth) => (nodes[nth] ?? null) !== null);
+}
+
+interface Schema {
+  readonly declared: readonly DeclaredType[];
+  readonly associationNames: ReadonlyMap<string, string>;
+}
+
+/** The first line that gives a single association a second entry. One that was a list before has kept its older entries. */
+async function secondOfSingle(graph: CheckedGraph, content: ExportContent, schema: Schema): Promise<Misfit | null> {
+  const singles = schema.declared.flatMap(({ associations }) => associations.filter(({ isList }) => !isList));
+  const singleEnds = new Map(
+    content.associationTypes.keys().map((typeInFile) => {
+      const name = schema.associationNames.get(typeInFile);
+      const ends = [singles.find(({ type }) => type === name), singles.find(({ inverse }) => inverse === name)];
+      return [typeInFile, ends];
+    }),
+  );
+  if (!singleEnds.values().some((ends) => ends.some(Boolean))) return null;
+
+  const entries = new DiskMap('');
+  const secondAmong = (edges: readonly AssociationRecord[]): Misfit | null => {
+    for (const { from, type, to, line } of edges)
+      for (const [end, single] of singleEnds.get(type)?.entries() ?? []) {
+        if (single === undefined) continue;
+        const [name, other] = end === 0 ? [from, to] : [to, from];
+        const key = `${single.type} ${name}`;
+        if ((entries.get(key) ?? other) !== other)
+          return { line, name, code: 'CONFLICT', cause: `${name} has a second ${single.field}, and can have only one` };
+        entries.set(key, other);
+      }
+    return null;
+  };
+  try {
+    for await (const records of graph.records()) {
+      const second = entries.atomically(() => secondAmong(records.filter((record) => record?.kind === 'edge')));
+      if (second !== null) return second;
+    }
+    return null;
+  } finally {
+    entries.close();
+  }
+}
+
+/** The first misfit to which a required association leads from an entity that would be created. */
+async function neededMisfit(graph: CheckedGraph, of: Schema & { readonly misfits: DiskMap }): Promise<Misfit | null> {
+  const required = of.declared.flatMap(({ associations }) => associations.filter(({ isRequired }) => isRequired));
+  for await (const records of graph.records())
+    for (const record of records) {
+      if (record?.kind !== 'edge') continue;
+      const { from, to, line } = record;
+      const name = of.associationNames.get(record.type);
+      const forward = required.find(({ type }) => type === name);
+      const field = forward ?? required.find(({ inverse }) => inverse === name);
+      if (field === undefined) continue;
+      const [dependent, needed] = forward === undefined ? [to, from] : [from, to];
+      const noted = of.misfits.get(dependent) === null ? of.misfits.get(needed) : null;
+      if (noted === null) continue;
+      const misfit = JSON.parse(noted) as Misfit;
+      return {
+        ...misfit,
+        cause: `${misfit.cause}, and it cannot be left out: line ${line} makes it the required ${field.field} of ${dependent}`,
+      };
+    }
+  return null;
+}

@@ -1,0 +1,271 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { GraphError, type Client } from '#server/client/client.ts';
+import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
+import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
+import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import { fittingPage } from '#server/import-export/seed/look-up.ts';
+import { anyRead } from './declared-types.ts';
+import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
+import { healthAt } from '#server/client/node-health.ts';
+import { fetchPicture, type TakeParts } from '#server/modules/files/exported-pictures.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+
+export interface ReadEntity {
+  readonly type: string;
+  readonly id: string;
+  readonly createdAt: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+}
+
+type EntityPage = Page<ReadEntity> & { readonly totalCount: number | null };
+
+interface ReadEdge extends StoredEdge {
+  readonly time: string;
+}
+
+/** The field that shows data by its stored names. */
+const rawField = 'undeclared(all: true)';
+const entitiesPerPage = 100;
+const edgesPerPage = 100;
+const picturePauseMs = 500;
+const healthMsMax = 3_000;
+
+/** What the nodes store, by the names under which it is stored. */
+interface StoredTypes {
+  readonly entityTypes: readonly string[];
+  readonly associationTypes: readonly {
+    readonly type: string;
+    readonly fromType: string;
+    readonly inverse: string | null;
+    readonly isList: boolean;
+    /** The field that declares these associations. Null if only `undeclared` shows all of these associations. */
+    readonly declaredAs: string | null;
+    /** Whether the graph has any of these. Absent if it was not asked for. */
+    readonly isUsed?: boolean;
+  }[];
+}
+
+interface Connection<Item> {
+  readonly totalCount?: number | null;
+  readonly nodes: readonly (Item | null)[];
+  readonly edges: readonly ReadEdge[];
+  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
+}
+
+/** Reads the whole graph through the API. Each answer belongs to one log index, never to a lower one than the answer before. */
+export class ExportReader implements GraphPages<ReadEdge> {
+  readonly client: Client;
+  types: readonly DeclaredType[] = [];
+  /** The addresses of the pictures whose files no node has. */
+  readonly missingPictures: string[] = [];
+  #stored: StoredTypes = { entityTypes: [], associationTypes: [] };
+  /** The types that are read with `rawField`. */
+  #raw: Readonly<Record<'entities' | 'associations', ReadonlySet<string>>> = {
+    entities: new Set(),
+    associations: new Set(),
+  };
+
+  readonly #timeoutMs: number;
+  /** How long an unreadable file is tried. It shrinks with each one, since the whole store may have failed. */
+  #storePatienceMs = 10_000;
+
+  constructor(urls: readonly string[], timeoutMs = 120_000) {
+    this.#timeoutMs = timeoutMs;
+    this.client = retryingClient(urls, timeoutMs);
+  }
+
+  /**
+   * Sets `index` so that it includes everything that was acknowledged to any client before. `asStored`: all properties are then read by the
+   * names under which they are stored. Otherwise only those of undeclared types are.
+   */
+  async begin({ asStored = false } = {}): Promise<{ readonly cluster: string }> {
+    this.types = await askForDeclaredTypes(this.client);
+    const data = await this.client.query<{ cluster: { id: string } }>(
+      `query Begin @read(consistency: LINEARIZABLE) { cluster { id } ${anyRead(this.types)} }`,
+    );
+    const fields = `type fromType inverse isList declaredAs ${asStored ? 'isUsed' : ''}`;
+    const document = `query Stored { ${rawField} { entityTypes associationTypes { ${fields} } } }`;
+    this.#stored = (await this.client.query<{ undeclared: StoredTypes }>(document)).undeclared;
+    const { entityTypes, associationTypes } = this.#stored;
+    const declared = new Set(this.types.map(storedTypeOf));
+    const raw = associationTypes.filter(({ declaredAs }) => asStored || declaredAs === null);
+    this.#raw = {
+      entities: new Set(entityTypes.filter((type) => asStored || !declared.has(type))),
+      associations: new Set(raw.map(({ type }) => type)),
+    };
+    return { cluster: data.cluster.id };
+  }
+
+  /** The entity types of which rules may hide entities or properties from this client. Null: the nodes do not tell. */
+  async guardedTypes(): Promise<readonly string[] | null> {
+    try {
+      const { declared } = await this.client.query<{
+        readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'mayReadAll'>[] };
+      }>('query Rights { declared { entityTypes { type mayReadAll } } }');
+      return declared.entityTypes.filter(({ mayReadAll }) => !mayReadAll).map(({ type }) => type);
+    } catch (error) {
+      if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
+    }
+    // For stored data of 0.2.1, which is checked or exported before an upgrade: its nodes lack the field.
+    // They refuse a mutation of operators to all others, even if it is skipped.
+    try {
+      await this.client.query('mutation IsOperator { __typename promoteNode(id: "") @skip(if: true) { term } }');
+      return [];
+    } catch (error) {
+      if (error instanceof GraphError && error.code === 'FORBIDDEN') return null;
+      throw error;
+    }
+  }
+
+  /** All types to read, with their associations, by their stored names. */
+  get outline(): readonly EntityOutline[] {
+    const { entityTypes, associationTypes } = this.#stored;
+    const fields = new Set(this.types.flatMap(({ associations }) => associations.map(({ type }) => type)));
+    const claims = associationTypes.map(({ fromType: from, declaredAs, ...claim }) => ({
+      ...claim,
+      from,
+      name: declaredAs ?? claim.type,
+      hasField: fields.has(declaredAs ?? claim.type),
+    }));
+    return outlineOf(entityTypes, claims);
+  }
+
+  /** The stored names of the association types that have associations, or may have some. */
+  get usedAssociations(): readonly string[] {
+    return this.#stored.associationTypes.filter(({ isUsed = true }) => isUsed).map(({ type }) => type);
+  }
+
+  /** Each association type once, with all entity types at which it starts. */
+  get recordedAssociations() {
+    const all = this.#stored.associationTypes;
+    return [...new Map(all.map((each) => [each.type, each])).values()].map(({ type, inverse, isList }) => {
+      const fromTypes = all.filter((each) => each.type === type).map(({ fromType }) => fromType);
+      return { type, fromTypes, inverse, isList };
+    });
+  }
+
+  /** The name of an association type in the schema of the nodes; the stored one if it is not declared. */
+  associationName(type: string): string {
+    return this.#stored.associationTypes.find((each) => each.type === type)?.declaredAs ?? type;
+  }
+
+  entities(type: string, after: string | null): Promise<EntityPage> {
+    return fittingPage(entitiesPerPage, (first) => this.#entityPage(type, after, first));
+  }
+
+  async #entityPage(type: string, after: string | null, first: number): Promise<EntityPage> {
+    const isDeclared = !this.#raw.entities.has(type);
+    const list = `entities(type: $type, first: ${first}, after: $after) {
+      totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id createdAt properties } pageInfo { hasNextPage endCursor } }`;
+    const data = await this.client.query<Partial<Record<'entities' | 'undeclared', unknown>>>(
+      `query Entities($type: String!, $after: String) { ${isDeclared ? list : `${rawField} { ${list} }`} }`,
+      { type, after },
+    );
+    const { entities: page } = (isDeclared ? data : data.undeclared) as { entities: Connection<ReadEntity> };
+    // An entity is null if it was deleted after the list was read.
+    const items = page.nodes.filter((node) => node !== null);
+    return { items, next: nextOf(page), totalCount: page.totalCount ?? null };
+  }
+
+  async associations(
+    positions: readonly ListPosition[],
+  ): Promise<readonly (Page<ReadEdge> & { readonly of: ListPosition })[]> {
+    const parameters = positions.map((_, nth) => `$f${nth}: ID!, $t${nth}: String!, $a${nth}: String`);
+    const isDeclared = positions.map(({ type }) => !this.#raw.associations.has(type));
+    const lists = positions.map((_, nth) => {
+      const list = `associations(from: $f${nth}, type: $t${nth}, after: $a${nth}, first: ${edgesPerPage})`;
+      const page = `${list} { edges { time properties ${isDeclared[nth] ? 'node { id }' : 'to'} } pageInfo { hasNextPage endCursor } }`;
+      return `l${nth}: ${isDeclared[nth] ? page : `${rawField} { ${page} }`}`;
+    });
+    const variables = positions.flatMap(({ from, type, after }, nth) => [
+      [`f${nth}`, from],
+      [`t${nth}`, type],
+      [`a${nth}`, after],
+    ]);
+    const data = await this.client.query<Readonly<Record<string, ReadList>>>(
+      `query Lists(${parameters.join(', ')}) { ${lists.join(' ')} }`,
+      Object.fromEntries(variables),
+    );
+    return positions.map((of, nth) => {
+      const list = data[`l${nth}`] ?? missing(`associations of ${of.from}`);
+      const page = 'associations' in list ? withNodes(list.associations) : list;
+      return { of, items: page.edges, next: nextOf(page) };
+    });
+  }
+
+  /** Downloads a picture or a file. Null: it is gone, or no node has it. Other nodes are asked while one does not answer, and `take` then begins again. */
+  async picture(address: string, take: TakeParts): Promise<'found' | 'taken-down' | null> {
+    const { connection } = this.client;
+    const lacking = new Set<string>();
+    let failedAtMs: number | undefined;
+    for (let { origin } = connection; !lacking.has(origin); origin = connection.after(origin).origin) {
+      let reason: string;
+      // The node has answered, so a failure lies with the file.
+      let isOfFile = false;
+      try {
+        const { isFileMissing, isTakenDown, isUnreadable, status } = await fetchPicture(
+          this.client,
+          { origin, address },
+          take,
+        );
+        isOfFile = isUnreadable;
+        if (status === 200) return 'found';
+        if (status === 404) return isTakenDown ? 'taken-down' : null;
+        if (status === 403) throw new UsageError('Only operators may export private pictures.');
+        if (isFileMissing) {
+          lacking.add(origin);
+          continue;
+        }
+        reason = `status ${status}`;
+      } catch (error) {
+        if (error instanceof UsageError) throw error;
+        reason = String(error);
+        // `fetch` throws TypeError if the answer breaks off.
+        isOfFile = error instanceof TypeError && (await healthAt(origin, healthMsMax)) !== null;
+      }
+      const waitedMs = performance.now() - (failedAtMs ??= performance.now());
+      if (isOfFile && waitedMs >= this.#storePatienceMs) {
+        this.#storePatienceMs = Math.floor(this.#storePatienceMs / 4);
+        lacking.add(origin);
+        continue;
+      }
+      if (waitedMs > this.#timeoutMs)
+        throw new UsageError(`Nothing was exported, since ${origin}/${address} cannot be read (${reason}).`);
+      noteWaiting(`${origin}: ${reason}`, waitedMs);
+      await pause(picturePauseMs);
+    }
+    this.missingPictures.push(address);
+    return null;
+  }
+
+  /** The highest log index of any answer so far. Each answer is at least as new as the one before. */
+  get index(): number {
+    return this.client.connection.seen;
+  }
+}
+
+export const unknownRights =
+  'The command does not act as an operator, and the nodes are too old to tell whether rules hide data from it.';
+
+/** The name under which the entities of a type are stored, which may be a former one. */
+export function storedTypeOf({ type, renamed }: DeclaredType): string {
+  return renamed.find(({ property }) => property === null)?.was ?? type;
+}
+
+type ReadList = Connection<never> | { readonly associations: UndeclaredList };
+
+interface UndeclaredList extends Pick<Connection<never>, 'pageInfo'> {
+  readonly edges: readonly (Omit<ReadEdge, 'node'> & { readonly to: string })[];
+}
+
+function withNodes({ edges, pageInfo }: UndeclaredList): Connection<never> {
+  return { edges: edges.map(({ to, ...edge }) => ({ ...edge, node: { id: to } })), nodes: [], pageInfo };
+}
+
+function nextOf({ pageInfo }: Connection<unknown>): string | null {
+  return pageInfo.hasNextPage ? pageInfo.endCursor : null;
+}
+
+function missing(what: string): never {
+  throw new Error(`the answer lacks the ${what}`);
+}

@@ -1,0 +1,227 @@
+import type { GraphRecord, NodeRecord } from '#server/import-export/formats/graph-record.ts';
+import type { FileValues } from '#server/import-export/formats/file-values.ts';
+import { FormatError } from '#server/import-export/formats/format-error.ts';
+import { plain } from '#server/import-export/formats/columns.ts';
+import { recogniseGraph, type RecognisedGraph } from '#server/import-export/formats/recognise-graph.ts';
+import { GraphSurvey } from './graph-survey.ts';
+import { UnreadLines, type CheckedGraph, type DryRun, type EntityRecord, type ImportRecord } from './import-records.ts';
+import { linesOfSource, inFile } from './import-source.ts';
+import type { EdgeImportOptions, ImportOptions, ImportSource } from './import-source.ts';
+import { friends, titlesOfKey, ofEveryEntity, type ImportKinds } from './declared-types.ts';
+import { splitForeignKeys } from './foreign-keys.ts';
+
+/** Reads a graph that another program wrote. Counts its entities, and finds the edges that must not be sent, such as repeated ones. */
+export async function checkForeignGraph(
+  source: ImportSource,
+  options: EdgeImportOptions,
+  kinds: ImportKinds,
+): Promise<CheckedGraph> {
+  const { file } = options;
+  const unread = new UnreadLines(options);
+  const { graph, survey } = await surveyOf(source, options, { kinds, unread }).catch((error: unknown) => {
+    throw inFile(file, error);
+  });
+  const { countsLine, edges, nodes } = survey;
+  const counts = countsLine === null ? [] : [`line ${countsLine}: it counts people and edges, and is left out`];
+  const readAgain = async function* (): AsyncGenerator<readonly ImportRecord[]> {
+    const again = await recogniseForeign(source, options, { kinds, values: graph.values });
+    yield* recordsToSend(graph.values.readAll(again.records), survey, kinds);
+  };
+  const foreignKeys = [...kinds.foreignKeys.keys()].filter((field) => graph.values.hasOfNodes(field));
+  const found: DryRun = {
+    format: graph.description,
+    entities: survey.entities,
+    associations: edges + survey.foreignKeys,
+    repeatedLines: survey.repeated,
+    linesToOneself: survey.loops,
+    linesLeftOut: unread.count + counts.length + survey.sumRows.leftOut.size,
+    doubts: [
+      ...graph.values.doubts,
+      ...counts,
+      ...survey.sumRows.doubts,
+      ...doubtsAbout(survey, graph.values, kinds),
+      ...hiddenColumns(graph.values, kinds),
+    ],
+    first: graph.values.read(survey.shown.filter(({ line }) => line !== countsLine)).map(describeRecord),
+    unread: unread.shown,
+  };
+  return {
+    found,
+    ofExport: null,
+    foreignKeys,
+    hasCreatedAt: graph.values.hasOfNodes('createdAt'),
+    header: graph.header,
+    columnTitle: (property) => graph.values.otherTitle(property),
+    progress: { stage: 'friendships', total: found.associations + nodes + survey.loops },
+    records: async function* () {
+      if (foreignKeys.length === 0) return yield* readAgain();
+      const split = (record: EntityRecord) => splitForeignKeys(record, kinds);
+      for await (const some of readAgain())
+        yield some.map((each) => (each?.kind === 'node' ? split(each).entity : each));
+      // After all entities, since one may refer to another further below.
+      for await (const some of readAgain())
+        yield some.flatMap((each) => (each?.kind === 'node' ? split(each).associations : []));
+    },
+    close: () => survey.close(),
+  };
+}
+
+/** What is imported otherwise than the user may expect. */
+function doubtsAbout(
+  survey: GraphSurvey,
+  values: FileValues,
+  { associationFields, from }: ImportKinds,
+): readonly string[] {
+  const lists = associationFields
+    .filter(({ field, isList }) => isList && values.hasOfNodes(field))
+    .map(
+      ({ field, type }) =>
+        `${field} becomes an undeclared property: import the list from a table of its own, with --edge ${type}`,
+    );
+  const repeated = survey.edges + survey.loops === 0 ? survey.nodes - survey.entities : 0;
+  if (repeated === 0) return lists;
+  const advice = 'if they are associations, give --edge, --from and --to';
+  return [
+    ...lists,
+    `${repeated} lines name the same ${from.type} as an earlier one, and replace its values: ${advice}`,
+  ];
+}
+
+/** Says which columns become properties that people cannot read. */
+function hiddenColumns(values: FileValues, kinds: ImportKinds): readonly string[] {
+  if (kinds.hidesUndeclared !== true) return [];
+  const { from, association, properties, edgeProperties, foreignKeys } = kinds;
+  const isUndeclared = (name: string) => ofEveryEntity.has(name) || !(properties.has(name) || foreignKeys.has(name));
+  const names = [
+    ...values.namesOf('node').flatMap((name) => (isUndeclared(name) ? `${from.type}.${name}` : [])),
+    ...values.namesOf('edge').flatMap((name) => (edgeProperties.has(name) ? [] : `${association}.${name}`)),
+  ];
+  if (names.length === 0) return [];
+  return [
+    `only operators read what the schema does not declare: ${names.join(', ')}. \`instaface purge\` deletes such a property`,
+  ];
+}
+
+/** Refuses a file that holds something else than the options ask for, or than the types take. */
+function checkContent(survey: GraphSurvey, values: FileValues, options: EdgeImportOptions, kinds: ImportKinds): void {
+  const edges = survey.edges + survey.loops;
+  if (survey.edges > 0 && kinds.association === null)
+    throw new FormatError('it holds edges: name their type with --edge');
+  if (edges + survey.nodes === 0) throw new FormatError('it holds no edges');
+  const wantsEdges =
+    options.id === undefined && [options.edge, options.from, options.to].some((given) => given !== undefined);
+  if (wantsEdges && edges === 0)
+    throw new FormatError(
+      'it seems to hold entities, not edges: name the two ends with --from and --to, or leave out --edge to import entities',
+    );
+  const { id = 'id' } = options;
+  if (kinds.from.isKeyless && !ofEveryEntity.has(id) && kinds.properties.has(id))
+    throw new FormatError(`${id} is a property of ${kinds.from.type}, which would get no value: leave out --id`);
+  for (const { field, isList } of kinds.associationFields)
+    if (!isList && !kinds.foreignKeys.has(field) && values.hasOfNodes(field))
+      throw new FormatError(
+        `${field} is an association that does not lead to one type, so a column cannot name its other end: leave it out with --columns`,
+      );
+}
+
+async function surveyOf(
+  source: ImportSource,
+  options: EdgeImportOptions,
+  { kinds, unread }: { readonly kinds: ImportKinds; readonly unread: UnreadLines },
+): Promise<{ readonly graph: RecognisedGraph; readonly survey: GraphSurvey }> {
+  const graph = await recogniseForeign(source, options, { kinds, onProgress: options.onProgress });
+  const survey = new GraphSurvey({
+    isSymmetric: kinds.isSymmetric,
+    isOneType: kinds.from === kinds.to,
+    mayBeginWithCounts: graph.header === null && graph.holds === 'edges',
+    isTable: graph.holds === 'nodes',
+    foreignKeys: kinds.foreignKeys,
+    values: graph.values,
+    onUnread: (record) => unread.add(record),
+  });
+  try {
+    for await (const records of graph.records) survey.add(records);
+    survey.finish();
+    checkContent(survey, graph.values, options, kinds);
+    for (const refusal of graph.values.refusals) unread.add(refusal);
+    return { graph, survey };
+  } catch (error) {
+    survey.close();
+    throw error;
+  }
+}
+
+/** The file is a graph that `export` wrote. */
+export class ExportFound extends FormatError {
+  constructor() {
+    super('it holds lines of JSON: import it with --format jsonl');
+  }
+}
+
+/** Recognises the format of a file by its first lines. Throws FormatError, TextFileError, and ExportFound for a file of `export`. */
+export async function recogniseForeign(
+  source: ImportSource,
+  options: EdgeImportOptions,
+  of: {
+    readonly kinds: ImportKinds;
+    readonly onProgress?: ImportOptions['onProgress'];
+    readonly values?: FileValues;
+  },
+): Promise<RecognisedGraph> {
+  const { file, edge, skipErrors = false } = options;
+  const { kinds, onProgress, values } = of;
+  const graph = await recogniseGraph(linesOfSource(source, file, onProgress), {
+    ...options,
+    values,
+    key: kinds.association === null ? kinds.from.key : undefined,
+    isKeyOptional: kinds.association === null && kinds.from.isKeyless,
+    keepsText: skipErrors,
+    kinds: kinds.properties,
+    edgeKinds: kinds.edgeProperties,
+    foreignKeys: new Map(
+      kinds.associationFields.flatMap(({ field, isList }) =>
+        isList ? [] : [field, `${field}Id`].map((title) => [plain(title), field] as const),
+      ),
+    ),
+    endTitles: edge === undefined ? undefined : { from: titlesOfKey(kinds.from), to: titlesOfKey(kinds.to) },
+    joinsTypes: edge !== undefined && (kinds === friends || kinds.from !== kinds.to),
+  });
+  if (graph === 'lines of export') throw new ExportFound();
+  return graph;
+}
+
+async function* recordsToSend(
+  records: AsyncIterable<readonly GraphRecord[]>,
+  survey: GraphSurvey,
+  kinds: ImportKinds,
+): AsyncGenerator<readonly ImportRecord[]> {
+  const { type } = kinds.from;
+  const association = kinds.association ?? '';
+  let edges = 0;
+  for await (const some of records) {
+    yield some.map((record) => {
+      if (record.kind === 'node') return survey.sumRows.leftOut.has(record.line) ? null : entityOf(record, kinds);
+      if (record.kind === 'unread') return record;
+      // An edge from an entity to itself is not sent, but its entity is.
+      if (survey.isLoop(record))
+        return kinds.from.isKeyless ? null : { ...record, kind: 'node', type, name: record.from, properties: null };
+      edges += 1;
+      return survey.isWanted(edges - 1, record) ? { ...record, type: association } : null;
+    });
+  }
+}
+
+function entityOf(record: NodeRecord, { from: { type }, setsCreatedAt }: ImportKinds): EntityRecord {
+  const { createdAt, ...properties } = record.properties;
+  return setsCreatedAt && typeof createdAt === 'string'
+    ? { ...record, type, properties, createdAt }
+    : { ...record, type };
+}
+
+function describeRecord(record: GraphRecord): string {
+  if (record.kind === 'unread') return `line ${record.line}: ${record.cause}`;
+  const names = record.kind === 'edge' ? `${record.from} — ${record.to}` : record.name;
+  const time = record.kind === 'edge' && record.time !== null ? `, ${record.time}` : '';
+  const properties = Object.keys(record.properties ?? {}).length === 0 ? '' : ` ${JSON.stringify(record.properties)}`;
+  return `line ${record.line}: ${names}${time}${properties}`;
+}

@@ -1,0 +1,81 @@
+/** Columns in a table of entities that hold the key of another entity, as tables of SQL databases have them. Each stands for a single association. */
+import type { Client } from '#server/client/client.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { ImportKinds } from './declared-types.ts';
+import { DiskMap } from './disk-map.ts';
+import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
+import { inRequests } from '#server/import-export/seed/look-up.ts';
+
+/** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
+export function splitForeignKeys(
+  record: EntityRecord,
+  { foreignKeys, from: { isKeyless } }: ImportKinds,
+): { readonly entity: EntityRecord; readonly associations: readonly AssociationRecord[] } {
+  const { line, text, name: from, properties, createdAt: time = null } = record;
+  const all = Object.entries(properties ?? {});
+  const associations = all.flatMap(([name, to]): readonly AssociationRecord[] => {
+    const foreignKey = foreignKeys.get(name);
+    if (foreignKey === undefined || String(to).trim() === '') return [];
+    const { type } = foreignKey;
+    return [{ kind: 'edge', line, text, from, type, to: String(to), time, properties: null, foreignKey }];
+  });
+  if (associations.length === 0) return { entity: record, associations };
+  const own = Object.fromEntries(all.filter(([name]) => !foreignKeys.has(name)));
+  const endNames =
+    isKeyless && Object.fromEntries(associations.map(({ foreignKey, to }) => [foreignKey?.field ?? '', to]));
+  return { entity: { ...record, properties: own, ...(endNames && { endNames }) }, associations };
+}
+
+/** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
+export async function checkForeignKeys(
+  graph: CheckedGraph,
+  { client, file, known }: { readonly client: Client; readonly file: string; readonly known: EntityNames },
+): Promise<void> {
+  const inFile = new DiskMap('');
+  /** The entities come before the associations. */
+  const toOthers = async function* (): AsyncGenerator<readonly AssociationRecord[]> {
+    for await (const records of graph.records()) {
+      inFile.atomically(() => {
+        for (const record of records)
+          if (record?.kind === 'node') inFile.set(`${record.type} ${keyWithoutSpaces(record.name)}`, '');
+      });
+      yield records
+        .filter(isAssociation)
+        .filter(
+          ({ foreignKey, to }) => foreignKey && inFile.get(`${foreignKey.to.type} ${keyWithoutSpaces(to)}`) === null,
+        );
+    }
+  };
+  try {
+    for await (const some of inRequests(toOthers())) {
+      const names = some.flatMap(({ foreignKey, to }) => (foreignKey ? [{ kind: foreignKey.to, name: to }] : []));
+      const missing = some[(await known.lookUp(client, names)).indexOf(null)];
+      if (missing === undefined) continue;
+      throw new UsageError(
+        `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,
+      );
+    }
+  } finally {
+    inFile.close();
+  }
+}
+
+function isAssociation(record: ImportRecord): record is AssociationRecord {
+  return record?.kind === 'edge';
+}
+
+/** Why an association cannot be sent although its line was read. */
+export function missingEnd({ foreignKey, to }: Pick<AssociationRecord, 'foreignKey' | 'to'>): string {
+  if (foreignKey === undefined) return 'one of its ends was refused, or does not exist';
+  return `${foreignKey.field}: there is no ${foreignKey.to.type} ${to}`;
+}
+
+/** Sets a foreign key, or adds any other association. */
+export function associationOperation(edge: AssociationRecord, from: string, to: string): object {
+  const { type, time, properties, foreignKey } = edge;
+  if (foreignKey !== undefined)
+    return time === null ? foreignKey.operation(from, to) : { setAssociation: { from, type, to, time } };
+  const more = { ...(time === null ? {} : { time }), ...(properties === null ? {} : { properties }) };
+  return { addAssociation: { from, type, to, ...more } };
+}

@@ -1,0 +1,151 @@
+import type {
+  Fields,
+  EdgeRecord,
+  PlainEdge,
+  PlainRecord,
+  UnreadRecord,
+} from '#server/import-export/formats/graph-record.ts';
+import type { FileValues } from '#server/import-export/formats/file-values.ts';
+import { type Habits } from '#server/import-export/formats/column.ts';
+import { SumRows } from '#server/import-export/formats/sum-rows.ts';
+import { type ImportKinds } from './declared-types.ts';
+import { keyWithoutSpaces } from './entity-names.ts';
+import { RepeatedItems } from './repeated-items.ts';
+
+interface SurveyOptions {
+  /** An edge from a to b is the same as one from b to a. */
+  readonly isSymmetric: boolean;
+  /** Both ends are of one type: the same name is the same entity. */
+  readonly isOneType: boolean;
+  /** The file does not name its columns, so its first line may hold the numbers of people and edges. */
+  readonly mayBeginWithCounts: boolean;
+  /** The file is a table of entities, which a spreadsheet may have written. */
+  readonly isTable: boolean;
+  readonly foreignKeys: ImportKinds['foreignKeys'];
+  readonly onUnread: (record: UnreadRecord) => void;
+  /** Is shown all values, so that the second reading knows what they mean. */
+  readonly values: FileValues;
+}
+
+const recordsShown = 5;
+const latestMax = 2 ** 16;
+const noHabits: Habits = { missingWords: new Set(), hasEscapes: false };
+
+/** Reads all records of a file before the first is sent. Counts them, and finds those that must not be sent, such as repeated edges. */
+export class GraphSurvey {
+  readonly #options: SurveyOptions;
+  readonly #entities = new RepeatedItems();
+  readonly #edges = new RepeatedItems();
+  /** Edges near each other often name the same entities, which need not be added again. */
+  readonly #latest = new Set<string>();
+  #entityRecords = 0;
+  #edgeRecords = 0;
+  /** The first line, as long as it may be the numbers of people and edges instead of an edge. */
+  #first: PlainEdge | null = null;
+  /** The highest number that names an entity after the first line. */
+  #highest = 0;
+  readonly shown: PlainRecord[] = [];
+  /** The number of the first line, if that line holds the numbers of people and edges instead of an edge. */
+  countsLine: number | null = null;
+  readonly sumRows = new SumRows();
+  nodes = 0;
+  /** The cells that name the other end of a single association. */
+  foreignKeys = 0;
+  entities = 0;
+  /** Different edges between two entities. */
+  edges = 0;
+  /** Edges from an entity to itself. */
+  loops = 0;
+  repeated = 0;
+
+  constructor(options: SurveyOptions) {
+    this.#options = options;
+  }
+
+  add(records: readonly PlainRecord[]): void {
+    for (const record of this.#options.values.see(records)) {
+      if (record.kind === 'node' && this.#options.isTable && !this.sumRows.see(record)) continue;
+      if (this.shown.length < recordsShown && record.kind !== 'unread') this.shown.push(record);
+      if (record.kind === 'edge') this.#addEdge(record);
+      else if (record.kind === 'node') {
+        this.nodes += 1;
+        this.#countForeignKeys(record.fields);
+        this.#addEntity(keyWithoutSpaces(record.name));
+      } else this.#options.onUnread(record);
+    }
+  }
+
+  #countForeignKeys({ columns, values }: Fields): void {
+    const { foreignKeys } = this.#options;
+    if (foreignKeys.size === 0) return;
+    for (const [nth, column] of columns.entries())
+      if (column !== null && foreignKeys.has(column.form.name) && column.valueOf(values[nth], noHabits) !== undefined)
+        this.foreignKeys += 1;
+  }
+
+  #addEdge(edge: PlainEdge): void {
+    const [from, to] = [keyWithoutSpaces(edge.from), keyWithoutSpaces(edge.to)];
+    if (from === to && this.#options.isOneType) {
+      this.loops += 1;
+      this.#addEntity(from);
+      return;
+    }
+    const number = this.#edgeRecords;
+    this.#edgeRecords += 1;
+    // Whether the first line is an edge becomes clear only at the end.
+    if (number === 0 && this.#options.mayBeginWithCounts && edge.fields === null) this.#first = edge;
+    else {
+      this.#highest = Math.max(this.#highest, numberOf(edge.from), numberOf(edge.to));
+      this.#count(from, to, number);
+    }
+  }
+
+  /** `from` and `to`: the keys of both ends. */
+  #count(from: string, to: string, number: number): void {
+    const { isSymmetric, isOneType } = this.#options;
+    const end = isOneType ? to : `${to}\n`;
+    this.#addEntity(from);
+    this.#addEntity(end);
+    this.#edges.add(isSymmetric && from > to ? `${end}\n${from}` : `${from}\n${end}`, number);
+  }
+
+  #addEntity(key: string): void {
+    if (this.#latest.has(key)) return;
+    if (this.#latest.size === latestMax) this.#latest.clear();
+    // Copied, because a part of a text would keep the whole text in memory.
+    this.#latest.add(Buffer.from(key).toString());
+    this.#entities.add(key, this.#entityRecords);
+    this.#entityRecords += 1;
+  }
+
+  finish(): void {
+    // Above six edges between the people 1 to 5, the line `5 6` holds their numbers and is not an edge.
+    const { from = '', to = '', line = null } = this.#first ?? {};
+    const others = this.#edgeRecords - 1 + this.loops;
+    const mayBeCounts = others > 0 && numberOf(to) === others && this.#highest <= numberOf(from);
+    if (mayBeCounts && this.#entities.count() <= numberOf(from)) this.countsLine = line;
+    else if (this.#first !== null) this.#count(keyWithoutSpaces(from), keyWithoutSpaces(to), 0);
+    this.entities = this.#entities.count();
+    this.edges = this.#edges.count();
+    this.repeated = this.#edgeRecords - this.edges - (this.countsLine === null ? 0 : 1);
+  }
+
+  /** Whether an edge is to be sent. `number`: its position among the edges of the file that are not loops, from 0 on. */
+  isWanted(number: number, { line }: Pick<EdgeRecord, 'line'>): boolean {
+    return line !== this.countsLine && !this.#edges.isRepeated(number);
+  }
+
+  isLoop({ from, to }: Pick<EdgeRecord, 'from' | 'to'>): boolean {
+    return this.#options.isOneType && keyWithoutSpaces(from) === keyWithoutSpaces(to);
+  }
+
+  close(): void {
+    this.#entities.close();
+    this.#edges.close();
+  }
+}
+
+/** Names count as higher than any number. */
+function numberOf(name: string): number {
+  return /^\d+$/.test(name) ? Number(name) : Number.POSITIVE_INFINITY;
+}

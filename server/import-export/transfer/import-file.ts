@@ -1,0 +1,196 @@
+import { connect, GraphError } from '#server/client/client.ts';
+import { FormatError } from '#server/import-export/formats/format-error.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { CheckedGraph, DryRun } from './import-records.ts';
+import { untilMaterialized } from './wait-for-cluster.ts';
+import { openNotes, openSource, inFile, type EdgeImportOptions, type ImportSource } from './import-source.ts';
+import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
+import { checkExport } from './graph-file.ts';
+import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
+import { checkForeignKeys } from './foreign-keys.ts';
+import { openTarget, type GraphImport } from './import-batches.ts';
+import { EntityNames } from './entity-names.ts';
+import { findKeyless } from './keyless-entities.ts';
+import { GraphSender } from './send-graph.ts';
+
+/** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
+export type FileFormat = 'edges' | 'jsonl';
+
+export interface FileImportOptions extends EdgeImportOptions {
+  /** Default: recognised by the content of the file. */
+  readonly format?: FileFormat;
+}
+
+export type ImportSummary = ReturnType<typeof summaryOf>;
+export type ExportedGraphSummary = Extract<ImportSummary, { readonly format: 'jsonl' }>['summary'];
+export type ForeignGraphSummary = Extract<ImportSummary, { readonly format: 'edges' }>['summary'];
+
+const unfinished =
+  'A part of the file is imported, and its entities may lack associations. Import the same file again to go on; a changed file needs an empty cluster.';
+const dryRunTimeouts = { timeoutMs: 3_000, patienceMs: 1_000 };
+
+/** Recognises the format of a file, and imports it. The file is read twice, first to check all of it: memory does not grow with it. */
+export async function importFile(options: FileImportOptions): Promise<ImportSummary> {
+  const source = await openSource(options.file);
+  try {
+    const format = await formatOf(source, options);
+    const startedAt = performance.now();
+    const target = await openTarget(options.urls);
+    const kinds =
+      format === 'jsonl'
+        ? null
+        : { ...(await kindsOf(target.clients[0], options)), setsCreatedAt: target.maySetCreatedAt };
+    const notes = openNotes(source.notes);
+    try {
+      const summary = await importFrom({ source, options, target, notes, kinds }, startedAt);
+      notes.remove();
+      return summary;
+    } catch (error) {
+      // Without saved progress nothing was sent, and nothing is left behind.
+      if (notes.get('progress') === null) notes.remove();
+      else notes.close();
+      throw error;
+    }
+  } finally {
+    source.remove();
+  }
+}
+
+async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSummary> {
+  const { source, options, target, kinds } = of;
+  const graph = await check(source, options, kinds);
+  const [client] = target.clients;
+  const known = new EntityNames(target.marks);
+  try {
+    options.onNotice?.(`${options.file}: ${graph.found.format}`);
+    for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
+    if (graph.hasCreatedAt && !target.maySetCreatedAt)
+      options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
+    if (kinds !== null) await findKeyless(graph, { client, kinds, known });
+    if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
+      await checkForeignKeys(graph, { client, file: options.file, known });
+    const sender = new GraphSender(graph, of, known);
+    await sender.send().catch((error: unknown) => {
+      if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
+      throw error;
+    });
+    const acknowledgedSeconds = (performance.now() - startedAt) / 1000;
+    await untilMaterialized(client, sender.commitIndex);
+    const materializedSeconds = (performance.now() - startedAt) / 1000;
+    if (sender.entities.created > 0)
+      for (const { owner, field, association } of (kinds?.lacking ?? []).filter(
+        (each) => !graph.foreignKeys.includes(each.field),
+      ))
+        options.onNotice?.(
+          `The new ${owner} entities lack the required \`${field}\`. Import the ${association} associations too: until then, reading that field fails.`,
+        );
+    return summaryOf(graph.found, sender, { isExport: kinds === null, acknowledgedSeconds, materializedSeconds });
+  } finally {
+    known.close();
+    graph.close();
+  }
+}
+
+function summaryOf(
+  graph: DryRun,
+  sender: GraphSender,
+  { isExport, ...times }: { isExport: boolean; acknowledgedSeconds: number; materializedSeconds: number },
+) {
+  const { entities, filesLeftOut, leftOut } = sender;
+  const entityCount = graph.entities - entities.refused;
+  const associations = graph.associations - sender.refused;
+  const any = {
+    /** Lines that an earlier import had done before it was interrupted. */
+    linesDoneBefore: sender.recordsDoneBefore,
+    /** Lines that could not be read or were refused, and the file that has them. */
+    linesLeftOut: leftOut.count,
+    leftOutFile: leftOut.count > 0 ? leftOut.file : null,
+    /** Both times start with the first request. One ends when everything is acknowledged, the other when it is in the database too. */
+    ...times,
+    commitIndex: String(sender.commitIndex),
+  };
+  // What was imported before is not written again, even if it was changed or removed since.
+  if (isExport) {
+    const linesReplayed = entities.replayed + sender.replayed;
+    return {
+      format: 'jsonl' as const,
+      summary: { entities: entityCount, associations, linesReplayed, filesLeftOut, ...any },
+    };
+  }
+  const written = sender.associations - sender.replayed;
+  const summary = {
+    format: graph.format,
+    people: entityCount,
+    friendships: associations,
+    repeatedLines: graph.repeatedLines,
+    linesToOneself: graph.linesToOneself,
+    peopleCreated: entities.created,
+    peopleChanged: entities.changed,
+    friendshipsReplayed: sender.replayed,
+    ...any,
+    friendshipsPerSecondAcknowledged: written / times.acknowledgedSeconds,
+    friendshipsPerSecondMaterialized: written / times.materializedSeconds,
+  };
+  return { format: 'edges' as const, summary };
+}
+
+export async function tryImport(options: FileImportOptions): Promise<DryRun> {
+  const source = await openSource(options.file);
+  try {
+    const format = await formatOf(source, options);
+    const graph = await check(source, options, format === 'jsonl' ? null : await kindsToTry(options));
+    graph.close();
+    return graph.found;
+  } finally {
+    source.remove();
+  }
+}
+
+/** Without a cluster that answers, a table is read like one of people. */
+async function kindsToTry(options: EdgeImportOptions): Promise<ImportKinds> {
+  if (options.urls.length === 0) return friends;
+  try {
+    return await kindsOf(connect(options.urls, dryRunTimeouts), options);
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+    if (isOfOwnType(options))
+      options.onNotice?.(`The key of ${options.type ?? `the ends of ${options.edge}`} is not known: ${error.message}`);
+    return friends;
+  }
+}
+
+/** Whether the file has types that only the cluster knows. Their names and keys may be the titles of columns. */
+function isOfOwnType({ type, edge }: EdgeImportOptions): boolean {
+  return (type !== undefined && type !== friends.from.type) || edge !== undefined;
+}
+
+function check(source: ImportSource, options: EdgeImportOptions, kinds: ImportKinds | null): Promise<CheckedGraph> {
+  return kinds === null ? checkExport(source, options) : checkForeignGraph(source, options, kinds);
+}
+
+/** Throws UsageError if the file cannot be read, or if the options do not fit it. */
+async function formatOf(source: ImportSource, options: FileImportOptions): Promise<FileFormat> {
+  const { file, format, type, edge, from, to, id, columns } = options;
+  const found = await recognisedFormat(source, options);
+  if (format === 'jsonl' && found !== format)
+    throw new UsageError(
+      `${file} is no graph that \`export\` wrote: leave out --format, so that the format is recognised. Nothing was imported.`,
+    );
+  if (found === 'jsonl' && [type, edge, from, to, id, columns].some((given) => given !== undefined))
+    throw new UsageError(
+      `${file} is a graph that \`export\` wrote. It names its types itself: leave out --type, --edge, --from, --to, --id and --columns.`,
+    );
+  return found;
+}
+
+async function recognisedFormat(source: ImportSource, options: FileImportOptions): Promise<FileFormat> {
+  try {
+    const graph = await recogniseForeign(source, options, { kinds: friends });
+    await graph.close();
+  } catch (error) {
+    if (error instanceof ExportFound && options.format !== 'edges') return 'jsonl';
+    // The key of the type, which is not known yet, may resolve this error. Otherwise the import reports it.
+    if (!isOfOwnType(options) || !(error instanceof FormatError)) throw inFile(options.file, error);
+  }
+  return 'edges';
+}

@@ -1,0 +1,113 @@
+import type { EdgeRecord, NodeRecord, UnreadRecord } from '#server/import-export/formats/graph-record.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { ForeignKey } from './declared-types.ts';
+import type { ImportOptions } from './import-source.ts';
+
+type Properties = Readonly<Record<string, unknown>> | null;
+
+/** `name`: what the file calls the entity. Associations refer to it by this name. Without properties, the file only names it. */
+export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
+  readonly type: string;
+  readonly properties: Properties;
+  /** ISO 8601. */
+  readonly createdAt?: string | undefined;
+  /** For a type without a key: the names that its foreign keys hold, by field. They help to recognise it. */
+  readonly endNames?: Readonly<Record<string, string>> | undefined;
+  /** Files that the cluster must have before the entity (`EntityLine`). */
+  readonly pictures?: Readonly<Record<string, string>>;
+}
+
+export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {
+  readonly type: string;
+  readonly properties: Properties;
+  /** Present if it comes from a column in a table of entities. Its ends are not created. */
+  readonly foreignKey?: ForeignKey;
+}
+
+/** What an import sends. Every format is read as a list of these. */
+export type SentRecord = EntityRecord | AssociationRecord;
+
+/** What an import makes of one record. Null if nothing is sent for this record, for example because it repeats another one. */
+export type ImportRecord = SentRecord | UnreadRecord | null;
+
+/** What the first reading of a file finds: the result that an import would have. */
+export interface DryRun {
+  readonly format: string;
+  readonly entities: number;
+  readonly associations: number;
+  readonly repeatedLines: number;
+  readonly linesToOneself: number;
+  readonly linesLeftOut: number;
+  /** Which values stay strings although they look like numbers or times, and why. */
+  readonly doubts: readonly string[];
+  /** The first records, and the first lines that cannot be read. */
+  readonly first: readonly string[];
+  readonly unread: readonly string[];
+}
+
+/** What the file of an export has. */
+export interface ExportContent {
+  /** The cluster that wrote it. */
+  readonly cluster: string;
+  readonly entityTypes: ReadonlySet<string>;
+  /** With the first line of each. */
+  readonly associationTypes: ReadonlyMap<string, number>;
+}
+
+export interface CheckedGraph {
+  readonly found: DryRun;
+  /** What the export holds. Null if another program wrote the file. */
+  readonly ofExport: ExportContent | null;
+  /** The fields of the associations that columns of entities hold. */
+  readonly foreignKeys: readonly string[];
+  /** Whether the file says when entities were created. */
+  readonly hasCreatedAt: boolean;
+  /** The line that names the columns. */
+  readonly header: string | null;
+  /** The title of the column with this property, if the file calls it differently. */
+  readonly columnTitle?: (property: string) => string | undefined;
+  /** What a progress bar shows, and how many records will be sent. */
+  readonly progress: { readonly stage: string; readonly total: number };
+  /** Reads the file again, to send it. Each reading yields the same records. */
+  readonly records: () => AsyncIterable<readonly ImportRecord[]>;
+  /** Reads the pictures and files that have their own lines in an export. */
+  readonly largePictures?: () => AsyncIterable<FileLine>;
+  /** Removes what the first reading has noted in temporary files. */
+  readonly close: () => void;
+}
+
+/** A line of an export. `data` is in base64. The parts of a file are in a row, and count from 0. */
+export type FileLine = { readonly address: string } & (
+  | { readonly kind: 'picture'; readonly data: string }
+  | {
+      readonly kind: 'file';
+      readonly name: string;
+      readonly type: string;
+      readonly part: number;
+      readonly data: string;
+    }
+  | { readonly kind: 'taken-down' }
+);
+
+const unreadShown = 10;
+
+/** The lines that the first reading leaves out. Without `--skip-errors`, the first of them ends the import. */
+export class UnreadLines {
+  readonly #options: Pick<ImportOptions, 'file' | 'skipErrors'>;
+  readonly shown: string[] = [];
+  count = 0;
+
+  constructor(options: Pick<ImportOptions, 'file' | 'skipErrors'>) {
+    this.#options = options;
+  }
+
+  add({ line, cause }: Pick<UnreadRecord, 'line' | 'cause'>): void {
+    const { file, skipErrors } = this.#options;
+    if (skipErrors !== true)
+      throw new UsageError(
+        `${file}, line ${line}: ${cause}. Nothing was imported; --skip-errors leaves such lines out.`,
+      );
+    this.count += 1;
+    if (this.shown.length < unreadShown) this.shown.push(`line ${line}: ${cause}`);
+  }
+}

@@ -1,0 +1,95 @@
+/** How export and import carry pictures and files (`server/import-export/transfer`). */
+import { openAsBlob } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Client } from '#server/client/client.ts';
+import { labelIn } from '#server/client/file-label.ts';
+import { fileMissing, isPrivateKey, pictureKey, takenDown, type FileLabel } from './stored-pictures.ts';
+
+/** A download ends if nothing arrives for this long. That leaves the node time to ask a silent store again. */
+const stalledMsMax = 60_000;
+
+/** The addresses in a text of JSON, whatever the schema declares them as. */
+export function pictureAddressesIn(json: string): ReadonlySet<string> {
+  return new Set(json.match(/(?<=")(?:pictures|files)\/(?:private-)?[\w-]{43}(?=")/g));
+}
+
+/** Gets the bytes of a download. `file` null: it is a picture. */
+export type TakeParts = (parts: AsyncIterable<Uint8Array>, file: FileLabel | null) => Promise<void>;
+
+/** Asks a node for the file of a stored address. `isFileMissing`: the graph has the picture, but the store does not. */
+export async function fetchPicture(
+  client: Client,
+  { origin, address }: Record<'origin' | 'address', string>,
+  take: TakeParts,
+) {
+  const stalled = new AbortController();
+  const timer = setTimeout(() => stalled.abort(new Error('the download has stalled')), stalledMsMax);
+  async function* watched(parts: AsyncIterable<Uint8Array> | null): AsyncGenerator<Uint8Array> {
+    for await (const part of parts ?? []) {
+      timer.refresh();
+      yield part;
+    }
+  }
+  try {
+    const response = await requestPicture(client, { origin, address, signal: stalled.signal });
+    const { body, headers, status } = response;
+    if (status === 200) await take(watched(body), labelIn(headers));
+    const refusal = status === 200 ? '' : await response.text();
+    return {
+      status,
+      isFileMissing: refusal.includes(`"${fileMissing}"`),
+      isUnreadable: refusal.includes('"PICTURES_UNAVAILABLE"'),
+      isTakenDown: refusal.includes(`"${takenDown}"`),
+    };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+async function requestPicture(
+  client: Client,
+  { address, origin, signal }: { readonly address: string; readonly origin: string; readonly signal: AbortSignal },
+): Promise<Response> {
+  const token = await client.token();
+  const headers = token === null ? {} : { authorization: `Bearer ${token}` };
+  const original = await fetch(`${origin}/pictures/export?address=${address}`, { method: 'POST', headers, signal });
+  // For stored data of 0.3.0: it may be exported through its own nodes, which lack the route.
+  if (isPrivate(address) || ![401, 403, 404, 405].includes(original.status)) return original;
+  if ((await original.clone().text()).includes(`"${takenDown}"`)) return original;
+  // A client that is no operator gets what everybody gets. In a strict app, that is a copy without metadata.
+  return fetch(`${origin}/${address}`, { signal });
+}
+
+/** Sends the file that had this address. Resolves to its present one, which is the same unless the bytes were changed. */
+export function sendPictureAgain(client: Client, address: string, bytes: Uint8Array | Blob): Promise<string> {
+  return client.sendPicture(bytes, { private: isPrivate(address) });
+}
+
+/** The same for a file of any size. It passes through a temporary file, since the client may have to send it several times. */
+export async function sendPartsAgain(
+  client: Client,
+  { address, file }: { readonly address: string; readonly file: FileLabel | null },
+  parts: AsyncIterable<Uint8Array>,
+): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'instaface-file-'));
+  try {
+    await writeFile(join(folder, 'file'), parts);
+    const blob = await openAsBlob(join(folder, 'file'));
+    if (file === null) return await sendPictureAgain(client, address, blob);
+    return await client.sendFile(blob, { name: file.name, type: file.type, private: isPrivate(address) });
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Lets entities that come back keep an address that was taken down. */
+export async function takeDownAgain(client: Client, address: string): Promise<string> {
+  await client.mutate('mutation ($address: String!) { takeDownFile(address: $address) { index } }', { address });
+  return address;
+}
+
+function isPrivate(address: string): boolean {
+  return isPrivateKey(pictureKey(address) ?? '');
+}

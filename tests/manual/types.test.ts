@@ -1,0 +1,102 @@
+// Goal: the types and operations of the manual work as written. Method: for each page, one node from the package, with the types of the page.
+import { expect, test } from 'vitest';
+import { newMachine, type Variables } from './machine.ts';
+import { describePage } from './page.ts';
+import { names, people } from './steps.ts';
+
+describePage('docs/reference/types.md', (page) => {
+  test('refuses a second reaction of the same kind', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', `${page.take('type Reaction')} { message: Int person: Int emoji: String }`);
+    await machine.up();
+    const react = (emoji: string) => machine.create('Reaction', { message: 1, person: 2, emoji });
+    for (const emoji of ['👍', '🎉']) await react(emoji);
+    await expect(react('👍')).rejects.toThrow('another Reaction already has the same message, person and emoji');
+  });
+
+  test('finds an entry of a list by its combination', async () => {
+    const machine = await newMachine();
+    machine.write(
+      'instaface.graphql',
+      `type Project @entity { issues: [Issue!]! @association(of: "project") }
+      type Issue @entity @unique(fields: ["project", "number"]) { project: Project! number: Int! @index }`,
+    );
+    await machine.up();
+    const project = await machine.create('Project', {});
+    for (const number of [6, 7]) await machine.create('Issue', { project, number });
+    const selection = page.take('project { issues', {
+      project: `project(id: "${project}")`,
+      ') }': ') { nodes { number } } }',
+    });
+    expect(await machine.data(`{ ${selection} }`)).toEqual({ project: { issues: { nodes: [{ number: 7 }] } } });
+  });
+
+  test('purges the values of a removed property', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', 'type Person @entity { name: String email: String }');
+    const up = await machine.up();
+    await machine.create('Person', { name: 'Ada', email: 'ada@example.org' });
+    machine.write('instaface.graphql', 'type Person @entity { name: String }');
+    await up.prints('All nodes use instaface.graphql');
+    const stored = async () => JSON.stringify(await machine.data('{ persons { nodes { properties } } }'));
+    expect(await stored()).toContain('ada@example.org');
+    await machine.run(`${page.take('instaface purge Person.email')} --yes`);
+    expect(await stored()).not.toContain('ada@example.org');
+  });
+
+  test('declares types, uses them, and renames them while the node runs', async () => {
+    const machine = await newMachine();
+    const blocks = ['Declare', 'Associations'].flatMap((chapter) => page.takeAll(chapter, 'graphql'));
+    machine.write('instaface.graphql', blocks.join('\n'));
+    await machine.run('instaface schema > schema.graphql');
+    const up = await machine.up();
+    const ids = await people(machine);
+    const photo = await machine.create('Photo', { url: 'x', caption: 'x', width: 1, audience: 'FRIENDS' });
+    await machine.create('Photo', { url: 'wide', caption: 'y', width: 640, takenAt: '2026-01-01T00:00:00Z' });
+    const answers: Readonly<Record<string, Variables>> = {
+      'createPhoto(': { createPhoto: { photo: { id: expect.any(String) } } },
+      'updatePhoto(': { updatePhoto: { photo: { caption: 'x' } } },
+      'width: { gte': { photos: { nodes: [{ url: 'wide' }] } },
+    };
+    for (const [part, data] of Object.entries(answers))
+      expect(await machine.data(page.take(part), { ...ids, photo })).toMatchObject(data);
+
+    await machine.data(`mutation ($ada: ID!) { ${page.take('createClub(')} { club { id } } }`, { ada: ids.ada });
+    await machine.create('Report', { reason: 'dull', content: photo });
+    await machine.create('Album', { title: 'Sea', owner: ids.ada });
+    const selections = `{
+      ${page.take('user(handle: "ada") { photos', { '…': 'totalCount' })}
+      club(slug: "chess") { ${page.take('members { edges')} }
+      admins: club(slug: "chess") { ${page.take('eq: ADMIN')} }
+      changed: photo(url: "x") { width owner { name } tags { nodes { name } } }
+      ${page.take('searchPhotos(')}
+      reports { nodes { ${page.take('content { __typename')} } }
+      albums { nodes { owner { name albums { totalCount } } } }
+    }`;
+    expect(await machine.data(selections)).toEqual({
+      user: { photos: { totalCount: 1 } },
+      club: { members: { edges: expect.arrayContaining([{ node: { name: 'Ada' }, properties: { role: 'ADMIN' } }]) } },
+      admins: { members: { nodes: names('Ada') } },
+      changed: { width: null, owner: { name: 'Bob' }, tags: { nodes: names('Ada') } },
+      searchPhotos: { nodes: [{ caption: 'The sea' }] },
+      reports: { nodes: [{ content: { __typename: 'Photo', url: 'x' } }] },
+      albums: { nodes: [{ owner: { name: 'Ada', albums: { totalCount: 1 } } }] },
+    });
+
+    const person = `${page.take('type Person')} {
+      owner: User @association(type: "servedby", properties: "Serving")
+    }
+    type Serving { since: Int }`;
+    machine.write('instaface.graphql', `${page.take('@was(name: "Photo")')}\n${person}`);
+    expect(await machine.run(page.take('instaface check --url'))).toContain('can be used');
+    await up.prints('All nodes use instaface.graphql');
+    expect(await machine.data('{ image(url: "x") { title audience people { nodes { name } } } }')).toEqual({
+      image: { title: 'x', audience: 'CIRCLE', people: { nodes: names('Ada') } },
+    });
+    await machine.create('Person', { owner: { id: ids.bob, since: 7 } });
+    expect(await machine.data(`{ people { nodes { ${page.take('ownerProperties')} } } }`)).toEqual({
+      people: { nodes: [{ owner: { name: 'Bob' }, ownerProperties: { since: 7 } }] },
+    });
+    expect(machine.read('schema.graphql')).toContain('type Person ');
+  });
+});
