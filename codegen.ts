@@ -10,7 +10,7 @@ const clientPreset: typeof preset = {
   },
 };
 
-/** The documents of the web client with their types. */
+/** The documents of the console with their types. */
 function clientOutput(documents: string[]): CodegenConfig['generates'][string] {
   return {
     documents,

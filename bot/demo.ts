@@ -25,7 +25,7 @@ interface Looked {
 }
 
 /**
- * Creates a small graph for the first visitors of the web client, once, with ordinary mutations under fixed idempotency
+ * Creates a small graph for the first visitors of the console, once, with ordinary mutations under fixed idempotency
  * keys. If interrupted, the next start completes it without duplicates. Resolves to whether there was anything to do. A
  * graph with other content is not changed.
  */

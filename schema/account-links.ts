@@ -1,6 +1,6 @@
 /** What nodes, the client and the plain page agree on about mailed links. */
 
-/** Where nodes serve the plain page. Nodes of 0.6.0 answer with their web client there, which takes the same links. */
+/** Where nodes serve the plain page. Nodes of 0.6.0 answer with their console there, which takes the same links. */
 export const plainPagePath = '/account-link/';
 
 /** A value that the input of a new person must have. */
@@ -15,7 +15,7 @@ export interface SignUpField {
 /** The answer of `describeAccountLink`. */
 export interface LinkDescription {
   readonly purpose: 'confirm-email' | 'reset-password' | 'sign-in' | 'sign-up';
-  /** The address to which the link was sent. */
+  /** The email address to which the link was sent. */
   readonly email: string;
   /** The name of the account. Null for `sign-up`. */
   readonly name: string | null;

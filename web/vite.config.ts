@@ -50,7 +50,7 @@ function fontLicenses(): Plugin {
   };
 }
 
-// Every node serves the result at `/`, and a proxy may add a path in front. So the files name each other by relative addresses. Fonts stay
+// Every node serves the result at `/`, and a proxy may add a path in front. So the files name each other by relative URLs. Fonts stay
 // separate files: inlined they would delay the first paint, and a content security policy of `font-src 'self'`, which is stricter than that
 // of the nodes, would refuse them. The build always uses production mode: with the NODE_ENV of a test runner, users would get React's
 // development build.

@@ -41,22 +41,22 @@ class BareCluster {
     return core;
   }
 
-  /** Carries out the outboxes, with disks that answer at once, until no message is on its way. */
+  /** Executes the outboxes, with disks that answer at once, until no message is on its way. */
   run(core: Raft): void {
-    this.#carryOut(core);
+    this.#execute(core);
     for (let message = this.#messages.shift(); message !== undefined; message = this.#messages.shift()) {
       const receiver = this.core(message.to);
       receiver.step(message);
-      this.#carryOut(receiver);
+      this.#execute(receiver);
     }
   }
 
-  #carryOut(core: Raft): void {
+  #execute(core: Raft): void {
     const { persist, sendNow, sendAfterPersist } = core.takeOutbox();
     this.#messages.push(...sendNow, ...sendAfterPersist);
     if (persist === null) return;
     core.persisted(persist.sequence);
-    this.#carryOut(core);
+    this.#execute(core);
   }
 }
 

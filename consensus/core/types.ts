@@ -135,7 +135,7 @@ export type Message =
 export type MessageKind = Message['kind'];
 export type MessageOf<Kind extends MessageKind> = Extract<Message, { readonly kind: Kind }>;
 
-/** One write to the log on disk. Its parts are carried out in the order of the fields. */
+/** One write to the log on disk. Its parts are executed in the order of the fields. */
 export interface Persist {
   /** Increases by one with each write. `persisted(sequence)` reports that this write and all earlier ones are durable. */
   readonly sequence: number;

@@ -55,7 +55,7 @@ function bench(): Bench {
 }
 
 describe('an outbox', () => {
-  test('is carried out in the order that the core relies on', () => {
+  test('is executed in the order that the core relies on', () => {
     const { core, driver, done, disk } = bench();
     core.outboxes.push({
       persist: persist(1),
@@ -92,7 +92,7 @@ describe('an outbox', () => {
     expect(done).toEqual(['send vote-response']);
   });
 
-  test('that is created while another is carried out is queued', () => {
+  test('that is created while another is executed is queued', () => {
     const made = bench();
     const { core, driver, done } = made;
     core.outboxes.push({ apply: [entry(1)], persist: persist(1) }, { persist: persist(2), apply: [entry(2)] });

@@ -28,7 +28,7 @@ interface RaftDriverOptions {
 const transferTicksMax = 160;
 
 /**
- * Carries out what the core decides. Each call to the core leaves an outbox. Outboxes are carried out one after the
+ * Executes what the core decides. Each call to the core leaves an outbox. Outboxes are executed one after the
  * other in the order in which they were created, even if an event handler or the disk calls back in the middle of one.
  */
 export class RaftDriver implements RaftNode {
@@ -40,7 +40,7 @@ export class RaftDriver implements RaftNode {
   readonly #reads: WaitingReads;
   readonly #transfers = new Set<PendingTransfer>();
   /**
-   * Outboxes that are not yet carried out. Bounded, because the loop ends only when the list is empty and a cycle adds
+   * Outboxes that are not yet executed. Bounded, because the loop ends only when the list is empty and a cycle adds
    * few.
    */
   readonly #outboxes: Outbox[] = [];
@@ -142,7 +142,7 @@ export class RaftDriver implements RaftNode {
     return new Promise((resolve) => this.#storage.close(resolve));
   }
 
-  /** Makes one call to the core and carries out the outbox, unless an outer call of this method will do that. */
+  /** Makes one call to the core and executes the outbox, unless an outer call of this method will do that. */
   #cycle<Result>(step: () => Result): Result {
     const result = step();
     this.#outboxes.push(this.#core.takeOutbox());
@@ -154,7 +154,7 @@ export class RaftDriver implements RaftNode {
         outbox !== undefined && !this.#stopped;
         outbox = this.#outboxes.shift()
       ) {
-        this.#carryOut(outbox);
+        this.#execute(outbox);
         if (this.#outboxes.length === 0) this.#reportStatus();
       }
     } finally {
@@ -163,7 +163,7 @@ export class RaftDriver implements RaftNode {
     return result;
   }
 
-  #carryOut(outbox: Outbox): void {
+  #execute(outbox: Outbox): void {
     if (outbox.persist !== null) this.#persist(outbox.persist);
     for (const message of outbox.sendNow) this.#send(message);
     if (outbox.sendAfterPersist.length > 0) this.#sendWhenDurable(outbox.sendAfterPersist);

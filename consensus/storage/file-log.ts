@@ -254,7 +254,7 @@ class FileLog implements LogStorage {
 }
 
 /**
- * The records in the order in which the parts of a `Persist` are carried out. If the write is cut anywhere, the rest is
+ * The records in the order in which the parts of a `Persist` are executed. If the write is cut anywhere, the rest is
  * a valid earlier state.
  */
 function recordsOf(write: Persist): readonly LogRecord[] {

@@ -11,7 +11,7 @@ export type Scalars = {
   /** An instant in UTC as RFC 3339 with milliseconds: `2026-11-22T09:41:08.120Z`. Times are those of the replicated log. */
   DateTime: { input: number; output: number; }
   /**
-   * A file that was sent to `/files`, as the address with which that was answered: `files/HASH`. It is relative to that of `/graphql`. `@constraint` limits
+   * A file that was sent to `/files`, as the path with which that was answered: `files/HASH`. It is relative to that of `/graphql`. `@constraint` limits
    * its `types` and its `maxBytes`.
    */
   File: { input: string; output: string; }
@@ -22,17 +22,17 @@ export type Scalars = {
   /** A position in the replicated log: a whole number, written as a decimal string. */
   LogIndex: { input: number; output: number; }
   /**
-   * A picture that was sent to `/pictures`, as the address with which that was answered: `pictures/HASH`. It is relative to that of `/graphql`, so
-   * `new URL(user.picture, endpoint)` is the address for a page. An entity can only refer to pictures that are there.
+   * A picture that was sent to `/pictures`, as the path with which that was answered: `pictures/HASH`. It is relative to that of `/graphql`, so
+   * `new URL(user.picture, endpoint)` is the URL for a page. An entity can only refer to pictures that are there.
    */
   Picture: { input: string; output: string; }
   /**
-   * A file that was sent to `/files?private`. Those who may read the property get an address that expires after 30 to 60 minutes. Only its sender and
+   * A file that was sent to `/files?private`. Those who may read the property get a signed URL that expires after 30 to 60 minutes. Only its sender and
    * operators can put it into a property.
    */
   PrivateFile: { input: string; output: string; }
   /**
-   * A picture that was sent to `/pictures?private`. Those who may read the property get an address that expires after 30 to 60 minutes. Only its sender and
+   * A picture that was sent to `/pictures?private`. Those who may read the property get a signed URL that expires after 30 to 60 minutes. Only its sender and
    * operators can put it into a property.
    */
   PrivatePicture: { input: string; output: string; }
@@ -141,7 +141,7 @@ export type AssociationPayload = {
   readonly commit: Commit;
 };
 
-/** Operations that are carried out together. */
+/** Operations that are executed together. */
 export type BatchInput = {
   /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   readonly allowIncomplete?: InputMaybe<Scalars['Boolean']['input']>;
@@ -518,7 +518,7 @@ export type ClusterNode = {
   readonly plugged: Scalars['Boolean']['output'];
   /** Why it does not serve, and problems that an operator should fix, as it last reported them. */
   readonly problems: ReadonlyArray<Scalars['String']['output']>;
-  /** The address for clients. */
+  /** The URL for clients. */
   readonly publicUrl: Scalars['String']['output'];
   /** Whether the answering node receives its messages now. */
   readonly reachable: Scalars['Boolean']['output'];
@@ -1178,7 +1178,7 @@ export type FileDetails = {
   readonly size: Scalars['Int']['output'];
   /** Its media type, such as `application/pdf`. */
   readonly type: Scalars['String']['output'];
-  /** Its address, relative to that of `/graphql`. */
+  /** Its URL, relative to that of `/graphql`. */
   readonly url: Scalars['String']['output'];
 };
 
@@ -1396,7 +1396,7 @@ export type Mutation = {
    * data folder, before or after this mutation.
    */
   readonly addNode: Maybe<Cluster>;
-  /** Carries out up to 1,000 operations in one commit: all of them, or none. */
+  /** Executes up to 1,000 operations in one commit: all of them, or none. */
   readonly batch: Maybe<BatchPayload>;
   /** Makes two users friends. An existing friendship is not changed. */
   readonly befriend: Maybe<FriendshipPayload>;
@@ -1960,7 +1960,7 @@ export type PageInfo = {
 export type PictureDetails = {
   /** In pixels, when it is upright. Null: it was not measured when it was sent. */
   readonly height: Maybe<Scalars['Int']['output']>;
-  /** Its address, relative to that of `/graphql`. */
+  /** Its URL, relative to that of `/graphql`. */
   readonly url: Scalars['String']['output'];
   /** In pixels, when it is upright. Null: it was not measured when it was sent. */
   readonly width: Maybe<Scalars['Int']['output']>;
@@ -2359,7 +2359,7 @@ export type Status = Entity & Node & {
   readonly pictureTexts: Maybe<ReadonlyArray<Scalars['String']['output']>>;
   /** Pictures that belong to the text. */
   readonly pictures: Maybe<ReadonlyArray<Scalars['Picture']['output']>>;
-  /** The address, width and height of `pictures`. */
+  /** The URL, width and height of `pictures`. */
   readonly picturesDetails: Maybe<ReadonlyArray<PictureDetails>>;
   /** All key-value properties, including those that have a field of their own. */
   readonly properties: Scalars['JSONObject']['output'];
@@ -2985,7 +2985,7 @@ export type User = Entity & Node & {
   readonly notices: Maybe<EntityThroughConnection>;
   /** What this user looks like. */
   readonly picture: Maybe<Scalars['Picture']['output']>;
-  /** The address, width and height of `picture`. */
+  /** The URL, width and height of `picture`. */
   readonly pictureDetails: Maybe<PictureDetails>;
   /** All key-value properties, including those that have a field of their own. */
   readonly properties: Scalars['JSONObject']['output'];

@@ -15,7 +15,7 @@ import {
   GraphError,
   type GraphResult,
   type GraphResultError,
-  isPassing,
+  isTransient,
   type Operations,
   type TypedDocument,
   type VariablesAnd,
@@ -110,15 +110,15 @@ const waitingMax = 10_000;
 const tooSlow = 'the program takes events more slowly than they come';
 
 /**
- * A client of the whole cluster. With one address it learns those of the other nodes from the cluster; with a list it uses only these. It
+ * A client of the whole cluster. With one URL it learns those of the other nodes from the cluster; with a list it uses only these. It
  * sends nothing before the first operation. Default: the origin of the page.
  *
  * @example
  * const graph = connect('http://127.0.0.1:4000');
  * for await (const { users } of graph.live('{ users { totalCount } }')) console.log(users);
  */
-export function connect(address: string | readonly string[] = location.origin, options: ClientOptions = {}): Client {
-  return new Client(address, options);
+export function connect(url: string | readonly string[] = location.origin, options: ClientOptions = {}): Client {
+  return new Client(url, options);
 }
 
 /**
@@ -133,7 +133,7 @@ export class Client implements Operations {
   readonly #options: ClientOptions;
   readonly #sessions: SessionKeeper;
   readonly #uploads = new UploadQueue();
-  readonly #learnsAddresses: boolean;
+  readonly #learnsUrls: boolean;
   /** From when on the cluster may be asked for its nodes. */
   #askNodesAtMs = 0;
   #renewal: Promise<string | null> | null = null;
@@ -142,10 +142,10 @@ export class Client implements Operations {
   /** How far the clock of the cluster is ahead of this one. */
   #aheadMs = 0;
 
-  constructor(address: string | readonly string[], options: ClientOptions) {
+  constructor(url: string | readonly string[], options: ClientOptions) {
     this.#options = options;
-    this.#learnsAddresses = typeof address === 'string';
-    this.connection = new Connection(typeof address === 'string' ? [address] : address, {
+    this.#learnsUrls = typeof url === 'string';
+    this.connection = new Connection(typeof url === 'string' ? [url] : url, {
       leavesSilent: options.leavesSilent ?? true,
       token: (isRefused) => this.token(isRefused),
       onOpen: (acknowledged) => {
@@ -159,7 +159,7 @@ export class Client implements Operations {
     );
     this.onSession(() => this.connection.onToken(this.session?.token ?? null));
     const take = (): void =>
-      takeHandOver([address].flat(), (given) => {
+      takeHandOver([url].flat(), (given) => {
         if (typeof given !== 'string') this.#sessions.adopt(given);
         else if (this.session) void this.ask({ query: confirmEmailMutation, variables: { code: given } });
         return this.session !== null;
@@ -232,7 +232,7 @@ export class Client implements Operations {
 
   readonly mutate: Answer = this.query;
 
-  /** Sends a picture of at most 25 MiB. Resolves to the address by which entities refer to it. `private`: it is for a `PrivatePicture`. */
+  /** Sends a picture of at most 25 MiB. Resolves to the path by which entities refer to it. `private`: it is for a `PrivatePicture`. */
   async sendPicture(
     file: Blob | ArrayBuffer | ArrayBufferView,
     options: AbortSignal | Pick<FileOptions, 'private' | 'signal' | 'onProgress'> = {},
@@ -242,7 +242,7 @@ export class Client implements Operations {
     return (await this.#upload<'picture'>(uploadOf(file), path, given)).picture;
   }
 
-  /** Sends any file that the schema allows. Resolves to the address by which entities refer to it. */
+  /** Sends any file that the schema allows. Resolves to the path by which entities refer to it. */
   async sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options: FileOptions = {}): Promise<string> {
     const upload = uploadOf(file);
     return (await this.#upload<'file'>(upload, filePath(upload, options), options)).file;
@@ -254,7 +254,7 @@ export class Client implements Operations {
     { onProgress, signal }: FileOptions,
   ): Promise<Record<Name, string>> {
     throwIfAborted(signal);
-    if (this.#learnsAddresses) void this.#askNodes();
+    if (this.#learnsUrls) void this.#askNodes();
     const { changes } = this.#sessions;
     const sending = this.#uploads.run(() =>
       this.#ask({ ...upload, onProgress }, { isAnyState: true, signal, path, changes }),
@@ -264,7 +264,7 @@ export class Client implements Operations {
 
   /** For `downloadMyData`, which is no method so that pages without it stay small. Sends a GET, and tries it again like a query. */
   getFile(path: string, receive: Receive, signal?: AbortSignal): Promise<GraphResult> {
-    if (this.#learnsAddresses) void this.#askNodes();
+    if (this.#learnsUrls) void this.#askNodes();
     return this.#ask('', { path, receive, signal });
   }
 
@@ -288,7 +288,7 @@ export class Client implements Operations {
   }
 
   /**
-   * Carries out any operation, in the form that GraphQL libraries expect of a transport (that of graphql-ws). Queries and mutations are
+   * Executes any operation, in the form that GraphQL libraries expect of a transport (that of graphql-ws). Queries and mutations are
    * answered once, subscriptions and queries with `@live` or `@defer` several times. Returns a function that ends it.
    */
   readonly subscribe = (operation: Operation, sink: Sink<never>): (() => void) => {
@@ -318,7 +318,7 @@ export class Client implements Operations {
     const isMutation = kindOf(request) === 'mutation';
     const keys = addsKeys && isMutation ? ownKeysOf(request, body) : 'all';
     // The other nodes must be known before this one fails.
-    if (this.#learnsAddresses) void this.#askNodes();
+    if (this.#learnsUrls) void this.#askNodes();
     const { keepalive = false, timeoutMs, unansweredMs } = operation;
     const asked = { hasKey: keys !== 'all', hasOwnKeys: keys === 'some' };
     return this.#ask(body, { ...options, ...asked, isMutation, timeoutMs, unansweredMs, keepalive });
@@ -389,7 +389,7 @@ export class Client implements Operations {
     let { endpoint } = connection.state;
     const cure = this.#cureFor(options);
     const { changes = this.#sessions.changes } = options;
-    const isPicture = typeof body !== 'string';
+    const isUpload = typeof body !== 'string';
     let last: GraphResult = { errors: [{ message: 'the session has ended', extensions: { code: 'UNAUTHENTICATED' } }] };
     for (let attempt = 1; ; attempt++) {
       const { origin } = endpoint;
@@ -398,7 +398,7 @@ export class Client implements Operations {
       } = options;
       // What one person has asked for is never done as another one, or as a visitor.
       if (
-        (options.isMutation || options.receive || isPicture) &&
+        (options.isMutation || options.receive || isUpload) &&
         options.token === undefined &&
         changes !== this.#sessions.changes
       )
@@ -426,7 +426,7 @@ export class Client implements Operations {
         continue;
       }
       const nowMs = performance.now();
-      if (isPicture && attempt <= untimedUploads)
+      if (isUpload && attempt <= untimedUploads)
         [failedAtMs, untilMs, lastMs] = [nowMs, nowMs + patienceMs, nowMs + unansweredMs];
       if (cure(code)) continue;
       // Each attempt sends the whole file, and counts for the person's pictures per hour.
@@ -439,7 +439,7 @@ export class Client implements Operations {
       if (!isAnswered) untilMs += nowMs - failedAtMs;
       failedAtMs = nowMs;
       const endMs = Math.min(isAnswered ? untilMs : Infinity, lastMs);
-      if (!isPassing(error) || nowMs + pause >= endMs) return result;
+      if (!isTransient(error) || nowMs + pause >= endMs) return result;
       onRetry?.(`${origin}: ${code}: ${error.message}`, nowMs - beganMs);
       if (code !== 'RATE_LIMITED') endpoint = connection.after(origin);
       await unlessAborted(new Promise((resolve) => setTimeout(resolve, pause)), signal);
@@ -492,9 +492,9 @@ export class Client implements Operations {
   ): Promise<GraphResult> {
     const { atLeast = () => String(this.connection.seen) } = this.#options;
     const state = isAnyState ? null : atLeast();
-    const isPicture = typeof body !== 'string';
+    const isUpload = typeof body !== 'string';
     const headers = {
-      'content-type': isPicture ? typeOfPicture(body) : 'application/json',
+      'content-type': isUpload ? typeOfUpload(body) : 'application/json',
       accept: 'application/graphql-response+json, application/json',
       ...(key === null ? {} : { 'idempotency-key': key }),
       ...(state === null ? {} : { 'instaface-at-least': state }),
@@ -503,16 +503,16 @@ export class Client implements Operations {
     const stopped = new AbortController();
     const stop = (): void => stopped.abort();
     // A file may take any time while its node answers. The `fetch` of React Native resolves only when it has all of it.
-    const isLong = isPicture || (receive !== undefined && !('body' in Response.prototype));
+    const isLong = isUpload || (receive !== undefined && !('body' in Response.prototype));
     let timer = isLong ? undefined : setTimeout(stop, timeoutMs);
     const waitOn = (): void => {
       clearTimeout(timer);
       timer = setTimeout(stop, timeoutMs);
     };
-    const bytes = isPicture ? body.size : unseenDownloadBytes;
+    const bytes = isUpload ? body.size : unseenDownloadBytes;
     const unwatch = isLong ? watchTransfer(stopped, { bytes, origin, timeoutMs }) : null;
     // A file that fills the line may itself be why the client leaves the node.
-    const reasons = isPicture || receive ? [signal] : [this.connection.left, signal];
+    const reasons = isUpload || receive ? [signal] : [this.connection.left, signal];
     for (const reason of reasons) reason?.addEventListener('abort', stop);
     let onAnswered = (): void => {};
     const answered = new Promise<void>((resolve) => (onAnswered = resolve));
@@ -520,7 +520,7 @@ export class Client implements Operations {
     try {
       throwIfAborted(signal);
       const [url, sending] = [`${origin}/${path}`, { headers, signal: stopped.signal }];
-      if (isPicture) {
+      if (isUpload) {
         const answer = await postFile(url, body, sending);
         return isOptional && [404, 405].includes(answer.status) ? {} : await this.#resultOf(answer);
       }
@@ -599,7 +599,7 @@ export class Client implements Operations {
     const { cluster } = (data ?? {}) as { readonly cluster?: ClusterNodes };
     if (cluster) this.connection.meet(cluster.id);
     else this.#askNodesAtMs = performance.now() + askAgainMs;
-    if (cluster && this.#learnsAddresses) this.connection.learn(cluster.nodes);
+    if (cluster && this.#learnsUrls) this.connection.learn(cluster.nodes);
   }
 }
 
@@ -672,7 +672,7 @@ function hasFields({ data }: GraphResult): boolean {
 }
 
 /** The type of a Blob is often empty or a guess. The node recognises a picture by its bytes. */
-function typeOfPicture({ type }: FileUpload): string {
+function typeOfUpload({ type }: FileUpload): string {
   return type?.startsWith('image/') ? type : 'application/octet-stream';
 }
 

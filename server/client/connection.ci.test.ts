@@ -42,7 +42,7 @@ test('a subscription may start at an earlier commit than the latest', async () =
 test.each([
   ['refused', 'error', [{ message: 'no', extensions: { code: 'OVERLOADED' } }]],
   ['ended', 'next', { errors: [{ message: 'no', extensions: { code: 'OVERLOADED' } }] }],
-])('a subscription that is %s because of a passing error goes on', async (_name, type, payload) => {
+])('a subscription that is %s because of a transient error goes on', async (_name, type, payload) => {
   const node = await scriptedNode('n1');
   const { received } = follow([node.url]);
   await expect.poll(node.asked).toHaveLength(1);

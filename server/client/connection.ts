@@ -1,5 +1,5 @@
 import { kindOf } from './operation-kind.ts';
-import { type GraphResult, type GraphResultError, isPassing } from './operations.ts';
+import { type GraphResult, type GraphResultError, isTransient } from './operations.ts';
 import { TokenRefusals } from './token-refusals.ts';
 
 /** What a node says about itself in `extensions.instaface`, and in each acknowledgement and pong of a WebSocket. */
@@ -56,7 +56,7 @@ interface Stream {
   sent: number;
   /** For a query: its last answer includes this commit. Null: no node has answered it since it last began or ended. */
   shown: number | null;
-  /** Attempts in a row that ended with a passing error. */
+  /** Attempts in a row that ended with a transient error. */
   failures: number;
   hasFailed: boolean;
   /** It does not begin before the connection is known to be that of the present token. */
@@ -132,7 +132,7 @@ export class Connection {
   constructor(origins: readonly string[], options: ConnectionOptions) {
     this.#endpoints = origins.map((origin) => ({ nodeId: null, origin: origin.replace(/(\/graphql)?\/*$/, '') }));
     const [endpoint] = this.#endpoints;
-    if (endpoint === undefined) throw new Error('a client needs the address of at least one node');
+    if (endpoint === undefined) throw new Error('a client needs the URL of at least one node');
     this.#state = { kind: 'idle', endpoint, lostAtMs: Date.now() };
     this.#options = options;
   }
@@ -176,7 +176,7 @@ export class Connection {
     this.#seen = Math.max(this.#seen, Number(index));
   }
 
-  /** Another cluster at the same address, such as one that was started anew, has a log of its own. */
+  /** Another cluster at the same URL, such as one that was started anew, has a log of its own. */
   meet(cluster: string): void {
     if (this.#cluster !== null && this.#cluster !== cluster) this.forget();
     this.#cluster = cluster;
@@ -188,7 +188,7 @@ export class Connection {
     for (const stream of this.#streams.values()) Object.assign(stream, { commit: null, arrived: 0 });
   }
 
-  /** Takes over the nodes of the cluster. An address that works is kept, even if its node announces another one. */
+  /** Takes over the nodes of the cluster. A URL that works is kept, even if its node announces another one. */
   learn(nodes: readonly { readonly id: string; readonly publicUrl: string }[]): void {
     const { endpoint } = this.#state;
     const learnt = nodes.flatMap(({ id, publicUrl }) => {
@@ -202,7 +202,7 @@ export class Connection {
     this.#set({ ...this.#state, endpoint: next.find(({ origin }) => origin === endpoint.origin) ?? endpoint });
   }
 
-  /** Moves to this node. Does nothing if its address is not known yet. */
+  /** Moves to this node. Does nothing if its URL is not known yet. */
   choose(nodeId: string): void {
     const endpoint = this.#endpoints.find((each) => each.nodeId === nodeId);
     if (endpoint === undefined || endpoint.origin === this.origin) return;
@@ -393,7 +393,7 @@ export class Connection {
 
   /** Whether the stream may go on in spite of these errors. */
   #mayGoOn({ arrived, failures }: Stream, errors: readonly GraphResultError[]): boolean {
-    if (errors.some(isPassing)) return true;
+    if (errors.some(isTransient)) return true;
     // The client has asked for a commit of a log that is gone. It has delivered no event of it, so none is missed.
     const isOfOldLog = errors.some(({ extensions }) => extensions.code === 'HISTORY_GONE') && arrived + failures === 0;
     if (isOfOldLog) this.forget();
@@ -515,21 +515,19 @@ function holderOf(token: string | null): string | null {
 
 const loopback = /^(localhost|127\.0\.0\.1|\[::1\])$/;
 
-/** The address of a node for a client that uses `known`. Null: it cannot be used, because a token must not leave TLS. */
-function usableFrom(known: string, address: string): string | null {
-  const [from, to] = [httpAddressParts(known), httpAddressParts(address)];
+/** The URL of a node for a client that uses `known`. Null: it cannot be used, because a token must not leave TLS. */
+function usableFrom(known: string, url: string): string | null {
+  const [from, to] = [httpUrlParts(known), httpUrlParts(url)];
   if (from === null || to === null || (from.scheme === 'https' && to.scheme === 'http')) return null;
   // A page that was opened as `localhost` stays there.
   const host = loopback.test(from.host) && loopback.test(to.host) ? from.host : to.host;
   return `${to.scheme}://${host}${to.rest}`.replace(/\/+$/, '');
 }
 
-/** The parts of an HTTP address, or null for any other text. The `URL` of React Native does not give them. */
-function httpAddressParts(
-  address: string,
-): { readonly scheme: string; readonly host: string; readonly rest: string } | null {
+/** The parts of an HTTP URL, or null for any other text. The `URL` of React Native does not give them. */
+function httpUrlParts(url: string): { readonly scheme: string; readonly host: string; readonly rest: string } | null {
   const [, scheme, host, rest = ''] =
-    /^(https?):\/\/(\[[\da-f:.]+\]|[^\s/:?#@]+)((?::\d+)?(?:\/\S*)?)$/i.exec(address) ?? [];
+    /^(https?):\/\/(\[[\da-f:.]+\]|[^\s/:?#@]+)((?::\d+)?(?:\/\S*)?)$/i.exec(url) ?? [];
   if (scheme === undefined || host === undefined) return null;
   return { scheme: scheme.toLowerCase(), host: host.toLowerCase(), rest };
 }

@@ -22,21 +22,21 @@ export function handOver(given: HandOver, page: URL): void {
   }
 }
 
-/** Offers what was handed over to `take`, and forgets it if that returns true. `addresses`: those of the client. */
-export function takeHandOver(addresses: readonly string[], take: (given: HandOver) => boolean): void {
+/** Offers what was handed over to `take`, and forgets it if that returns true. `urls`: those of the client. */
+export function takeHandOver(urls: readonly string[], take: (given: HandOver) => boolean): void {
   try {
     const { hash, href, origin, pathname } = location;
     const [page, text] = href.split(`#${key}=`);
     // For clients of 0.6.0: links led to `/` of the nodes.
     if (
       /^\/#(confirm-email|reset-password)=/.test(pathname + hash) &&
-      addresses.some((each) => new URL(each).origin === origin)
+      urls.some((each) => new URL(each).origin === origin)
     )
       location.replace(plainPagePath + hash);
     if (text) {
       history.replaceState(history.state, '', page);
       const { referrer } = document;
-      if (new URL(referrer).origin !== origin && addresses.map(hostOf).includes(hostOf(referrer)))
+      if (new URL(referrer).origin !== origin && urls.map(hostOf).includes(hostOf(referrer)))
         sessionStorage.setItem(key, decodeURIComponent(text));
     }
     const given = sessionStorage.getItem(key);

@@ -29,7 +29,7 @@ const codeInUrl = /#(?:account-link|confirm-email|reset-password|sign-in|sign-up
 const pageUrl = (): string => (typeof location === 'object' ? location.href : '');
 
 /**
- * Mails a link that signs the owner of an address in or up. `returnTo`: where they arrive then. Default: this page.
+ * Mails a link that signs the owner of an email address in or up. `returnTo`: where they arrive then. Default: this page.
  *
  * @example
  * await requestSignInLink(graph, 'ada@example.org');

@@ -2,7 +2,7 @@
 export interface Operations {
   /** Answers a query. Rejects with `GraphError`. */
   readonly query: Answer;
-  /** Carries out a mutation, once, however often it has to be sent. Rejects with `GraphError`. */
+  /** Executes a mutation, once, however often it has to be sent. Rejects with `GraphError`. */
   readonly mutate: Answer;
   /** The answers to a query, now and after each change, or the events of a subscription. Throws `GraphError`. */
   readonly live: Follow;
@@ -87,7 +87,7 @@ export class GraphError extends Error {
     this.operation = typeof operation === 'number' ? operation : undefined;
     this.field = typeof field === 'string' ? field : undefined;
     this.reason = typeof reason === 'string' ? reason : undefined;
-    this.isFinal = !isPassing(first);
+    this.isFinal = !isTransient(first);
     this.errors = errors;
     this.data = data;
   }
@@ -108,9 +108,9 @@ export function failure(message: string): GraphResultError {
  *
  * @example
  * const { errors = [] } = await graph.ask({ query: '{ users { totalCount } }' });
- * if (errors.some(isPassing)) console.log('Try again in a moment.');
+ * if (errors.some(isTransient)) console.log('Try again in a moment.');
  */
-export function isPassing({ extensions }: GraphResultError): boolean {
+export function isTransient({ extensions }: GraphResultError): boolean {
   return /^(NO_|OUTCOME_UNKNOWN|BUSY|OVERLOADED|RATE_LIMITED|DEADLINE_|DATABASE_|PICTURES_)/.test(extensions.code);
 }
 
@@ -124,3 +124,10 @@ export function dataOf({ data, errors }: GraphResult): never {
   if (errors) throw new GraphError(errors, data);
   return data as never;
 }
+
+/**
+ * @deprecated Use `isTransient`, which gives the same answer.
+ * @example
+ * if (errors.some(isTransient)) console.log('Try again in a moment.');
+ */
+export const isPassing = (error: GraphResultError): boolean => isTransient(error);

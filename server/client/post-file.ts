@@ -58,7 +58,7 @@ function postByXhr(url: string, content: Upload['content'], { headers, signal, r
   });
 }
 
-/** What carries out the requests of Node's `fetch`. It is part of the library undici. */
+/** What executes the requests of Node's `fetch`. It is part of the library undici. */
 interface Dispatcher {
   dispatch(options: object, handler: unknown): boolean;
 }

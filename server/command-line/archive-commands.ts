@@ -9,7 +9,7 @@ import { UsageError } from '#server/config/usage-error.ts';
 import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import { asFile } from '#server/import-export/transfer/import-source.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { copyPictures, fromBackup, sendBackedUpPictures } from '#server/modules/files/backed-up-pictures.ts';
+import { copyFiles, fromBackup, sendBackedUpFiles } from '#server/modules/files/backed-up-files.ts';
 import type { LeftOutFile } from '#server/modules/files/rescued-files.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { findCommits, type CommitFilter } from '#server/node/archive/find-commits.ts';
@@ -20,7 +20,7 @@ import { openBackupRows } from '#server/store/backup-rows.ts';
 import { markOfBackup } from '#server/store/backup-store.ts';
 import type { ClusterFlags } from './cluster-access.ts';
 import { databaseUrlFor } from './database-commands.ts';
-import { pictureStoreAt, pictureStoreFor, reportMissingPictures } from './picture-store.ts';
+import { pictureStoreAt, pictureStoreFor, reportUncopiedFiles } from './picture-store.ts';
 
 interface BackupFlags extends ClusterFlags {
   readonly file: string;
@@ -44,13 +44,13 @@ export async function restoreUntilCommand(flags: RestoreFlags): Promise<string> 
   const options = { archive: archiveOf(flags), until, dataFolder, databaseUrl, members, ignoresSessions };
   const plan = await withFile(flags.file, (file) => {
     // A named store is that of the original. Two clusters in one store would remove each other's pictures.
-    const restorePictures = async (graph: string): Promise<void> => {
+    const restoreFiles = async (graph: string): Promise<void> => {
       if (flags.pictures === false) return;
       const source = fromBackup(file, pictureStoreFor(flags, databaseUrl));
       const own = pictureStoreAt(defaultPictureStore(databaseUrl, dataFolder));
-      reportMissingPictures(await copyPictures(graph, source, own.put.bind(own)));
+      reportUncopiedFiles(await copyFiles(graph, source, own.put.bind(own)));
     };
-    return restoreUntil({ ...options, file, restorePictures });
+    return restoreUntil({ ...options, file, restoreFiles });
   });
   if (flags.json) return JSON.stringify({ ...plan, folders: Object.fromEntries(plan.folders) });
   return `${dataFolder} holds a new cluster of ${members.join(', ')}, with the graph up to commit ${plan.materializedIndex}.
@@ -112,7 +112,7 @@ export async function undeleteCommand(
       client,
       backup,
       onLeftOut,
-      sendPictures: (of) => sendBackedUpPictures({ client, backup, source, onLeftOut: onFileLeftOut }, of),
+      sendFiles: (of) => sendBackedUpFiles({ client, backup, source, onLeftOut: onFileLeftOut }, of),
     }).finally(backup.close);
   };
   const entities = await (until === undefined

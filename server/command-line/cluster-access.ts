@@ -1,4 +1,4 @@
-/** How a command reaches a running cluster: the addresses of its nodes, and the rights of the operator on the machine of `up --accounts`. */
+/** How a command reaches a running cluster: the URLs of its nodes, and the rights of the operator on the machine of `up --accounts`. */
 import type { Command } from 'commander';
 import { hasToken } from '#server/client/command-token.ts';
 import { dataOption, urlList } from './option-values.ts';
@@ -15,7 +15,7 @@ export interface ClusterFlags {
 }
 
 /**
- * Gives a command `--data`, `--url` and `--json`, and settles the addresses and the token before its action runs. `isAboutFolder`: the command
+ * Gives a command `--data`, `--url` and `--json`, and settles the URLs and the token before its action runs. `isAboutFolder`: the command
  * is about the data folder even if none is named, and the folder need not be one of `up`.
  */
 export function withCluster(command: Command, { isAboutFolder = false } = {}): Command {
@@ -33,7 +33,7 @@ export function withCluster(command: Command, { isAboutFolder = false } = {}): C
     });
 }
 
-/** With the usual addresses, a mistyped folder would send the command to another cluster. */
+/** With the usual URLs, a mistyped folder would send the command to another cluster. */
 function urlsOfNamed(data: string): readonly string[] {
   const urls = urlsOf(data);
   if (urls !== null) return urls;

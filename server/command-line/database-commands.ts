@@ -16,9 +16,9 @@ import { cannotWrite, isStandardOutput, openExportTarget } from '#server/import-
 import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/import-export/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/import-export/transfer/import-source.ts';
-import { backUpPictures, copyPictures, fromBackup } from '#server/modules/files/backed-up-pictures.ts';
+import { backUpFiles, copyFiles, fromBackup } from '#server/modules/files/backed-up-files.ts';
 import { propertiesAt } from '#server/store/backup-store.ts';
-import { pictureStoreFor, reportMissingPictures, type PictureStoreFlags } from './picture-store.ts';
+import { pictureStoreFor, reportUncopiedFiles, type PictureStoreFlags } from './picture-store.ts';
 
 interface DatabaseCommand extends PictureStoreFlags {
   /** See `databaseUrlFor`. */
@@ -74,12 +74,12 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       // The backup holds every commit up to `index`, and none after it.
       const { cluster, index } = await backUp(databaseUrl, part);
       if (of.pictures !== false) {
-        const missing = await backUpPictures(part, pictureStoreFor(of, databaseUrl), async (ids) => {
+        const missing = await backUpFiles(part, pictureStoreFor(of, databaseUrl), async (ids) => {
           // A file may leave the store before the database has the commit that removed it.
           await untilDatabaseHoldsAll(await nodesAt(urls, cluster));
           return propertiesAt(databaseUrl, ids, commandOptions);
         });
-        reportMissingPictures(missing);
+        reportUncopiedFiles(missing);
       }
       const { size: bytes } = statSync(part);
       await target.finish(part);
@@ -137,10 +137,10 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
       databaseUrl,
       dataFolder: of.data,
       ignoresSessions: ignoreSessions,
-      restorePictures: async () => {
+      restoreFiles: async () => {
         if (of.pictures === false) return;
         const store = pictureStoreFor(of, databaseUrl);
-        reportMissingPictures(await copyPictures(graph, fromBackup(path, store), store.put.bind(store)));
+        reportUncopiedFiles(await copyFiles(graph, fromBackup(path, store), store.put.bind(store)));
       },
       confirm: async (plan) => {
         const { replaced } = plan;

@@ -23,7 +23,7 @@ import { defaultLinkLimits } from '#consensus/transport/link-limits.ts';
 import { dial } from '#consensus/transport/sockets.ts';
 import { certificateMistakes } from '#server/cluster/telemetry/health.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
-import { pictureChecks, type PictureCheck } from '#server/modules/files/picture-checks.ts';
+import { healthChecks, type HealthCheck } from '#server/modules/files/health-checks.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { backupStateAt, describeBackup } from './backup-state.ts';
 
@@ -75,14 +75,14 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
 /** Checks the schema, and what its pictures need. */
 async function checkApp(config: Config): Promise<readonly Finding[]> {
   try {
-    return await Promise.all(pictureChecks(config, readNodeSchema(config.schema).declarations).map(checkPictures));
+    return await Promise.all(healthChecks(config, readNodeSchema(config.schema).declarations).map(checkPictures));
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error;
     return [problem('CONFIG', 'schema', { message: error.message, advice: 'correct it, then run doctor again' })];
   }
 }
 
-async function checkPictures({ part, message, advice, run }: PictureCheck): Promise<Finding> {
+async function checkPictures({ part, message, advice, run }: HealthCheck): Promise<Finding> {
   const cause = await run();
   if (cause === null) return fine('PICTURES', part, 'works');
   return problem('PICTURES', part, { message: `${message} (${cause})`, advice });

@@ -5,7 +5,7 @@ import { withoutApostrophe } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { tableRows } from '#server/import-export/formats/table-form.ts';
 
-/** `email` is null for a person without an address. */
+/** `email` is null for a person without an email address. */
 export type EmailRow = { readonly line: number } & (
   | { readonly name: string; readonly email: string | null }
   | { readonly problem: string }
@@ -19,7 +19,7 @@ export function emailRows(text: string, key: string): readonly EmailRow[] {
   const table = rows.map(({ cells }) => (cells instanceof Error ? [] : cells));
   const firstEmail = table.findIndex((cells) => cells.some(hasAt));
   const above = firstEmail < 0 ? table : table.slice(0, firstEmail);
-  // The header is the row that names the key, or else a full first row without an address.
+  // The header is the row that names the key, or else a full first row without an email address.
   const named = above.findIndex((cells) => cells.some((title) => plain(title) === plain(key)));
   const header = named < 0 && above[0]?.[1] ? 0 : named;
   const data = table.slice(header + 1);
@@ -37,11 +37,11 @@ export function emailRows(text: string, key: string): readonly EmailRow[] {
   });
 }
 
-/** It never chooses between two columns by chance, since a wrong address would give an account to somebody else. */
+/** It never chooses between two columns by chance, since a wrong email address would give an account to somebody else. */
 function columnsOf(titles: Cells, data: readonly Cells[], key: string): Readonly<Record<'name' | 'email', number>> {
   const all = [...titles.keys()];
   const withEmails = all.filter((column) => data.some((cells) => hasAt(cells[column] ?? '')));
-  // Where names are addresses, two columns of them hold the present one and the next.
+  // Where names are email addresses, two columns of them hold the present one and the next.
   if (titles.length === 2 && withEmails.length === 2 && !isEmailTitle(titles[0])) return { name: 0, email: 1 };
   const titled = titles.indexOf(plain(key));
   const name = titled < 0 && titles.length === 2 ? 0 : titled;

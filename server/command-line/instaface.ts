@@ -82,7 +82,7 @@ withSchemaOptions(program.command('up'))
   .option('--watch', 'use your types and functions when they change (default: unless --database or CI is set)')
   .option('--no-watch', 'do not look for changes of your types and functions')
   .option('--fresh', 'delete the data of earlier runs first', false)
-  .option('--json', 'print the addresses as one line of JSON when all nodes are ready', false)
+  .option('--json', 'print the URLs as one line of JSON when all nodes are ready', false)
   .action(async (options) => {
     // The nodes inherit it, also those that are added later.
     if (options.allowedOrigins !== undefined) process.env['INSTAFACE_ALLOWED_ORIGINS'] = options.allowedOrigins;
@@ -172,9 +172,9 @@ withCluster(program.command('account'))
   .description('set the password of an account, which is read from the terminal or from standard input')
   .option('--operator', 'the person operates the cluster')
   .option('--no-operator', 'the person no longer operates the cluster')
-  .option('--email <address>', 'set the confirmed address, and not the password; an empty one removes it')
-  .option('--emails <file>', 'set the addresses of many people, from a table with their names and addresses')
-  .option('--show', 'print the account, with its confirmed and its pending address')
+  .option('--email <address>', 'set the confirmed email address, and not the password; an empty one removes it')
+  .option('--emails <file>', 'set the email addresses of many people, from a table with their names')
+  .option('--show', 'print the account, with its confirmed and its pending email address')
   .action(async (name: string | undefined, options) => {
     const { accountCommand } = await import('./account-command.ts');
     print(await accountCommand(name, options));
@@ -216,7 +216,7 @@ withCluster(program.command('add'))
   .description('add a node to the cluster; it becomes a voter when it has caught up')
   .argument('<id>', 'id of the new node, such as n4')
   .option('--peer-url <address>', 'its host:port for the other nodes (default: as `up` would choose it)')
-  .option('--public-url <url>', 'its address for clients (default: as `up` would choose it)')
+  .option('--public-url <url>', 'its URL for clients (default: as `up` would choose it)')
   .option('--learner', 'keep it a learner, which copies the log and does not vote', false)
   .action(async (id: string, options) => {
     const { peerUrl, publicUrl, learner, urls, json } = options;
@@ -258,7 +258,7 @@ function withNodeOptions(command: Command): Command {
     .option('--peers <list>', 'n1=host:port,n2=host:port,…')
     .option('--peer-address <address>', 'host:port for the other nodes, if it differs from where this node listens')
     .option('--members <list>', 'the initial members, such as n1,n2,n3')
-    .option('--public-url <url>', 'address for clients, such as http://127.0.0.1:4000')
+    .option('--public-url <url>', 'URL for clients, such as http://127.0.0.1:4000')
     .option('--public-urls <list>', 'n1=http://…,n2=…')
     .option('--data <folder>', 'data folder of this node')
     .option('--database <url>', 'sqlite:FILE or mysql://…')
@@ -342,7 +342,7 @@ function ignoreSessionsOption(): Option {
 }
 
 function pagesOption(): Option {
-  return new Option('--pages <folder>', 'the built pages of your app, to serve at /; the web client is then at /_/');
+  return new Option('--pages <folder>', 'the built pages of your app, to serve at /; the console is then at /_/');
 }
 
 function allowedOriginsOption(): Option {

@@ -24,7 +24,7 @@ export function idList(text: string): readonly string[] {
 export function urlList(text: string): readonly string[] {
   return text.split(',').map((part) => {
     if (!URL.canParse(part) || !/^https?:/.test(part))
-      throw new InvalidArgumentError(`${JSON.stringify(part)} is not an http address.`);
+      throw new InvalidArgumentError(`${JSON.stringify(part)} is not an http URL.`);
     return part.replace(/\/+$/, '');
   });
 }

@@ -1,7 +1,7 @@
-import type { PictureStoreAddress } from '#server/config/config.ts';
+import type { PictureStoreLocation } from '#server/config/config.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { defaultPictureStore, describePictureStore, readPictureStore } from '#server/config/picture-settings.ts';
-import type { MissingPicture } from '#server/modules/files/backed-up-pictures.ts';
+import type { MissingFile } from '#server/modules/files/backed-up-files.ts';
 import type { ObjectStore } from '#server/modules/files/store/object-store.ts';
 import { openObjectStore } from '#server/modules/files/store/open-object-store.ts';
 
@@ -16,14 +16,14 @@ export function pictureStoreFor({ data, pictureStore }: PictureStoreFlags, datab
   return pictureStoreAt(named ?? defaultPictureStore(databaseUrl, data));
 }
 
-export function pictureStoreAt(address: PictureStoreAddress): ObjectStore {
-  return openObjectStore(address, (cause) => {
-    process.stderr.write(`${describePictureStore(address)} cannot be used: ${String(cause)}\n`);
+export function pictureStoreAt(location: PictureStoreLocation): ObjectStore {
+  return openObjectStore(location, (cause) => {
+    process.stderr.write(`${describePictureStore(location)} cannot be used: ${String(cause)}\n`);
   });
 }
 
 /** The graph is worth having without them. So the command goes on, and fails at its end. */
-export function reportMissingPictures(missing: readonly MissingPicture[]): void {
+export function reportUncopiedFiles(missing: readonly MissingFile[]): void {
   if (missing.length === 0) return;
   for (const { address } of missing) process.stderr.write(`Left out: ${address}\n`);
   process.stderr.write(

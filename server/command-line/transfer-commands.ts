@@ -128,7 +128,7 @@ function reportMissingFiles(pictures: readonly string[]): void {
   const named = `${pictures.slice(0, 10).join(', ')}${pictures.length > 10 ? ', and more that --json lists' : ''}`;
   process.stderr.write(
     `Attention: the files of large pictures are missing (${pictures.length}): ${named}\n` +
-      'An import brings their entities with the addresses alone.\n',
+      'An import brings their entities with the paths alone.\n',
   );
   process.exitCode = 1;
 }

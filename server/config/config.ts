@@ -25,7 +25,7 @@ export interface OwnSchema extends ModuleSwitches {
 }
 
 /** Where the files of large pictures are. `prefix` is empty or ends with a slash. `endpoint` null: that of AWS. */
-export type PictureStoreAddress =
+export type PictureStoreLocation =
   | { readonly kind: 'folder'; readonly path: string }
   | {
       readonly kind: 's3';
@@ -49,7 +49,7 @@ export interface Config {
   readonly listen: { readonly host: string; readonly port: number };
   /** Everybody who reaches the port is trusted. Without credentials, a node needs this to listen beyond loopback, under any host name. */
   readonly trustedNetwork: boolean;
-  /** Proxies whose `X-Forwarded-For` is trusted: addresses, and networks such as `10.0.0.0/8`. */
+  /** Proxies whose `X-Forwarded-For` is trusted: IP addresses, and networks such as `10.0.0.0/8`. */
   readonly trustedProxies: readonly string[];
   /** Further origins whose pages may query this node, such as `https://example.org`. The origins of the members always may. */
   readonly allowedOrigins: readonly string[];
@@ -77,13 +77,13 @@ export interface Config {
   readonly peerListen: PeerAddress;
   /** The URL that clients are given, such as `http://127.0.0.1:4000`. */
   readonly publicUrl: string;
-  /** Where people open the web client, such as the address of a load balancer. Undefined: at `publicUrl`. */
+  /** Where people open the console, such as the URL of a load balancer. Undefined: at `publicUrl`. */
   readonly siteUrl?: string | undefined;
   /** The app's own page for mailed links: a path at `siteUrl`, or a URL. Undefined: they lead to the plain page. */
   readonly linkPage?: string | undefined;
   /** Who can sign in by a mailed link. `existing`: only those who have an account. */
   readonly signInByLink?: 'off' | 'all' | 'existing';
-  /** The folder of the app's built pages, which are served at `/`. The web client is then at `/_/`. Absent: it is at `/`. */
+  /** The folder of the app's built pages, which are served at `/`. The console is then at `/_/`. Absent: it is at `/`. */
   readonly pages?: string;
   /** A second port for clients, which is open only while the node is ready. */
   readonly readyPort?: number | undefined;
@@ -100,7 +100,7 @@ export interface Config {
   /** Where this node keeps its committed entries, and for how long. Absent: nowhere. */
   readonly archive?: { readonly folder: string; readonly keptHours: number };
   /** `scratch`: this node's folder for files on their way. Absent: the nodes share no store, and refuse large pictures. */
-  readonly pictures?: { readonly store: PictureStoreAddress; readonly scratch: string };
+  readonly pictures?: { readonly store: PictureStoreLocation; readonly scratch: string };
   /** `sqlite:/path/to/file` or `mysql://user:password@host:port/schema`. Never logged with its password. */
   readonly databaseUrl: string;
   readonly redisUrl: string | null;

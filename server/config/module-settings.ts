@@ -21,7 +21,7 @@ export const moduleLimits = {
     fallback: 30,
     min: 0,
     max: 1_000_000,
-    about: 'new accounts from one address; beyond it RATE_LIMITED; 0: no limit',
+    about: 'new accounts from one IP address; beyond it RATE_LIMITED; 0: no limit',
   },
   picturesPerHourMax: {
     fallback: 60,

@@ -167,13 +167,13 @@ export const limitSettings = {
     fallback: 10_000,
     min: 1,
     max: 1_000_000,
-    about: 'subscriptions of one client, by token or else by address; beyond it LIMIT_EXCEEDED',
+    about: 'subscriptions of one client, by token or else by IP address; beyond it LIMIT_EXCEEDED',
   },
   connectionsPerClientMax: {
     fallback: 2_000,
     min: 1,
     max: 10_000,
-    about: 'WebSockets of one client, by token or else by address; beyond it 429, or close code 1013',
+    about: 'WebSockets of one client, by token or else by IP address; beyond it 429, or close code 1013',
   },
   gatewayThreads: {
     fallback: 16,

@@ -1,20 +1,20 @@
 import { join, resolve } from 'node:path';
 import { unescape } from 'node:querystring';
-import type { PictureStoreAddress } from './config.ts';
+import type { PictureStoreLocation } from './config.ts';
 import type { ConfigSource, Given } from './config-source.ts';
 import { workingFolderOf } from './program-folder.ts';
 
 const allowed = 'a folder, or s3://BUCKET/PREFIX?region=REGION&endpoint=URL, of which only the bucket is needed';
 
 /** The store that the settings name. Null if none is named. */
-export function readPictureStore(source: ConfigSource): PictureStoreAddress | null {
+export function readPictureStore(source: ConfigSource): PictureStoreLocation | null {
   const given = source.text('pictureStore');
   if (given === null) return null;
   if (given.text.includes('://')) return readBucket(source, given);
   return { kind: 'folder', path: resolve(workingFolderOf(source.env), given.text) };
 }
 
-function readBucket(source: ConfigSource, given: Given): PictureStoreAddress | null {
+function readBucket(source: ConfigSource, given: Given): PictureStoreLocation | null {
   const [, bucket, path = '', query] = /^s3:\/\/([\w.-]+)((?:\/[\w.-]+)*)\/?(\?.*)?$/.exec(given.text) ?? [];
   const { region = 'us-east-1', endpoint = null, ...others } = Object.fromEntries(new URLSearchParams(query));
   const isEndpoint = endpoint === null || (/^https?:\/\/[^@]+$/.test(endpoint) && URL.canParse(endpoint));
@@ -35,7 +35,7 @@ function readBucket(source: ConfigSource, given: Given): PictureStoreAddress | n
 }
 
 /** All nodes reach the file of a SQLite database, so they also reach a folder beside it. */
-export function defaultPictureStore(databaseUrl: string, clusterFolder: string): PictureStoreAddress {
+export function defaultPictureStore(databaseUrl: string, clusterFolder: string): PictureStoreLocation {
   const [, file] = /^sqlite:(?:\/\/(?=\/))?(.+)$/s.exec(databaseUrl) ?? [];
   return {
     kind: 'folder',
@@ -44,6 +44,6 @@ export function defaultPictureStore(databaseUrl: string, clusterFolder: string):
 }
 
 /** Without the credentials. */
-export function describePictureStore(address: PictureStoreAddress): string {
-  return address.kind === 'folder' ? address.path : `s3://${address.bucket}/${address.prefix}`;
+export function describePictureStore(location: PictureStoreLocation): string {
+  return location.kind === 'folder' ? location.path : `s3://${location.bucket}/${location.prefix}`;
 }

@@ -17,7 +17,7 @@ function packageFolderOf(folder: string): string {
   return packageFolderOf(dirname(folder));
 }
 
-/** The folder of the built web client. */
+/** The folder of the built console. */
 export const clientFolder = join(programFolder, 'web', 'dist');
 
 export function ownVersion(): string {

@@ -75,7 +75,7 @@ export function readConfig(input: ConfigInput): Config {
     peerListen: Object.freeze(peerListen),
     peerAddress: Object.freeze(peers.get(nodeId) ?? peerListen),
     publicUrl: publicUrls.get(nodeId) ?? '',
-    siteUrl: source.read('siteUrl', 'an http or https address without a path', readOrigin) ?? undefined,
+    siteUrl: source.read('siteUrl', 'an http or https URL without a path', readOrigin) ?? undefined,
     members: Object.freeze(readMembers(source, peers)),
     peers,
     publicUrls,
@@ -147,7 +147,7 @@ function readPeers(source: ConfigSource, nodeId: string, peerListen: PeerAddress
 }
 
 function readPublicUrls(source: ConfigSource, nodeId: string, listen: PeerAddress): ReadonlyMap<string, string> {
-  const form = { example: 'n1=http://host:port,n2=http://host:port', what: 'an http address without a path' };
+  const form = { example: 'n1=http://host:port,n2=http://host:port', what: 'an http URL without a path' };
   const urls = readByMember(source, {
     ...form,
     read: readOrigin,
@@ -155,7 +155,7 @@ function readPublicUrls(source: ConfigSource, nodeId: string, listen: PeerAddres
     setting: 'publicUrls',
     registered: 'publicUrl',
   });
-  const own = source.read('publicUrl', 'an http or https address without a path', readOrigin);
+  const own = source.read('publicUrl', 'an http or https URL without a path', readOrigin);
   const listening = `http://${writeAddress({ host: dialable(listen.host), port: listen.port })}`;
   return urls.set(nodeId, own ?? urls.get(nodeId) ?? listening);
 }

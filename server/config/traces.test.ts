@@ -55,7 +55,7 @@ test('the argument of a sampler that is ignored is ignored too', () => {
 });
 
 test('an address that cannot be one is refused', () => {
-  expect(() => read({ OTEL_EXPORTER_OTLP_ENDPOINT: 'collector:4317' })).toThrow('it is not an http or https address');
+  expect(() => read({ OTEL_EXPORTER_OTLP_ENDPOINT: 'collector:4317' })).toThrow('it is not an http or https URL');
 });
 
 test('without traces, nothing about them is reported', () => {

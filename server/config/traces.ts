@@ -19,7 +19,7 @@ const protocols = ['http/json', 'http/protobuf'] as const;
 /**
  * Reads the standard OpenTelemetry variables that decide whether and how traces are delivered. The libraries read the others themselves:
  * where to send traces, with what headers, and as what service. As the specification demands, a value that is invalid or not supported is
- * reported and counts as not given. Only for addresses it leaves the choice: an invalid one is refused, since all traces would be lost.
+ * reported and counts as not given. Only for URLs it leaves the choice: an invalid one is refused, since all traces would be lost.
  */
 export function readTraces(source: ConfigSource): Config['traces'] {
   if (oneOf(source, source.variable('OTEL_SDK_DISABLED'), { known: ['true', 'false'] }) === 'true') return null;
@@ -32,7 +32,7 @@ export function readTraces(source: ConfigSource): Config['traces'] {
   for (const endpoint of endpoints)
     if (!/^https?:$/.test(URL.parse(endpoint.text)?.protocol ?? ''))
       // It may hold a password.
-      source.refuseSilently(endpoint, 'it is not an http or https address', 'one such as http://127.0.0.1:4318');
+      source.refuseSilently(endpoint, 'it is not an http or https URL', 'one such as http://127.0.0.1:4318');
   const attributes = source.variable('OTEL_RESOURCE_ATTRIBUTES');
   if (attributes !== null && !isListOfPairs(attributes.text))
     source.ignore(attributes, 'key=value,key=value, with %2C and %3D for `,` and `=` in a value');

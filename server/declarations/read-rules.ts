@@ -111,7 +111,7 @@ function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaError
   const declaration = typeNamed(entities, type);
   const name = declaration && shownProperties(declaration.properties).get(first.field ?? '')?.name;
   const keySpace = declaration && keySpaces(declaration).find(({ property }) => property === name);
-  // The values cannot tell: a public handle such as `ada@social.example` must never be replaced by a private address.
+  // The values cannot tell: a public handle such as `ada@social.example` must never be replaced by a private email address.
   const stated = directiveValue(directiveOf(first.node, 'subject'), 'isEmail');
   const isEmail = stated?.kind === Kind.BOOLEAN ? stated.value : /mail/i.test(first.field ?? '');
   if (declaration !== undefined && keySpace !== undefined)

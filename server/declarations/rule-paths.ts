@@ -154,7 +154,7 @@ export class RulePaths {
     for (const [nth, [, name = '', conditions]] of written.entries()) {
       const association = nth === 0 && namesStart ? undefined : this.#stepAt(toType, name);
       if (association === null)
-        return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnWayBack(toType)}`;
+        return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnInverse(toType)}`;
       toType = association?.toType ?? toType;
       const where = conditions === undefined ? [] : this.#conditionsOfStep(conditions, toType);
       if (typeof where === 'string') return `has invalid conditions at ${name}: ${where}`;
@@ -205,7 +205,7 @@ export class RulePaths {
   }
 
   /** A step cannot name a derived type. So a path needs a field to go back along such an association. */
-  #adviceOnWayBack(types: string): string {
+  #adviceOnInverse(types: string): string {
     const { declared } = this.#options;
     const fields = [...declared.associations.values()].flatMap(({ type, field, fromType, inverse }) => {
       const other = declared.associations.get(inverse ?? '');

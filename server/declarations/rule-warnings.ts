@@ -31,7 +31,7 @@ export function warnOfRules(rules: AccessRules, options: WarningOptions, firstRu
     if (at !== undefined && omission !== null) errors.warn(at, omission);
     for (const right of ['create', 'update', 'delete']) compareWithWrite(stated, right, name, options);
   }
-  warnOfPublicAddress(rules, options);
+  warnOfPublicEmail(rules, options);
 }
 
 function omissionIn(stated: Stated, name: string, isStrict: boolean): string | null {
@@ -69,17 +69,17 @@ function notCovered(grants: readonly StatedClause[], others: readonly StatedClau
 }
 
 /** A handle is meant to be public. A subject is private if it is an email address, or if the type has a key besides. */
-function warnOfPublicAddress({ types }: AccessRules, options: WarningOptions): void {
+function warnOfPublicEmail({ types }: AccessRules, options: WarningOptions): void {
   const { declared, errors, objects, properties, subject } = options;
   const person = subject && declared.entities.get(subject.type);
   const property = subject && person?.properties.get(subject.property);
   if (!subject || !person || !property || properties.get(person.type)?.get(property.name)?.grants.has('read')) return;
   const [type, name] = [entityTypeName(declared, person.type), propertyName(property)];
-  const isAddress = subject.isEmail === true || (person.key ?? property.name) !== property.name;
+  const isEmail = subject.isEmail === true || (person.key ?? property.name) !== property.name;
   const { grants } = types.get(person.type)?.read ?? noRule;
   const isPublic = grants === null || grants.some((grant) => !isNever(withoutIds(conditionsIn(grant))));
   const field = objects.get(type)?.fields?.find((each) => each.name.value === name);
-  if (isAddress && isPublic && field)
+  if (isEmail && isPublic && field)
     errors.warn(
       field.name,
       `visitors can list ${type}.${name}, with which people sign in: state @access(read: ["self"]) there, or "everybody"`,

@@ -14,8 +14,8 @@ import type { OperationRequest } from '#server/gateway/execution/operation-plan.
 import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import { labelOf } from '#server/modules/files/file-limits.ts';
-import type { FileLabel } from '#server/modules/files/stored-pictures.ts';
-import type { PictureUploads } from '#server/modules/files/picture-uploads.ts';
+import type { FileLabel } from '#server/modules/files/stored-files.ts';
+import type { FileUploads } from '#server/modules/files/file-uploads.ts';
 import { askWhy } from './ask-why.ts';
 import type {
   ChangeQuestion,
@@ -31,7 +31,7 @@ import type {
 interface EmbeddedGraphOptions {
   readonly node: StartedNode;
   readonly log: Log;
-  readonly uploads: PictureUploads;
+  readonly uploads: FileUploads;
   /** Aborted when the node cannot continue, with the error as its reason. */
   readonly failure: AbortSignal;
   /** Called once, when everything is closed. */
@@ -75,7 +75,7 @@ export class EmbeddedGraph implements Graph {
     if (url !== null) return url;
     throw coded(
       'NO_PORT',
-      'this graph has no address, since start() opened no port for it: pass the option port (0: any free one)',
+      'this graph has no URL, since start() opened no port for it: pass the option port (0: any free one)',
     );
   }
 

@@ -167,7 +167,7 @@ describe.each([3, 250, 1_100])('with %i messages', (count) => {
   });
 });
 
-test('small deletions that together are too much for one commit are carried out, also if nothing is in memory', async () => {
+test('small deletions that together are too much for one commit are executed, also if nothing is in memory', async () => {
   const data = newFolder();
   const first = await started({ data });
   for (let nth = 0; nth < 40; nth++) await writer(first, `person${nth}`, 70);

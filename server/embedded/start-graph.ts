@@ -7,8 +7,8 @@ import { ConfigError, type Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
-import { storageOf } from '#server/modules/files/picture-storage.ts';
-import { PictureUploads } from '#server/modules/files/picture-uploads.ts';
+import { storageOf } from '#server/modules/files/file-storage.ts';
+import { FileUploads } from '#server/modules/files/file-uploads.ts';
 import { lockNodeFolder } from '#server/node/folder-lock.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { startNode } from '#server/node/start-node.ts';
@@ -58,7 +58,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
     lock?.release();
     throw signal.aborted ? signal.reason : withRemedy(error, dirname(dataFolder));
   });
-  const uploads = new PictureUploads({
+  const uploads = new FileUploads({
     service: node.service,
     declarations: schema.declarations,
     unusedBytesMax: config.limits.unusedUploadBytesMax,
@@ -127,12 +127,12 @@ function configOf(input: ConfigInput, { memory, text }: { memory: boolean; text:
     limits: { ...config.limits, gatewayThreads: 0 },
     schema: text === null ? config.schema : { ...config.schema, path: null },
     databaseUrl: memory ? memoryDatabaseUrl : config.databaseUrl,
-    ...(memory && temporaryPictures()),
+    ...(memory && temporaryStore()),
   };
 }
 
 /** The first large picture creates the folder. */
-function temporaryPictures(): Pick<Config, 'pictures'> {
+function temporaryStore(): Pick<Config, 'pictures'> {
   const path = join(tmpdir(), `instaface-pictures-${randomUUID()}`);
   return { pictures: { store: { kind: 'folder', path }, scratch: join(path, 'uploads') } };
 }

@@ -61,11 +61,11 @@ export interface StartOptions {
   /** Keeps the graph only in memory, for tests: only large pictures are written to a temporary folder, and `stop` ends the graph for good. Default: false. */
   readonly memory?: boolean | undefined;
   /**
-   * The port on which other programs reach the graph, with the playground and the web client; 0: any free one. It listens on 127.0.0.1.
+   * The port on which other programs reach the graph, with the playground and the console; 0: any free one. It listens on 127.0.0.1.
    * Default: no port is opened.
    */
   readonly port?: number | undefined;
-  /** The folder of your app's built pages, which `port` serves at `/`. The web client is then at `/_/`. Default: none. */
+  /** The folder of your app's built pages, which `port` serves at `/`. The console is then at `/_/`. Default: none. */
   readonly pages?: string | undefined;
   /** Takes each line of the log, which is a JSON object with `time`, `level` and `msg`. Default: nothing is logged. */
   readonly log?: ((line: string) => void) | undefined;
@@ -104,7 +104,7 @@ export interface FileOptions extends PictureOptions {
 
 /** A running graph. `query`, `mutate` and `live` have the rights of an operator. */
 export interface Graph extends Operations {
-  /** The address for other programs, such as `http://127.0.0.1:4000`; GraphQL is at `/graphql`. Throws `NO_PORT` without the option `port`. */
+  /** The path for other programs, such as `http://127.0.0.1:4000`; GraphQL is at `/graphql`. Throws `NO_PORT` without the option `port`. */
   readonly url: string;
   /**
    * The graph as a client sees it whose token has this subject: with the role `write`, and under the access rules of the schema. Null: a
@@ -113,7 +113,7 @@ export interface Graph extends Operations {
   as(subject: string | null): Operations;
   /** Whether the rules give a client a right, and why. Nothing is changed. Rejects with `GraphError`. */
   why(question: RightQuestion | ChangeQuestion): Promise<Explanation>;
-  /** Keeps a picture of at most 25 MiB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
+  /** Keeps a picture of at most 25 MiB. Resolves to the path by which entities refer to it. Rejects with `GraphError`. */
   sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options?: PictureOptions): Promise<string>;
   /** The same for any file that the schema allows. */
   sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options?: FileOptions): Promise<string>;

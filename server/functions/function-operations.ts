@@ -23,7 +23,7 @@ export interface OperationAnswer {
   readonly data: unknown;
   /** The first one. */
   readonly error: JobError | null;
-  /** For the mutations that this operation has carried out, also if others have failed. */
+  /** For the mutations that this operation has executed, also if others have failed. */
   readonly receipts: Receipts;
   /** The latest commit that it includes. */
   readonly index: LogIndex;

@@ -277,7 +277,7 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
       .filter(([name]) => !this.#operations.some(({ one }) => one === name))
       .map(
         ([name, { description }]) =>
-          `    /** ${description} */\n    ${name}(addresses: string | readonly (string | null)[] | null): null;\n`,
+          `    /** ${description} */\n    ${name}(paths: string | readonly (string | null)[] | null): null;\n`,
       )
       .join('');
   }

@@ -290,11 +290,11 @@ function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): str
   return textIn(context.before.draft.entity(reference.id));
 }
 
-/** A function passes the value of a property as it is: an address, a list of them, or null. */
-function addressesIn(call: string, json: string): readonly string[] {
+/** A function passes the value of a property as it is: a path, a list of them, or null. */
+function pathsIn(call: string, json: string): readonly string[] {
   const given: readonly unknown[] = [JSON.parse(json) as unknown].flat().filter((each) => each !== null);
   if (given.every((each) => typeof each === 'string')) return given;
-  throw new Refusal('BAD_INPUT', `${call} takes an address, a list of addresses, or null`);
+  throw new Refusal('BAD_INPUT', `${call} takes a path, a list of paths, or null`);
 }
 
 function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: Access): SentEntity | null {
@@ -302,8 +302,8 @@ function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: A
   const ofModule = functionCallsOf(context.draft.declarations).get(name);
   if (ofModule !== undefined) {
     if (caller !== null) throw new Refusal('FORBIDDEN', `${name} needs all rights`);
-    for (const address of addressesIn(name, input))
-      context.carryOut([{ kind: 'module', name: ofModule.operation, input: { address } }]);
+    for (const address of pathsIn(name, input))
+      context.execute([{ kind: 'module', name: ofModule.operation, input: { address } }]);
     return null;
   }
   const read = writes.readers.get(name);
@@ -311,7 +311,7 @@ function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: A
   const { draft } = context;
   const { declarations } = draft;
   const { operations, payload } = read(writes.inputs.read(name, input), declarations);
-  const results = (caller ?? context).carryOut(storedCommand({ operations }, declarations).operations);
+  const results = (caller ?? context).execute(storedCommand({ operations }, declarations).operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;
   const entity = id === undefined || isDoomed(draft, id) ? null : draft.entity(id);

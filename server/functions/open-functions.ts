@@ -133,8 +133,8 @@ function checkCalls({ loaded, outline }: FunctionsOfApp, { asyncFields, file }: 
   }
   for (const [name, type] of loaded.migrations)
     if (!outline.lists.has(type)) errors.add(file, `migrations.${name}: ${type} is no entity type`);
-  for (const [address, same] of Map.groupBy(loaded.routes, ({ method, path }) => `${method} ${path}`))
-    if (same.length > 1) errors.add(file, `routes has ${address} more than once`);
+  for (const [route, same] of Map.groupBy(loaded.routes, ({ method, path }) => `${method} ${path}`))
+    if (same.length > 1) errors.add(file, `routes has ${route} more than once`);
 }
 
 function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, errors: SchemaErrors): void {

@@ -43,7 +43,7 @@ export interface GatewayOptions {
   readonly counters: GatewayCounters;
   /** Where the gateway reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
-  /** The folder of the built web client. */
+  /** The folder of the built console. */
   readonly clientFolder: string;
   /** Delivers what a module sends out, such as a mailed link. Absent if the gateway has no port, or nobody takes deliveries. */
   readonly deliver?: ModuleHost['deliver'];

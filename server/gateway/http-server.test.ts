@@ -299,7 +299,7 @@ describe('what else the port serves', () => {
     ]);
   });
 
-  test('the web client: its page for every path of it, its files for ever, and nothing outside of its folder', async () => {
+  test('the console: its page for every path of it, its files for ever, and nothing outside of its folder', async () => {
     const html = { accept: 'text/html' };
     const page = await gateway.fetch('/u/VXNlcjo0MDk2?view=graph', { headers: html });
     expect([page.status, page.text]).toEqual([200, '<!doctype html><title>client</title>']);

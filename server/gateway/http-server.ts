@@ -244,7 +244,7 @@ class Gateway {
     }
     if (method !== 'GET' && method !== 'POST') return refuseMethod(exchange);
     if (wholeAnswerType(headers.accept) === null && !takesOneOf(answerTypes, headers.accept)) {
-      const message = `this address answers only with the types ${answerTypes.join(', ')}`;
+      const message = `this URL answers only with the types ${answerTypes.join(', ')}`;
       return refuse(exchange, { status: 406, code: 'BAD_INPUT', message });
     }
     const encoding = headers['content-encoding'];
@@ -368,7 +368,7 @@ class Gateway {
     if (this.#isClosing) return endSocket(socket, '503 Service Unavailable');
     if (!isOurs) return endSocket(socket, '403 Forbidden');
     if (pathOf(request) !== '/graphql') return endSocket(socket, '404 Not Found');
-    // A client sends its token only after it has connected, so the connection is counted by address.
+    // A client sends its token only after it has connected, so the connection is counted by IP address.
     const address = this.#addresses.of(request);
     if (this.#rate.take(clientAt(address)) > 0) return endSocket(socket, '429 Too Many Requests');
     return this.#webSockets.accept(request, { socket, head, address });
@@ -423,7 +423,7 @@ function pathOf(request: IncomingMessage): string {
   return end === -1 ? url : url.slice(0, end);
 }
 
-/** Whether a person has opened the address in a browser, as opposed to a program that sends a query. */
+/** Whether a person has opened the URL in a browser, as opposed to a program that sends a query. */
 function isPageVisit({ method, headers, url }: IncomingMessage): boolean {
   const wantsPage = (headers.accept ?? '').includes('text/html');
   return (method === 'GET' || method === 'HEAD') && wantsPage && !/[?&](query|documentId|extensions)=/.test(url ?? '');

@@ -88,7 +88,7 @@ export type Progresses = ReadonlyMap<string, Progress | 'done'>;
 export type PropertyConstraint = { readonly [Bound in (typeof constraintBounds)[number]]?: number } & {
   /** How many values a list may have. */
   readonly maxItems?: number;
-  /** For files. Their module checks both, since a value is only an address. `types` are in lower case. */
+  /** For files. Their module checks both, since a value is only a path. `types` are in lower case. */
   readonly maxBytes?: number;
   readonly types?: readonly string[];
 };

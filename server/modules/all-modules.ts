@@ -5,7 +5,7 @@ import { importMarks } from './import-marks/module.ts';
 import { inspection } from './inspection/module.ts';
 import type { Module } from './module.ts';
 import { myData } from './my-data/module.ts';
-import { pictures } from './files/module.ts';
+import { files } from './files/module.ts';
 import { noSocialGraph, socialGraph } from './social/module.ts';
 import { undelete } from './undelete/module.ts';
 
@@ -15,7 +15,7 @@ export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Modu
   return [
     switches.social === false ? noSocialGraph : socialGraph({ hasAccounts }),
     hasAccounts ? accounts : storedAccounts,
-    pictures,
+    files,
     bot,
     undelete,
     inspection,

@@ -29,7 +29,7 @@ export function backUp(databaseUrl: string, file: string): Promise<GraphMark> {
   return refused(backUpStore(databaseUrl, file, commandOptions));
 }
 
-type RestorePictures = (graphFile: string) => Promise<void>;
+type RestoreFiles = (graphFile: string) => Promise<void>;
 
 export interface RestorePlan {
   readonly backup: GraphMark;
@@ -46,7 +46,7 @@ export function restore(of: {
   readonly ignoresSessions?: boolean;
   readonly confirm: (plan: RestorePlan) => Promise<boolean>;
   /** Called with the file before the graph is replaced, so that it never refers to pictures that are still on their way. */
-  readonly restorePictures?: RestorePictures;
+  readonly restoreFiles?: RestoreFiles;
 }): Promise<RestorePlan | null> {
   return whileStopped(resolve(of.dataFolder), 'restore', async () => {
     const backup = await refused(markOfBackup(of.file));
@@ -60,7 +60,7 @@ export function restore(of: {
       await refused(checkNoSessions(of.databaseUrl, commandOptions));
     const plan = { backup, replaced };
     if (!(await of.confirm(plan))) return null;
-    await of.restorePictures?.(of.file);
+    await of.restoreFiles?.(of.file);
     await refused(restoreStore(of.file, of.databaseUrl, commandOptions));
     return plan;
   });
@@ -68,7 +68,7 @@ export function restore(of: {
 
 /** Makes a new cluster with the graph at a point in the log. It replaces nothing, and so asks for no confirmation. */
 export async function restoreUntil(
-  options: Replay & Omit<RecoverOptions, 'confirm'> & { readonly restorePictures?: RestorePictures },
+  options: Replay & Omit<RecoverOptions, 'confirm'> & { readonly restoreFiles?: RestoreFiles },
 ): Promise<RecoverPlan> {
   const { databaseUrl, dataFolder, members } = options;
   const confirm = async (): Promise<true> => {

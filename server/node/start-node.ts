@@ -14,8 +14,8 @@ import { watchCredentials } from '#server/config/credentials/watch-credentials.t
 import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { followBuilds } from '#server/gateway/pages/kept-assets.ts';
-import { pictureChecks } from '#server/modules/files/picture-checks.ts';
-import { PictureWatch } from '#server/modules/files/picture-watch.ts';
+import { healthChecks } from '#server/modules/files/health-checks.ts';
+import { HealthWatch } from '#server/modules/files/health-watch.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import { openAsyncFunctions } from './async-functions.ts';
@@ -115,7 +115,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const certificates = watchPeerTls({ input, config, log });
   opened.add(certificates.stop);
   let threads: GatewayThreads | null = null;
-  const pictures = new PictureWatch(isServed ? pictureChecks(config, schema.declarations) : [], log);
+  const pictures = new HealthWatch(isServed ? healthChecks(config, schema.declarations) : [], log);
   opened.add(() => pictures.stop());
   metrics.exposePictures(() => pictures.stats());
   const warnings = (): readonly string[] => [...pictures.warnings(), ...(threads?.warnings() ?? [])];

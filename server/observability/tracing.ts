@@ -20,7 +20,7 @@ export interface StepBegin {
 }
 
 export interface Step {
-  /** Identifies this step to the nodes that carry out a part of it, so that their spans belong to it. */
+  /** Identifies this step to the nodes that execute a part of it, so that their spans belong to it. */
   readonly traceparent: string;
   /** `code`: that of the error with which the step ended; null: it succeeded. Call it once. */
   end(outcome: { readonly code: string | null; readonly attributes?: Attributes }): void;

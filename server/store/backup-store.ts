@@ -18,7 +18,7 @@ import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql/mysql-errors.
 import { findPrimary } from './mysql/primary-server.ts';
 import { MysqlSession } from './mysql/mysql-session.ts';
 import { PartlyWritten, selectPartlyWritten, writeAnySize } from './write-in-parts.ts';
-import { dropPictures } from './backup-pictures.ts';
+import { dropFiles } from './backup-files.ts';
 
 /** Null if the database is missing, or if no cluster has written to it. Changes nothing. */
 export async function markAt(url: string, options: OpenStoreOptions): Promise<GraphMark | null> {
@@ -158,7 +158,7 @@ function replaceFile(from: string, file: string): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   for (const suffix of ['', '-journal']) rmSync(`${whole}${suffix}`, { force: true });
   copyFile(from, whole);
-  dropPictures(whole);
+  dropFiles(whole);
   try {
     // Closing the last connection writes the WAL into the old file. After a crash before the renaming, the old graph is then still whole.
     const old = new DatabaseSync(file);

@@ -43,10 +43,10 @@ export interface ValueCriterion {
 
 export type AssociatedCriterion = Omit<AssociatedCondition, 'where'> & { readonly criteria: Criteria };
 
-/** A list of up to so many entries is searched even if there is a way back. */
+/** A list of up to so many entries is searched even if there is a reverse lookup. */
 const shortList = bound(16, { small: 1 });
-/** The most rows in one step of a way back. */
-const wayBackMax = bound(10_000, { small: 4 });
+/** The most rows in one step of a reverse lookup. */
+const reverseRowsMax = bound(10_000, { small: 4 });
 
 /** The row of an entity on which criteria are checked. */
 export interface EntityRow {
@@ -208,38 +208,39 @@ function isAmong(flavour: Flavour, id: Expression, ids: Expression): Expression 
 /** A group may have 50,000 memberships, and the client three. So a long list is not searched if a short way leads back from the named entities. */
 function fromEitherSide(flavour: Flavour, criterion: AssociatedCriterion, row: EntityRow, depth: number): Expression {
   const forwards = isAssociated(flavour, criterion, row, depth);
-  if (!hasWayBack(criterion)) return forwards;
-  const { ids, isShort } = wayBack(flavour, criterion, depth);
+  if (!hasReverseLookup(criterion)) return forwards;
+  const { ids, isShort } = reverseLookup(flavour, criterion, depth);
   const isLong = sql`(select 1 from association as n where n.from_id = ${row.id} and n.type = ${criterion.association}
     limit 1 offset ${shortList}) is not null`;
   return sql`(case when ${isLong} and ${isShort} then ${isAmong(flavour, row.id, ids)} else ${forwards} end)`;
 }
 
-interface WayBack {
+interface ReverseLookup {
   /** Selects the entities that meet the criterion. For `any`, it may select more. */
   readonly ids: Expression;
-  /** The same without any checks, and cut after `wayBackMax` rows. */
+  /** The same without any checks, and cut after `reverseRowsMax` rows. */
   readonly rows: Expression;
   /** Whether no step was cut. */
   readonly isShort: Expression;
 }
 
-/** As for conditions (`way-back.ts`). */
-function hasWayBack(criterion: Criterion): boolean {
-  if (criterion.kind === 'any') return criterion.of.length > 0 && criterion.of.every((each) => each.some(hasWayBack));
+/** As for conditions (`reverse-lookup.ts`). */
+function hasReverseLookup(criterion: Criterion): boolean {
+  if (criterion.kind === 'any')
+    return criterion.of.length > 0 && criterion.of.every((each) => each.some(hasReverseLookup));
   if (criterion.kind !== 'associated') return criterion.kind === 'ids';
-  return criterion.inverse !== null && criterion.criteria.some(hasWayBack);
+  return criterion.inverse !== null && criterion.criteria.some(hasReverseLookup);
 }
 
-function startOfWayBack(criteria: Criteria): Criterion {
-  const start = criteria.find(({ kind }) => kind === 'ids') ?? criteria.find(hasWayBack);
-  assert(start !== undefined, 'the criteria have a way back');
+function startOfReverseLookup(criteria: Criteria): Criterion {
+  const start = criteria.find(({ kind }) => kind === 'ids') ?? criteria.find(hasReverseLookup);
+  assert(start !== undefined, 'the criteria have a reverse lookup');
   return start;
 }
 
-function wayBack(flavour: Flavour, criterion: Criterion, depth: number): WayBack {
+function reverseLookup(flavour: Flavour, criterion: Criterion, depth: number): ReverseLookup {
   if (criterion.kind === 'any') {
-    const ways = criterion.of.map((each) => wayBack(flavour, startOfWayBack(each), depth));
+    const ways = criterion.of.map((each) => reverseLookup(flavour, startOfReverseLookup(each), depth));
     const all = (part: 'ids' | 'rows') =>
       sql.join(
         ways.map((way) => sql`select u.id from (${way[part]}) as u`),
@@ -258,18 +259,18 @@ function wayBack(flavour: Flavour, criterion: Criterion, depth: number): WayBack
     const ids = sql`select i.id from entity as i where ${meets(flavour, criterion, { id: sql`i.id`, list: null })}`;
     return { ids, rows: ids, isShort: sql`1 = 1` };
   }
-  const start = startOfWayBack(criterion.criteria);
-  const before = wayBack(flavour, start, depth + 1);
+  const start = startOfReverseLookup(criterion.criteria);
+  const before = reverseLookup(flavour, start, depth + 1);
   const edge = sql.raw(`b${depth}`);
   const edgesFrom = (ends: Expression): Expression => sql`${edge}.to_id as id from (${ends}) as f
     ${joinInOrder(flavour)} association as ${edge} on ${edge}.from_id = f.id and ${edge}.type = ${criterion.inverse}`;
   const rest = criterion.criteria.filter((each) => each !== start || each.kind === 'any');
   const owner = { id: sql`${edge}.to_id`, list: null, end: sql`${edge}.from_id` };
-  const rows = sql`select ${edgesFrom(before.rows)} limit ${wayBackMax + 1}`;
+  const rows = sql`select ${edgesFrom(before.rows)} limit ${reverseRowsMax + 1}`;
   return {
     ids: sql`select distinct ${edgesFrom(before.ids)} where ${isAssociated(flavour, { ...criterion, criteria: rest }, owner, depth)}`,
     rows,
-    isShort: sql`${before.isShort} and (select count(*) from (${rows}) as found) <= ${wayBackMax}`,
+    isShort: sql`${before.isShort} and (select count(*) from (${rows}) as found) <= ${reverseRowsMax}`,
   };
 }
 

@@ -30,7 +30,7 @@ export interface Migration {
 }
 
 /**
- * Carries out migrations for the owner of the database, while it serves. MySQL commits each change of a table separately, so every step can
+ * Executes migrations for the owner of the database, while it serves. MySQL commits each change of a table separately, so every step can
  * be repeated, after a kill and by another node. Rows that an older version has written since lack the additions. If there may be any,
  * the backfill starts again.
  */
@@ -41,7 +41,7 @@ export class Migrations {
   /** The names of those whose tables are there and are kept up to date. */
   readonly #added = new Set<string>();
   readonly #tables = new Set<string>();
-  /** The names of those that are carried out completely. */
+  /** The names of those that are executed completely. */
   readonly #done = new Set<string>();
 
   #refusal: string | null = null;

@@ -11,7 +11,7 @@ import { quantile } from '#tests/support/load/statistics.ts';
 import { secondsOf } from './support/parameters.ts';
 import { atMost, zero, type BenchRow } from './support/row.ts';
 
-/** About what the web client makes of a photograph. */
+/** About what the console makes of a photograph. */
 const pictureBytes = 200_000;
 const picturesMeasured = 60;
 const statusesMeasured = 600;

@@ -1,4 +1,4 @@
-// The web client in a real browser with five node processes: how soon it appears, how fast a person with friends is drawn and
+// The console in a real browser with five node processes: how soon it appears, how fast a person with friends is drawn and
 // moves, and whether the picture is sound. GRAPH_FILE names an edge list (gzip or not) with the people to draw. Without it, a graph of the same size is
 // generated.
 import { readFileSync, writeFileSync } from 'node:fs';

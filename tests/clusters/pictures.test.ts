@@ -2,36 +2,36 @@
 // which nothing refers is removed everywhere. Method: real nodes in one process, where leases end at once.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { socialDeclarations as declarations } from '#server/graph/testing/social-declarations.ts';
-import type { pictureExpiry } from '#server/modules/files/picture-expiry.ts';
-import { PictureFiles } from '#server/modules/files/picture-files.ts';
-import { storageOf } from '#server/modules/files/picture-storage.ts';
-import { PictureUploads } from '#server/modules/files/picture-uploads.ts';
+import type { fileExpiry } from '#server/modules/files/file-expiry.ts';
+import { FileServer } from '#server/modules/files/file-server.ts';
+import { storageOf } from '#server/modules/files/file-storage.ts';
+import { FileUploads } from '#server/modules/files/file-uploads.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { keyOfPicture } from '#server/modules/files/stored-pictures.ts';
+import { keyOfPicture } from '#server/modules/files/stored-files.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { createUser, mutate } from '#tests/support/graphs/graph-operations.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-vi.mock('#server/modules/files/stored-pictures.ts', async (importOriginal) => ({
+vi.mock('#server/modules/files/stored-files.ts', async (importOriginal) => ({
   ...(await importOriginal()),
-  unusedPictureMs: 0,
+  unusedFileMs: 0,
 }));
 
 // A leader looks for ended leases ten seconds after its election, and then every hour. Here it looks again and again, once the test allows it.
 let mayExpire = false;
-vi.mock('#server/modules/files/picture-expiry.ts', async (importOriginal) => {
-  const original = await importOriginal<{ pictureExpiry: typeof pictureExpiry }>();
+vi.mock('#server/modules/files/file-expiry.ts', async (importOriginal) => {
+  const original = await importOriginal<{ fileExpiry: typeof fileExpiry }>();
   const lookMs = 500;
-  const whenAllowed: typeof pictureExpiry = (leader) => {
-    const task = original.pictureExpiry(leader);
+  const whenAllowed: typeof fileExpiry = (leader) => {
+    const task = original.fileExpiry(leader);
     const run = async (signal: AbortSignal): Promise<number> => {
       if (mayExpire) await task.run(signal);
       return lookMs;
     };
     return { ...task, firstMs: lookMs, run };
   };
-  return { ...original, pictureExpiry: whenAllowed };
+  return { ...original, fileExpiry: whenAllowed };
 });
 
 const boundMs = 120_000;
@@ -52,7 +52,7 @@ const storage = (service: InstafaceNode) => ({
   ...storageOf({}, { warn: () => undefined }),
 });
 const addPicture = (node: InstafaceNode, file: Buffer): Promise<string> =>
-  new PictureUploads(storage(node)).add(ReadableStream.from([file]).values(), upload);
+  new FileUploads(storage(node)).add(ReadableStream.from([file]).values(), upload);
 const picture = (name: string): Buffer => Buffer.concat([Buffer.from(`GIF89a${name}`), Buffer.alloc(200_000, name)]);
 
 test('a picture is on every node while something refers to it', async () => {
@@ -69,7 +69,7 @@ test('a picture is on every node while something refers to it', async () => {
   await mutate(second, [{ kind: 'create-entity', type: 'User', properties: user }]);
   await addPicture(second, unused);
   const has = async (node: InstafaceNode, file: Buffer): Promise<boolean> => {
-    const found = await new PictureFiles(storage(node)).find(keyOfPicture(file), null);
+    const found = await new FileServer(storage(node)).find(keyOfPicture(file), null);
     return found?.kind === 'small' && found.data === file.toString('base64');
   };
   for (const node of cluster.running) expect(await has(node, face), node.nodeId).toBe(true);

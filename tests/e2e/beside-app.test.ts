@@ -1,4 +1,4 @@
-// Goal: beside an app's pages, the web client is under /_/ and only for operators. Method: Chromium at a graph of `start()`.
+// Goal: beside an app's pages, the console is under /_/ and only for operators. Method: Chromium at a graph of `start()`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -17,7 +17,7 @@ const schema = `type Person @entity(key: "handle", plural: "people") @subject @a
 const functions = `import { writeFileSync } from 'node:fs';
   export const sendAccountLink = async ({ link }) => writeFileSync(new URL('link', import.meta.url), link);`;
 
-describeWithService('the web client beside an app', findChromium(), (chromium: ChromiumService) => {
+describeWithService('the console beside an app', findChromium(), (chromium: ChromiumService) => {
   it('lets only operators in, and leaves the session of the app alone', { timeout: startBoundMs }, async () => {
     updateClient();
     const [pages, app] = [testFolder(), testFolder()];

@@ -104,7 +104,7 @@ describeWithService('docker compose', engine, () => {
     expect(volumes.filter((name) => !name.startsWith(`${stack.project}_`))).toEqual([]);
   });
 
-  test('the bot acts, a graph is imported, and the web client is served', { timeout: testBoundMs }, async () => {
+  test('the bot acts, a graph is imported, and the console is served', { timeout: testBoundMs }, async () => {
     const url = stack.url('node2');
     await waitFor(
       'the bot to act',

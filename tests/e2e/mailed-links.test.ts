@@ -159,7 +159,7 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
     }
   });
 
-  it('the web client signs up by a link', { timeout }, async () => {
+  it('the console signs up by a link', { timeout }, async () => {
     const { mailed, node, onNewDevice } = await serve();
     const page = await onNewDevice(node);
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();

@@ -63,7 +63,7 @@ describeWithService('the members of the cluster', findChromium(), (chromium: Chr
     await healthOf(fourth);
     await dialog.getByLabel('Name').fill('n4');
     await dialog.getByLabel('Address for the other nodes').fill('nowhere');
-    await dialog.getByLabel('Address for clients').fill(fourth.url);
+    await dialog.getByLabel('URL for clients').fill(fourth.url);
     await dialog.getByRole('button', { name: 'Add', exact: true }).click();
     await dialog.getByText(/not a valid peerUrl.*BAD_INPUT/).waitFor();
     await dialog.getByLabel('Address for the other nodes').fill(`127.0.0.1:${fourth.options.peerPort}`);

@@ -1,4 +1,4 @@
-// Goal: the web client works with any types that an app declares, even if they replace users and statuses. Method: a node with such types,
+// Goal: the console works with any types that an app declares, even if they replace users and statuses. Method: a node with such types,
 // and Chromium.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -116,7 +116,7 @@ describeWithService('the pages for support', findChromium(), (chromium: Chromium
     onTestFinished(() => bob.close());
     await click(page, 'Create an account');
     await page.keyboard.type(password);
-    await page.getByLabel('Address').fill('cyd@example.org');
+    await page.getByLabel('Email address').fill('cyd@example.org');
     await page.keyboard.press('Enter');
     await page
       .getByRole('dialog')
@@ -124,7 +124,7 @@ describeWithService('the pages for support', findChromium(), (chromium: Chromium
       .getByText(/address/)
       .waitFor();
     await checkEveryLook(page);
-    await page.getByLabel('Address').fill('bob@example.org');
+    await page.getByLabel('Email address').fill('bob@example.org');
     await page.keyboard.press('Enter');
     await state().toEqual(['no', 'bob@example.org', 'none', 'none']);
     await expect.poll(() => page.evaluate('document.activeElement.textContent')).toBe('Set a password');
@@ -140,8 +140,8 @@ describeWithService('the pages for support', findChromium(), (chromium: Chromium
       await page.getByRole('dialog').getByRole('button', { name: button }).click();
       await state().toContain(operates);
     }
-    await click(page, 'Set the address');
-    await page.getByLabel('Address', { exact: true }).fill('robert@example.org');
+    await click(page, 'Set the email address');
+    await page.getByLabel('Email address', { exact: true }).fill('robert@example.org');
     await click(page, 'Save');
     await state().toContain('robert@example.org');
     await click(page, 'Set a password');

@@ -65,7 +65,7 @@ function stepsOf(suite: ServedSuite<SmallGraph>) {
   return { person, visit, everyNodeAnswers };
 }
 
-describeWithService('the web client', findChromium(), (chromium: ChromiumService) => {
+describeWithService('the console', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph, { env: cutOffEnv });
   const { person, visit, everyNodeAnswers } = stepsOf(suite);
 
@@ -349,7 +349,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
   });
 });
 
-describeWithService('the web client with quick elections', findChromium(), (chromium: ChromiumService) => {
+describeWithService('the console with quick elections', findChromium(), (chromium: ChromiumService) => {
   // An election begins after one second, or two, which leaves time within `newLeaderBoundMs`.
   const env = { ...cutOffEnv, INSTAFACE_ELECTION_TIMEOUT_TICKS: '40' };
   const suite = serveSuite(chromium, writeSmallGraph, { env });

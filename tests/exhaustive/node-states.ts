@@ -109,7 +109,7 @@ export class NodeStates {
   happen(state: NodeState, input: Input): Outcome {
     const cycle = new Cycle(this, state);
     try {
-      this.#carryOut(cycle, input);
+      this.#execute(cycle, input);
     } catch (error) {
       if (!(error instanceof AssertionFailed)) throw error;
       return { kind: 'broken', next: state, sent: none, votes: none, applied: none, what: error.message };
@@ -140,7 +140,7 @@ export class NodeStates {
     return `${node}|${textOfCore(core)}|${diskText}|${pendingText.join('|')}`;
   }
 
-  #carryOut(cycle: Cycle, input: Input): void {
+  #execute(cycle: Cycle, input: Input): void {
     this.calls++;
     switch (input.kind) {
       case 'deliver': {

@@ -5,7 +5,7 @@ import { StoreReads } from '#server/cluster/leader/store-reads.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { prefixLengthMax } from '#server/gateway/resolvers/pages.ts';
-import { pictureLease } from '#server/modules/files/stored-pictures.ts';
+import { fileLease } from '#server/modules/files/stored-files.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const schema = `
@@ -84,7 +84,7 @@ test('sorted, filtered and searched lists come from memory', async () => {
   using read = vi.spyOn(StoreReads.prototype, 'read');
   // The leader looks for unused pictures at times of its own.
   const reads = () =>
-    read.mock.calls.map((call) => JSON.stringify(call)).filter((text) => !text.includes(pictureLease.type));
+    read.mock.calls.map((call) => JSON.stringify(call)).filter((text) => !text.includes(fileLease.type));
   await using graph = await startPatiently({ schema, memory: true, social: false, port: 0 });
   const asVisitor = async (query: string, after: string | null): Promise<Answer> => {
     const { data, errors } = await graph.execute<Answer>(query, { after }, { subject: null });

@@ -10,7 +10,7 @@ import { start, type Graph } from '#server/embedded/start.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { idsPerEntryMax, type EntityId } from '#server/graph/identifiers.ts';
-import { keyOfPicture, pictureType } from '#server/modules/files/stored-pictures.ts';
+import { keyOfPicture, fileEntityType } from '#server/modules/files/stored-files.ts';
 import { animation, download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
@@ -202,7 +202,7 @@ test('GraphQL does not show the entity that holds the bytes', async () => {
   const file = await photo('hidden', 9_000);
   await send(file);
   for (let index = 1; index < 100; index++)
-    for (const type of [pictureType, 'Person']) {
+    for (const type of [fileEntityType, 'Person']) {
       const id = encodeGlobalId(type, (index * idsPerEntryMax) as EntityId);
       const answer = await graph.execute(`{ node(id: "${id}") { ... on Entity { properties } } }`);
       expect(JSON.stringify(answer.data)).not.toContain(file.toString('base64', 0, 30));

@@ -6,8 +6,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
-import { addressPeriodMs } from '#server/modules/files/private-pictures.ts';
-import { keyOfPicture, largePictureBytesMax } from '#server/modules/files/stored-pictures.ts';
+import { signedUrlPeriodMs } from '#server/modules/files/signed-urls.ts';
+import { keyOfPicture, largePictureBytesMax } from '#server/modules/files/stored-files.ts';
 import { animation, download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
@@ -216,14 +216,14 @@ test('an address expires, and neither a repeated nor a live query keeps it', asy
   const query = '{ person(name: "ann") { posts { nodes { id photo author { posts { nodes { id } } } } } } }';
   type Data = { person: { posts: { nodes: Post[] } } };
   const photoIn = (data: Data | void) => data?.person.posts.nodes.find((each) => each.id === id)?.photo ?? '';
-  const endMs = Math.ceil(Date.now() / addressPeriodMs) * addressPeriodMs;
+  const endMs = Math.ceil(Date.now() / signedUrlPeriodMs) * signedUrlPeriodMs;
   vi.useFakeTimers({ toFake: ['Date'], now: endMs - 50 });
   const [client, live] = [connect(graph.url), graph.as('ann').live<Data>(query)[Symbol.asyncIterator]()];
   const first = photoIn((await live.next()).value);
   for (let round = 0; round < 4; round++) expect(photoIn(await client.query<Data>(query))).toBe(first);
-  vi.setSystemTime(endMs + addressPeriodMs - 1);
+  vi.setSystemTime(endMs + signedUrlPeriodMs - 1);
   expect(await download(graph.url, first)).toBe(200);
-  vi.setSystemTime(endMs + addressPeriodMs);
+  vi.setSystemTime(endMs + signedUrlPeriodMs);
   expect(await download(graph.url, first)).toBe(404);
   expect(await download(graph.url, photoIn(await client.query<Data>(query)))).toBe(200);
   expect(await download(graph.url, photoIn((await live.next()).value))).toBe(200);

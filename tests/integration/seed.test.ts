@@ -8,7 +8,7 @@ import { type SeedSummary } from '#server/import-export/seed/write-seed.ts';
 import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { keyOfPicture, pictureAddress } from '#server/modules/files/stored-pictures.ts';
+import { keyOfPicture, filePath } from '#server/modules/files/stored-files.ts';
 
 const schema = `
   type Neighbour @entity(key: "email") {
@@ -401,10 +401,10 @@ test('an entity of the graph is named by its id, and left out if its time differ
 
 test('pictures are sent if they fit their addresses', async () => {
   const gif = 'R0lGODlhAQABAAAAACwAAAAAAQABAAACAkQBADs=';
-  const [address, url] = [pictureAddress(keyOfPicture(Buffer.from(gif, 'base64'))), `data:image/gif;base64,${gif}`];
+  const [address, url] = [filePath(keyOfPicture(Buffer.from(gif, 'base64'))), `data:image/gif;base64,${gif}`];
   await seed({ $files: { [address]: url } });
   expect((await fetch(new URL(`/${address}`, graph.url ?? ''))).status).toBe(200);
-  for (const $files of [{ [address]: 'nothing' }, { [pictureAddress('A'.repeat(43))]: url }])
+  for (const $files of [{ [address]: 'nothing' }, { [filePath('A'.repeat(43))]: url }])
     await expect(seed({ $files })).rejects.toThrow('has no data URL that fits');
 });
 

@@ -11,7 +11,7 @@ import { appWith, codeOf } from '#server/embedded/testing/app-with-functions.ts'
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { credentialsProperty } from '#server/graph/entity.ts';
-import { pictureUse } from '#server/modules/files/stored-pictures.ts';
+import { fileUse } from '#server/modules/files/stored-files.ts';
 
 const timeout = 180_000;
 const schemaOf = (ofPerson = '', ofTie = '') => `extend schema @strict
@@ -63,7 +63,7 @@ test('removed properties are hidden, listed by check, and purged from all tables
   await expect
     .poll(copies, { timeout: 30_000 })
     .toEqual(['association', 'association_value', 'counted_word', 'entity', 'entity_key', 'entity_value']);
-  expect(tablesWith(join(data, 'graph.db'), pictureUse.type)).toContain('association');
+  expect(tablesWith(join(data, 'graph.db'), fileUse.type)).toContain('association');
   await former.stop();
 
   const graph = await start(schemaOf());
@@ -101,7 +101,7 @@ test('removed properties are hidden, listed by check, and purged from all tables
   expect(await graph.query(all)).toEqual(visible);
   expect(await hidden()).toEqual([]);
   await expect.poll(copies, { timeout: 30_000 }).toEqual([]);
-  expect(tablesWith(join(data, 'graph.db'), pictureUse.type)).not.toContain('association');
+  expect(tablesWith(join(data, 'graph.db'), fileUse.type)).not.toContain('association');
 });
 
 test('an import names its undeclared columns, and functions do not get them', { timeout }, async () => {

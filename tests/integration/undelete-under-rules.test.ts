@@ -107,7 +107,7 @@ async function graphWith(entities: readonly string[], associations: readonly str
       await sendRows(chosen, {
         client: Object.assign(client, { mutate: watched }),
         backup,
-        sendPictures: async () => undefined,
+        sendFiles: async () => undefined,
         onLeftOut: (line) => leftOut.add(entities[ids.indexOf(line.split(':')[0] ?? '')] ?? 'associations'),
       });
       return { seen: [...seen], leftOut: [...leftOut], back: await seenBy(graph) };

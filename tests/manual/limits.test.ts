@@ -26,7 +26,7 @@ import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import { picturePixelsMax } from '#server/modules/files/picture-sizes.ts';
 import { defaultFileBytesMax } from '#server/modules/files/file-limits.ts';
-import { largePictureBytesMax, pictureBytesMax } from '#server/modules/files/stored-pictures.ts';
+import { largePictureBytesMax, pictureBytesMax } from '#server/modules/files/stored-files.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { root } from './examples.ts';
 import type { Variables } from './machine.ts';

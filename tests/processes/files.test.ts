@@ -10,7 +10,7 @@ import { readSettings } from '#server/config/config-source.ts';
 import { readPictureStore } from '#server/config/picture-settings.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { openObjectStore } from '#server/modules/files/store/open-object-store.ts';
-import { objectName, pictureKey, pictureType } from '#server/modules/files/stored-pictures.ts';
+import { objectName, fileKey, fileEntityType } from '#server/modules/files/stored-files.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
@@ -137,8 +137,8 @@ describeWithService('files in a bucket', findS3Server(), (program) => {
       overwrite: true,
       pictures: false,
     });
-    const [rows, key] = [openBackupRows(backup), pictureKey(film) ?? ''];
-    const name = objectName(key, rows.unique(pictureType, key) ?? expect.unreachable());
+    const [rows, key] = [openBackupRows(backup), fileKey(film) ?? ''];
+    const name = objectName(key, rows.unique(fileEntityType, key) ?? expect.unreachable());
     rows.close();
     const [leader, followers] = [await cluster.leader(), await cluster.followers()];
     const store = openObjectStore(readSettings({ flags: {}, env }, readPictureStore) ?? undefined, () => undefined);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import { start } from '#server/embedded/start.ts';
-import { sendBackedUpPictures } from '#server/modules/files/backed-up-pictures.ts';
+import { sendBackedUpFiles } from '#server/modules/files/backed-up-files.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
@@ -99,7 +99,7 @@ test('a picture that the cluster does not have comes from the backup', async () 
   await site.backUp(original.url, `sqlite:${site.folder}/data/graph.db`);
   await using lacking = await start({ memory: true, port: 0, env: steadyEnv });
   const backup = openBackupRows(site.file);
-  await sendBackedUpPictures(
+  await sendBackedUpFiles(
     { client: connect([lacking.url ?? '']), backup, source: async () => null, onLeftOut: () => expect.unreachable() },
     [{ photo }],
   ).finally(backup.close);

@@ -28,7 +28,7 @@ import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { signInLinkSteps } from './steps/sign-in-links.ts';
-import { pictureSteps } from './steps/private-pictures.ts';
+import { pictureSteps } from './steps/signed-urls.ts';
 import { takeDownSteps } from './steps/taken-down-files.ts';
 import { unusedUploadSteps } from './steps/unused-uploads.ts';
 import { roleSteps } from './steps/roles.ts';

@@ -45,7 +45,7 @@ function takeDown(url: string, address: string) {
 
 function undeleteNothing(url: string, file: string): Promise<number> {
   const backup = openBackupRows(file);
-  return sendRows([], { client: connect([url]), backup, sendPictures: async () => {}, onLeftOut: () => {} }).finally(
+  return sendRows([], { client: connect([url]), backup, sendFiles: async () => {}, onLeftOut: () => {} }).finally(
     backup.close,
   );
 }

@@ -25,7 +25,7 @@ export function packageProgram(): void {
   for (const path of globSync(copied, { cwd: programFolder }))
     cpSync(join(programFolder, path), join(folder, path), { recursive: true });
   const natives = ['@msgpackr-extract', 'node-gyp-build-optional-packages', 'sharp'];
-  // Tests may build the web client later.
+  // Tests may build the console later.
   for (const path of ['docs', 'web/dist', ...natives.map((name) => `node_modules/${name}`)]) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     symlinkSync(join(programFolder, path), join(folder, path), 'junction');

@@ -19,7 +19,7 @@ export function setArrival(next: Arrival | null): void {
   arrival.set(next);
 }
 
-/** Takes the code out of the address, so that it is not bookmarked or shared. */
+/** Takes the code out of the URL, so that it is not bookmarked or shared. */
 export function takeArrival(): void {
   if (!/[?&]state=/.test(location.search) || stored(sessionStorage, ATTEMPT_KEY) === null) return;
   setArrival({ purpose: 'open-id', code: location.search });

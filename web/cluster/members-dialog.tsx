@@ -159,7 +159,7 @@ function NewMemberForm({ isBusy, onAct }: Omit<MemberProps, 'reading'>): ReactNo
       </p>
       {field('id', 'Name', 'n4')}
       {field('peerUrl', 'Address for the other nodes', '127.0.0.1:4103')}
-      {field('publicUrl', 'Address for clients', 'http://127.0.0.1:4003')}
+      {field('publicUrl', 'URL for clients', 'http://127.0.0.1:4003')}
       <label className="check">
         <input type="checkbox" checked={voter} onChange={(event) => setVoter(event.target.checked)} />
         Make it a voter once it has caught up

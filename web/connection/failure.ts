@@ -1,5 +1,5 @@
 import type { CombinedError } from 'urql';
-import { isPassing } from '#server/client/client.ts';
+import { isTransient } from '#server/client/client.ts';
 
 /** Why a request failed, as shown to the reader. */
 export interface Failure {
@@ -34,7 +34,7 @@ const RETRY_MAX_MS = 30_000;
 
 /** Whether a retry may succeed although nothing else was done. */
 export function willPass(error: CombinedError): boolean {
-  return isPassing({ message: error.message, extensions: { code: failureOf(error).code } });
+  return isTransient({ message: error.message, extensions: { code: failureOf(error).code } });
 }
 
 /** Whether the failure means that the URL contains an invalid id. */

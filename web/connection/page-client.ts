@@ -40,7 +40,7 @@ export const nodeRoot = isBesideApp ? pageRoot.replace(/\/_$/, '') : pageRoot;
 function rootOf(icon: HTMLLinkElement | null): string {
   if (icon === null) return location.origin;
   const { href } = icon;
-  // A relative address would point elsewhere once the reader is on another page.
+  // A relative URL would point elsewhere once the reader is on another page.
   icon.href = href;
   return new URL('.', href).href.replace(/\/$/, '');
 }
@@ -92,7 +92,7 @@ function onOpen(acknowledged: unknown): void {
 }
 
 /**
- * Loads the page again, because another cluster answers at its address, as after `npm start -- --fresh`. Log indexes that the page remembers,
+ * Loads the page again, because another cluster answers at its URL, as after `npm start -- --fresh`. Log indexes that the page remembers,
  * also in its URL, do not exist there: queries would wait for them.
  */
 function beginAnew(): void {

@@ -6,7 +6,7 @@ import { useApp } from './app/use-app.ts';
 import { labelFields } from './entity-documents.ts';
 import type { EntityType, Labelled } from './entity-types.ts';
 
-/** No key or address is longer. */
+/** No key or email address is longer. */
 const CHARACTERS_MAX = 512;
 /** One document may have 500 aliases. */
 const LOOK_UPS_MAX = 50;
@@ -19,7 +19,7 @@ interface Matches {
   readonly isSearching: boolean;
 }
 
-/** The entities of some types that have the text as their id, their key or a unique value. Operators also find a person by their account's address. */
+/** The entities of some types that have the text as their id, their key or a unique value. Operators also find a person by their account's email address. */
 export function useExactMatches(text: string, among: readonly EntityType[], types: readonly EntityType[]): Matches {
   const [seesAccounts, { subject }] = [useSeesAccounts(), useApp()];
   const person = seesAccounts ? among.find(({ type }) => type === subject?.type) : undefined;

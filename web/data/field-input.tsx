@@ -43,10 +43,10 @@ export function FieldInput({ property, written, onWrite, isInvalid = false, ...p
     return (
       <FileInput
         {...props}
-        addresses={written.split('\n').filter((line) => line !== '')}
+        paths={written.split('\n').filter((line) => line !== '')}
         isList={isList}
         isPrivate={type === 'PrivateFile'}
-        onChange={(addresses) => onWrite(addresses.join('\n'))}
+        onChange={(paths) => onWrite(paths.join('\n'))}
       />
     );
   const choices = type === 'Boolean' ? ['true', 'false'] : values;

@@ -10,7 +10,7 @@ export function isFileType(type: string): boolean {
   return type === 'File' || type === 'PrivateFile';
 }
 
-/** The files that this page has sent. A private one has no address that works until it is saved. */
+/** The files that this page has sent. A private one has no path that works until it is saved. */
 const sentLabels = new Map<string, string>();
 
 function labelOf(name: string, bytes: number): string {
@@ -20,18 +20,18 @@ function labelOf(name: string, bytes: number): string {
 
 /** Links to the files in the value of a property. */
 export function FileLinks({ value }: { readonly value: unknown }): ReactNode {
-  const addresses = [value].flat().filter((each) => typeof each === 'string');
-  return addresses.map((address, index) => (
-    <span key={`${index} ${address}`} className="written">
+  const paths = [value].flat().filter((each) => typeof each === 'string');
+  return paths.map((path, index) => (
+    <span key={`${index} ${path}`} className="written">
       {index === 0 ? null : ', '}
-      <FileLink address={address} />
+      <FileLink path={path} />
     </span>
   ));
 }
 
 /** The headers of a file have its name and size, so that every query of the page can stay as it is. */
-function FileLink({ address }: { readonly address: string }): ReactNode {
-  const url = `${nodeRoot}/${address}`;
+function FileLink({ path }: { readonly path: string }): ReactNode {
+  const url = `${nodeRoot}/${path}`;
   const [found, setFound] = useState<{ readonly label: string } | 'missing' | null>(null);
   useEffect(() => {
     const left = new AbortController();
@@ -43,7 +43,7 @@ function FileLink({ address }: { readonly address: string }): ReactNode {
     fetch(url, { method: 'HEAD', cache: 'no-store', signal: left.signal }).then(show, () => undefined);
     return () => left.abort();
   }, [url]);
-  if (found === 'missing') return <bdi className="faint">{sentLabels.get(address) ?? 'taken down, or missing'}</bdi>;
+  if (found === 'missing') return <bdi className="faint">{sentLabels.get(path) ?? 'taken down, or missing'}</bdi>;
   return (
     <a href={url} target="_blank" rel="noreferrer">
       <bdi>{found?.label ?? 'file'}</bdi>
@@ -53,9 +53,9 @@ function FileLink({ address }: { readonly address: string }): ReactNode {
 
 async function sendFile(file: File, options: FileOptions): Promise<Sent> {
   try {
-    const address = await graph.sendFile(file, options);
-    sentLabels.set(address, labelOf(file.name, file.size));
-    return { address };
+    const path = await graph.sendFile(file, options);
+    sentLabels.set(path, labelOf(file.name, file.size));
+    return { path };
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     return { problem: `Not sent: ${error.message}` };
@@ -65,21 +65,21 @@ async function sendFile(file: File, options: FileOptions): Promise<Sent> {
 interface FileInputProps {
   readonly id?: string;
   readonly describedBy?: string | undefined;
-  readonly addresses: readonly string[];
+  readonly paths: readonly string[];
   readonly isList: boolean;
   readonly isPrivate: boolean;
-  readonly onChange: (addresses: readonly string[]) => void;
+  readonly onChange: (paths: readonly string[]) => void;
 }
 
-/** A field for files. Each is sent when it is chosen, so that the form only has its address. */
-export function FileInput({ addresses, describedBy, id, isList, isPrivate, onChange }: FileInputProps): ReactNode {
+/** A field for files. Each is sent when it is chosen, so that the form only has its path. */
+export function FileInput({ paths, describedBy, id, isList, isPrivate, onChange }: FileInputProps): ReactNode {
   const input = useRef<HTMLInputElement>(null);
-  const { isSending, problem, progress, upload } = useUpload(input, (address) =>
-    onChange(isList ? [...addresses, address] : [address]),
+  const { isSending, problem, progress, upload } = useUpload(input, (path) =>
+    onChange(isList ? [...paths, path] : [path]),
   );
   return (
     <div className="tools">
-      <FileLinks value={addresses} />
+      <FileLinks value={paths} />
       <button
         type="button"
         id={id}
@@ -93,9 +93,9 @@ export function FileInput({ addresses, describedBy, id, isList, isPrivate, onCha
         {isSending ? 'Sending' : isList ? 'Add a file' : 'Choose a file'}
       </button>
       {isSending ? <SentShare progress={progress} /> : null}
-      {addresses.length === 0 ? null : (
-        <button type="button" className="act" onClick={() => onChange(addresses.slice(0, -1))}>
-          {addresses.length === 1 ? 'Remove' : 'Remove the last'}
+      {paths.length === 0 ? null : (
+        <button type="button" className="act" onClick={() => onChange(paths.slice(0, -1))}>
+          {paths.length === 1 ? 'Remove' : 'Remove the last'}
         </button>
       )}
       <input

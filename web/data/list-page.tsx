@@ -7,7 +7,7 @@ import { graph } from '../connection/page-client.ts';
 import { useMay } from '../connection/token.ts';
 import { IconButton } from '../parts/icon-button.tsx';
 import { useTitle } from '../parts/window.ts';
-import { addressOf } from '../playground/operation-address.ts';
+import { urlOfOperation } from '../playground/operation-url.ts';
 import { useSeesAccounts } from './account/sees-accounts.ts';
 import { AskWhy } from './app/ask-why.tsx';
 import { useApp } from './app/use-app.ts';
@@ -57,7 +57,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
   const added = useAccountColumn(type, rows);
   const openQuery = async (): Promise<void> => {
     const content = { query: stringifyDocument(query), variables: JSON.stringify(variables, null, 2) };
-    await navigate({ to: '/playground', search: await addressOf(content) });
+    await navigate({ to: '/playground', search: await urlOfOperation(content) });
   };
   return (
     <>

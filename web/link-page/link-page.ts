@@ -1,4 +1,4 @@
-/** The plain page of mailed links. It shares nothing with the web client, and uses a code only when its form is sent. */
+/** The plain page of mailed links. It shares nothing with the console, and uses a code only when its form is sent. */
 import { renewSessionMutation } from '#schema/client-documents.ts';
 import { linkDocuments } from '#schema/link-documents.ts';
 import { connect, GraphError, readAccountLink, type AccountLink } from '#server/client/client.ts';

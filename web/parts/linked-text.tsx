@@ -9,7 +9,7 @@ interface LinkedTextProps {
 }
 
 /**
- * A text written by a user, with links: to web addresses, people who are mentioned, and statuses with a hashtag. Addresses open in a new tab,
+ * A text written by a user, with links: to URLs, people who are mentioned, and statuses with a hashtag. URLs open in a new tab,
  * which cannot access this one (`noopener`).
  */
 export function LinkedText({ text, between = (plain) => plain }: LinkedTextProps): ReactNode {

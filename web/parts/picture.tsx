@@ -7,34 +7,34 @@ export function isPicture(value: unknown): value is string {
 }
 
 interface PictureProps {
-  readonly address: string;
+  readonly path: string;
   /** What it shows; empty if it says no more than the text beside it. */
   readonly text: string;
 }
 
 /** A picture of the graph. Its size must follow from the style sheet, so that nothing moves when it arrives. */
-export function Picture({ address, text }: PictureProps): ReactNode {
+export function Picture({ path, text }: PictureProps): ReactNode {
   return (
     <img
-      src={`${nodeRoot}/${address}`}
+      src={`${nodeRoot}/${path}`}
       alt={text}
       loading="lazy"
       decoding="async"
       onLoad={({ currentTarget }) => currentTarget.toggleAttribute('data-loaded', true)}
-      onError={({ currentTarget }) => loadElsewhere(currentTarget, address)}
+      onError={({ currentTarget }) => loadElsewhere(currentTarget, path)}
     />
   );
 }
 
 /** The node that served the page may have ended. Then the picture comes from the one in use, or from the next one. */
-function loadElsewhere(image: HTMLImageElement, address: string): void {
-  const src = `${connection.origin}/${address}`;
+function loadElsewhere(image: HTMLImageElement, path: string): void {
+  const src = `${connection.origin}/${path}`;
   if (image.src !== src) {
     image.src = src;
     return;
   }
   const stop = onConnected(() => {
     stop();
-    if (image.isConnected) image.src = `${connection.origin}/${address}`;
+    if (image.isConnected) image.src = `${connection.origin}/${path}`;
   });
 }

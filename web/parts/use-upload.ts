@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState, type RefObject } from 'react';
 import type { UploadProgress } from '#server/client/client.ts';
 
-export type Sent = { readonly address: string } | { readonly problem: string };
+export type Sent = { readonly path: string } | { readonly problem: string };
 
 interface Upload {
   readonly isSending: boolean;
@@ -11,7 +11,7 @@ interface Upload {
 }
 
 /** The upload of a field. While it runs, the reader can edit the form of `input`, but cannot submit it. */
-export function useUpload(input: RefObject<HTMLInputElement | null>, onSent: (address: string) => void): Upload {
+export function useUpload(input: RefObject<HTMLInputElement | null>, onSent: (path: string) => void): Upload {
   const [isSending, setIsSending] = useState(false);
   const [progress, setProgress] = useState<UploadProgress | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
@@ -34,7 +34,7 @@ export function useUpload(input: RefObject<HTMLInputElement | null>, onSent: (ad
     try {
       const sent = await send(setProgress);
       setProblem('problem' in sent ? sent.problem : null);
-      if ('address' in sent) latestOnSent.current(sent.address);
+      if ('path' in sent) latestOnSent.current(sent.path);
     } finally {
       form?.removeEventListener('submit', refuseSubmit);
       setIsSending(false);

@@ -14,7 +14,7 @@ import { AnswerSources } from './answer-sources.tsx';
 import { examples } from './examples.ts';
 import { plansOption, PlansSwitch } from './plans-switch.tsx';
 import { namedByItsDocument, isStream, post } from './run-operation.ts';
-import { addressOf, unpackText, type TabContent } from './operation-address.ts';
+import { urlOfOperation, unpackText, type TabContent } from './operation-url.ts';
 import 'graphiql/setup-workers/vite';
 import '@graphiql/react/style.css';
 import '@graphiql/plugin-doc-explorer/style.css';
@@ -107,7 +107,7 @@ function useAddress(): NonNullable<GraphiQlProps['onTabChange']> {
     timer.current = setTimeout(() => {
       const tab = tabs[activeTabIndex];
       if (tab === undefined || location.pathname !== `${pagePath}/playground`) return;
-      void addressOf(tab).then((search) => navigate({ search, replace: true, resetScroll: false }));
+      void urlOfOperation(tab).then((search) => navigate({ search, replace: true, resetScroll: false }));
     }, settledAfterMs);
   };
 }

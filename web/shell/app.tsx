@@ -45,7 +45,7 @@ export function App(): ReactNode {
 /** The frame of every page. From 1,200 px on the cluster can stand beside the graph. */
 function Frame(): ReactNode {
   const { via, monitor } = useValidSearch(rootSearchOf);
-  // Of the page that is shown: the address changes before it.
+  // Of the page that is shown: the URL changes before it.
   const path = useMatches({ select: (matches) => matches.at(-1)?.pathname ?? '/' });
   const isWide = useMedia('(min-width: 1200px)');
   const isClusterPage = path === '/cluster';
@@ -138,7 +138,7 @@ function Dialogs(): ReactNode {
   );
 }
 
-/** Connects to the node named by `?via=n3` as soon as its address is known. */
+/** Connects to the node named by `?via=n3` as soon as its URL is known. */
 function useChosenNode(via: string | undefined): void {
   const isKnown = useEndpoints().some((endpoint) => endpoint.nodeId === via);
   useEffect(() => {

@@ -12,9 +12,9 @@ export function Cost(): ReactNode {
   const answer = useObservable(lastAnswer);
   if (!useSeesEngine() || answer === null) return <footer className="cost" />;
   const open = async ({ query, variables }: Answered): Promise<void> => {
-    const { addressOf } = await import('../playground/operation-address.ts');
+    const { urlOfOperation } = await import('../playground/operation-url.ts');
     const content = { query: stringifyDocument(query), variables: JSON.stringify(variables, null, 2) };
-    await navigate({ to: '/playground', search: await addressOf(content) });
+    await navigate({ to: '/playground', search: await urlOfOperation(content) });
   };
   const parts = [
     answer.hidesFigures ? null : countOf(answer.cacheHits, 'cache hit', 'cache hits'),

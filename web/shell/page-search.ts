@@ -77,7 +77,7 @@ export function entitySearchOf({ list }: Search): { readonly list?: string } {
 }
 
 /**
- * URL parameters of the playground: the operation (`q`) and its variables (`v`), both packed (`operation-address.ts`), and the name of the
+ * URL parameters of the playground: the operation (`q`) and its variables (`v`), both packed (`operation-url.ts`), and the name of the
  * operation to run if there are several (`op`).
  */
 export interface PlaygroundSearch {

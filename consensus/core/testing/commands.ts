@@ -251,7 +251,7 @@ function expectRefusal(result: object, refused: string | null, what: string): vo
   assert(is === refused, `${what}: expected ${refused ?? 'accepted'}, got ${is ?? 'accepted'}`);
 }
 
-/** The nodes that are up and have nothing left to carry out, so that their logs can be compared. */
+/** The nodes that are up and have nothing left to execute, so that their logs can be compared. */
 export function atRest(network: TestNetwork): readonly TestNode[] {
   return [...network.nodes.values()].filter((node) => node.isUp && !node.isCycleOpen);
 }

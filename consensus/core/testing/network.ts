@@ -152,20 +152,20 @@ export class TestNetwork {
     return this.nodes.get(nodeId(name)) ?? impossible(`no node ${name}`);
   }
 
-  /** Makes one call to a core and carries out its outbox like a driver. */
+  /** Makes one call to a core and executes its outbox like a driver. */
   act<Result>(node: TestNode, call: (core: Raft) => Result): Result {
     assert(node.isUp, 'the node has crashed');
     const result = call(node.core);
-    if (!node.isCycleOpen) this.#carryOut(node, node.core.takeOutbox());
+    if (!node.isCycleOpen) this.#execute(node, node.core.takeOutbox());
     this.checker.look(this.nodes.values());
     return result;
   }
 
-  /** Carries out everything that was requested since the cycle began. */
+  /** Executes everything that was requested since the cycle began. */
   endCycle(name: string): void {
     const node = this.node(name);
     node.isCycleOpen = false;
-    this.#carryOut(node, node.core.takeOutbox());
+    this.#execute(node, node.core.takeOutbox());
   }
 
   propose(name: string, text: string) {
@@ -312,7 +312,7 @@ export class TestNetwork {
     });
   }
 
-  #carryOut(node: TestNode, outbox: Outbox): void {
+  #execute(node: TestNode, outbox: Outbox): void {
     this.#send(outbox.sendNow);
     if (outbox.restart !== null) {
       node.restarts.push(outbox.restart);

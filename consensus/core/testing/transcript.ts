@@ -36,11 +36,11 @@ class Transcript {
   /** Number of messages that had been sent when the step began. */
   #sentBefore = 0;
 
-  /** Carries out one line, and returns the line as it should read. */
+  /** Executes one line, and returns the line as it should read. */
   line(line: string, number: number): string {
     if (line === 'set-up' || line.startsWith('step ')) this.#begin(line, number);
     else if (this.#section !== 'head' && line.startsWith('  ') && !line.startsWith('  #'))
-      return this.#carryOut(line, number);
+      return this.#execute(line, number);
     else if (this.#section !== 'head' && line.trim() !== '' && !line.startsWith('  #'))
       impossible(`line ${number}: not part of a step: ${line}`);
     return line;
@@ -64,7 +64,7 @@ class Transcript {
     this.#sentBefore = this.#network.sent.length;
   }
 
-  #carryOut(line: string, number: number): string {
+  #execute(line: string, number: number): string {
     const words = line.trim().split(/\s+/);
     try {
       if (this.#section === 'set-up') this.#setUp.line(words);

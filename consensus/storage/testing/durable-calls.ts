@@ -9,7 +9,7 @@ type OpenDone = (error: Error | null, descriptor: number) => void;
 
 /**
  * Records the file system calls that decide what survives a power loss: syncs, renames and removals, in order, with
- * names relative to `folder`. The calls are also carried out.
+ * names relative to `folder`. The calls are also executed.
  */
 export class DurableCalls {
   readonly folder = testFolder();

@@ -13,14 +13,14 @@ import type {
   IndexedCountQuery,
 } from '#server/graph/query/indexed-query.ts';
 import { valueOfEntity, type IndexDeclarations } from '#server/graph/query/property-indexes.ts';
-import { foundBackwards } from '#server/graph/query/way-back.ts';
+import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { leafConditions, namesIds, withoutIds } from '#server/graph/rules/logic.ts';
 import type { IndexRead } from './index-read.ts';
 import { columnOf, type IndexShape } from './index-shapes.ts';
 import { defineIndex } from './ordered-index.ts';
 import type { PublicTotal } from './public-total.ts';
 
-/** If the way back from the client has more edges for each entity of the list, it is faster to decide all entities. */
+/** If the reverse lookup from the client has more edges for each entity of the list, it is faster to decide all entities. */
 const edgesPerEntityMax = 8;
 /** All entities have the same key, so the rows only say which are listed. */
 const sameKey = [''];
@@ -110,14 +110,14 @@ interface Exceptions {
   readonly named: readonly EntityId[];
 }
 
-/** The entities that the conditions admit, found by following them backwards. Null if there is no way back, it is too long, or values are missing. */
+/** The entities that the conditions admit, found by following them backwards. Null if there is no reverse lookup, it is too long, or values are missing. */
 function exceptionsOf(read: IndexRead, where: Conditions, lengthMax: number): Exceptions | null {
   const naming = leafConditions(where).filter(namesIds);
   const single = naming.filter(isAssociated).filter(({ newest }) => newest === 1);
   const others = naming.filter((each) => !single.some((one) => one === each));
   const source = { graph: read, parameters: undefined };
   const [ends, named] = [single.flatMap((each) => each.where), others].map((some) =>
-    foundBackwards(waysToIds(some), source, lengthMax),
+    reverseLookup(waysToIds(some), source, lengthMax),
   );
   return ends && named ? { steps: [...new Set(single.map(({ association }) => association))], ends, named } : null;
 }

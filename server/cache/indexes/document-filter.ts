@@ -6,7 +6,7 @@ import { bound } from '#server/graph/bound.ts';
 import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { namesIds } from '#server/graph/rules/logic.ts';
 import type { Document } from './document-set.ts';
 import type { IndexRead } from './index-read.ts';
@@ -100,7 +100,7 @@ export class DocumentFilter {
   /** The entities that meet the conditions. Null if they cannot be found from the named entities, or are too many. */
   #allMeeting(where: Conditions): readonly EntityId[] | null {
     const starts = startsOf(this.#read, this.#edgesLeft);
-    const start = starts.of(this.#type, where, hasWayBack);
+    const start = starts.of(this.#type, where, hasReverseLookup);
     const size = start === null ? Infinity : starts.sizeOf(start);
     if (start === null || size > this.#edgesLeft) return null;
     this.#edgesLeft -= size;

@@ -90,7 +90,7 @@ function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {
   const usual = attemptsAt(query);
   for (let nth = 0; nth < usual.length + (query.kind === 'indexed' ? 0 : 1); nth++) {
     const read = new IndexRead(graph, weight, nth < usual.length ? 1 : longStepsFactor);
-    const result = resultOfList(read, query, usual[nth] ?? 'own');
+    const result = resultOfList(read, query, usual[nth] ?? 'scan');
     steps += read.steps;
     if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
   }
@@ -111,9 +111,9 @@ function countOfList(read: IndexRead, query: IndexedCountQuery, attempt: Attempt
   const excluding = where.find((each) => each.kind === 'not' && each.where.some(({ kind }) => kind === 'ids'));
   if (excluding?.kind === 'not') {
     const others = where.filter((each) => each !== excluding);
-    const all = countOfList(read, { ...query, where: others }, others.length === 0 ? 'own' : attempt);
+    const all = countOfList(read, { ...query, where: others }, others.length === 0 ? 'scan' : attempt);
     const { source } = read;
-    const excluded = countOfList(read, { ...query, where: [...others, ...excluding.where] }, 'few');
+    const excluded = countOfList(read, { ...query, where: [...others, ...excluding.where] }, 'narrow-reverse-lookup');
     read.source = source;
     return all - excluded;
   }

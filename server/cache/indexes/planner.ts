@@ -14,7 +14,7 @@ import {
 import type { AnyIndexedQuery, IndexedList, IndexedQuery, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
-import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
 import { checksPerTable, ColumnRead, columnsFor } from './column-read.ts';
 import { reasons, type IndexRead, type SourceName } from './index-read.ts';
@@ -29,17 +29,17 @@ import { restOf, Starts, type Start } from './starts.ts';
 import { wordMatches } from './word-matches.ts';
 
 /**
- * One attempt at a list, with its own bound on steps. `few` and `many` start from what a condition leads back to, such as the posts of my
- * communities. `own` reads the list or type of the query.
+ * One attempt at a list, with its own bound on steps. A scan reads the list or type of the query. A reverse lookup starts
+ * from what a condition leads back to, such as the posts of my communities: through few lists if narrow, or else through many.
  */
-export type Attempt = 'few' | 'own' | 'many';
+export type Attempt = 'narrow-reverse-lookup' | 'scan' | 'wide-reverse-lookup';
 
 /** In their order. A page of a type may be full soon, but its count would pass over the entities of everybody else. */
 export function attemptsAt({ kind, within, where }: AnyIndexedQuery): readonly Attempt[] {
-  if (where.length === 0) return ['own'];
+  if (where.length === 0) return ['scan'];
   return kind !== 'indexed' && within === null && where.some(namesIds)
-    ? ['few', 'many', 'own']
-    : ['few', 'own', 'many'];
+    ? ['narrow-reverse-lookup', 'wide-reverse-lookup', 'scan']
+    : ['narrow-reverse-lookup', 'scan', 'wide-reverse-lookup'];
 }
 
 /** A list, and what is wanted of it. With the length `Infinity` that is all entities in any order, for a count or for groups. */
@@ -54,8 +54,8 @@ const noPlan: Plan = { sources: [], mayOverlap: false, where: [], within: null }
 
 /** `read` says why if the attempt fails, or what it lacks. */
 export function planOf(read: IndexRead, list: WantedList, attempt: Attempt): Plan {
-  const start = attempt === 'own' ? null : startOf(read, list, attempt);
-  if (start !== null || attempt === 'own') return planFrom(read, list, start);
+  const start = attempt === 'scan' ? null : startOf(read, list, attempt);
+  if (start !== null || attempt === 'scan') return planFrom(read, list, start);
   read.giveUp(reasons.tooMany);
   return noPlan;
 }
@@ -65,23 +65,29 @@ export function startsOf(read: IndexRead, lengthMax: number): Starts {
   return new Starts(read, lengthMax, (list, start) => firstMatches(read, planFrom(read, list, start), list.length));
 }
 
-function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): Start | null {
+function startOf(
+  read: IndexRead,
+  list: WantedList,
+  attempt: 'narrow-reverse-lookup' | 'wide-reverse-lookup',
+): Start | null {
   const { type, within, where } = list;
   if (within !== null && !where.some(({ kind }) => kind === 'ids')) return startWithin(read, list, within, attempt);
   const words = where.find((each) => each.kind === 'words');
-  if (words !== undefined && within === null && attempt === 'few') return startOfSearch(read, list, words);
+  if (words !== undefined && within === null && attempt === 'narrow-reverse-lookup')
+    return startOfSearch(read, list, words);
   // The type's own index finds values as well, unless the matches are rare in its order.
   const [order] = ordersOf(list);
-  const lengthMax = attempt === 'few' ? fewFor(read, list, read.graph.countOfType(type)) : read.limits.many;
+  const lengthMax =
+    attempt === 'narrow-reverse-lookup' ? fewFor(read, list, read.graph.countOfType(type)) : read.limits.many;
   const starts = startsOf(read, lengthMax);
   const wantsAll = list.length === Infinity && within === null;
   const start = starts.of(
     type,
-    // A rule with a public grant has no way back. It still leads to less of other people's data than a value does.
+    // A rule with a public grant has no reverse lookup. It still leads to less of other people's data than a value does.
     wantsAll ? where.toSorted((one, other) => +namesIds(other) - +namesIds(one)) : where,
-    (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)),
+    (each) => each.kind !== 'value' || (attempt === 'wide-reverse-lookup' && !isAbout(each, order)),
   );
-  if (start === null) return attempt === 'few' && within === null ? startOfRare(read, list) : null;
+  if (start === null) return attempt === 'narrow-reverse-lookup' && within === null ? startOfRare(read, list) : null;
   return wantsAll && isWorthMarking(read, type, start, starts.sizeOf(start))
     ? { ...start, lists: [], ids: starts.idsOf(start), isMarked: true }
     : start;
@@ -115,7 +121,7 @@ function startOfRare(read: IndexRead, { type, where, length }: WantedList): Star
   if (length === Infinity || !graph.isWhole(type)) return null;
   const sizeMax = rareSizeMax(read, length, graph.countOfType(type));
   const starts = startsOf(read, sizeMax);
-  const start = sizeMax > limits.few ? starts.of(type, where, hasWayBack) : null;
+  const start = sizeMax > limits.few ? starts.of(type, where, hasReverseLookup) : null;
   return start !== null && starts.sizeOf(start) <= sizeMax ? start : null;
 }
 
@@ -123,7 +129,7 @@ function startOfRare(read: IndexRead, { type, where, length }: WantedList): Star
 function startOfSearch(read: IndexRead, { type, where }: WantedList, words: WordsCondition): Start {
   const { limits } = read;
   const [starts, matches] = [startsOf(read, limits.few), wordMatches(read, words)];
-  // The way back is only worth as many steps as the words have rows.
+  // The reverse lookup is only worth as many steps as the words have rows.
   const other = read.trying(matches.rows(), (trial) => startsOf(trial, limits.few).of(type, where, namesIds));
   if (other !== null && starts.sizeOf(other) * limits.rowsPerSplit <= matches.rows()) return other;
   const ids = matches.ids();
@@ -132,18 +138,28 @@ function startOfSearch(read: IndexRead, { type, where }: WantedList, words: Word
 }
 
 /** The entities of a long list that a condition leads back to, such as those that I like or that have a label. */
-function startWithin(read: IndexRead, list: WantedList, within: IndexedList, attempt: 'few' | 'many'): Start | null {
+function startWithin(
+  read: IndexRead,
+  list: WantedList,
+  within: IndexedList,
+  attempt: 'narrow-reverse-lookup' | 'wide-reverse-lookup',
+): Start | null {
   const { limits } = read;
   const count = read.cachedCount(within) ?? 0;
   if (count <= limits.shortList) return null;
-  const hasTable = attempt === 'few' && read.graph.isWhole(list.type) && count <= limits.listRows;
-  const mayLookUpMany = attempt === 'many' || (!hasTable && list.length === Infinity);
+  const hasTable = attempt === 'narrow-reverse-lookup' && read.graph.isWhole(list.type) && count <= limits.listRows;
+  const mayLookUpMany = attempt === 'wide-reverse-lookup' || (!hasTable && list.length === Infinity);
   const lookedUpMax = Math.min(count / limits.listedPerLookup, mayLookUpMany ? limits.many : limits.shortList);
   const markedMax = hasTable ? Math.min(count * limits.listedPerLookup, limits.marked) : 0;
   const where = list.where.filter(
-    (each) => !isAboutEdge(each) && (hasWayBack(each) || (attempt === 'many' && each.kind === 'associated')),
+    (each) =>
+      !isAboutEdge(each) &&
+      (hasReverseLookup(each) || (attempt === 'wide-reverse-lookup' && each.kind === 'associated')),
   );
-  const starts = startsOf(read, attempt === 'few' ? fewFor(read, { ...list, where }, count) : limits.many);
+  const starts = startsOf(
+    read,
+    attempt === 'narrow-reverse-lookup' ? fewFor(read, { ...list, where }, count) : limits.many,
+  );
   for (const condition of starts.smallestFirst(list.type, where)) {
     const start = starts.at(list.type, condition, list.where);
     if (start === null) continue;

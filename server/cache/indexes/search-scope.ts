@@ -22,17 +22,17 @@ interface Kept<Members> {
   readonly generation: number;
 }
 
-/** `lengthMax`: see `startsOf`. `sizeMax`: the most candidates. `stepsMax`: the most work for the way back. */
+/** `lengthMax`: see `startsOf`. `sizeMax`: the most candidates. `stepsMax`: the most work for the reverse lookup. */
 type Bounds = Readonly<Record<'lengthMax' | 'sizeMax' | 'stepsMax', number>>;
 
-/** The page may be full soon. So before any check has failed, the way back gets only one step for so many matches. */
+/** The page may be full soon. So before any check has failed, the reverse lookup gets only one step for so many matches. */
 const matchesPerStep = 8;
 /** Checking an entity costs as much as gathering so many candidates. */
 const candidatesPerCheck = 32;
 
 /** A `Member` is an entity as the index knows it: an id or a document. */
 export abstract class SearchScope<Member, Members extends SetOf<Member>> {
-  /** No others meet the conditions. Null: each entity that has the words must be checked. */
+  /** The only entities that can match. Null: each entity that has the words must be checked. */
   candidates: Members | null = null;
   protected readonly read: IndexRead;
   protected readonly type: string;

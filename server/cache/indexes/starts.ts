@@ -3,7 +3,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { isAboutEdge, type AssociatedCondition } from '#server/graph/query/indexed-query.ts';
 import type { Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import type { IndexRead } from './index-read.ts';
 import { listName } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality } from './sorted-ranges.ts';
@@ -43,10 +43,10 @@ export class Starts {
   of(type: string, where: Conditions, isUseful?: (condition: Condition) => boolean): Start | null {
     const named = where.find((condition) => condition.kind === 'ids');
     if (named !== undefined) return { lists: [], ids: named.ids, met: named };
-    // The way back from a named entity is as long as its own data. A value may be that of everybody's.
+    // The reverse lookup from a named entity is as long as its own data. A value may be that of everybody's.
     for (const condition of [
-      ...this.smallestFirst(type, where.filter(hasWayBack)),
-      ...where.filter((each) => !hasWayBack(each)),
+      ...this.smallestFirst(type, where.filter(hasReverseLookup)),
+      ...where.filter((each) => !hasReverseLookup(each)),
     ]) {
       const start = isUseful?.(condition) === false ? null : this.at(type, condition, where);
       if (start !== null) return start;
@@ -128,13 +128,13 @@ export class Starts {
   #byAlternatives(type: string, where: Conditions, start: Start): Start {
     const { graph, limits } = this.#read;
     const any = restOf(where, start)
-      .filter(hasWayBack)
+      .filter(hasReverseLookup)
       .find((each) => each.kind === 'any');
     if (any === undefined || !graph.isWhole(type) || this.sizeOf(start) <= limits.shortList) return start;
     if (!any.of.flat().some(({ kind }) => kind === 'value')) return start;
     const ids: EntityId[] = [];
     for (const alternative of any.of) {
-      const own = this.of(type, alternative, hasWayBack);
+      const own = this.of(type, alternative, hasReverseLookup);
       const found = own && this.#owners(type, alternative, own, limits.shortList);
       if (found === null || ids.push(...found) > this.sizeOf(start)) return start;
     }

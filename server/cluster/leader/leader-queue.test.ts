@@ -462,7 +462,7 @@ describe('an error before the append', () => {
   ])('fails only its command, which leaves no trace in the batch: %s', async (_, fail) => {
     const bench = new Bench(
       [],
-      appWith((mutation, position) => (position.carryOut([post]), fail(mutation, position))),
+      appWith((mutation, position) => (position.execute([post]), fail(mutation, position))),
     );
     const posted = (key: string): CommandRequest => ({ ...called(key), command: { operations: [post] } });
     const answers = Promise.all([posted('k1'), called('k2'), posted('k3')].map((each) => bench.queue.submit(each, 99)));

@@ -235,7 +235,7 @@ function readNewAddress({ id, peer, publicUrl }: Extract<MembershipChange, { kin
   if (origin === null)
     throw new GraphError(
       'BAD_INPUT',
-      `${JSON.stringify(publicUrl)} is not a valid publicUrl: give an http or https address without a path`,
+      `${JSON.stringify(publicUrl)} is not a valid publicUrl: give an http or https URL without a path`,
     );
   return { id, peer: writeAddress(address), publicUrl: origin };
 }

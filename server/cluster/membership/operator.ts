@@ -38,7 +38,7 @@ const successorMsMax = 2_000;
 const shownMsMax = 1_000;
 
 /**
- * Commands of an operator to the running cluster. The node that a command is about carries it out. It gets the command over the `monitor`
+ * Commands of an operator to the running cluster. The node that a command is about executes it. It gets the command over the `monitor`
  * channel, even while it is unplugged. Commands are not retried, since the operator sees the result. The exception is a change of the
  * members, which is sent to the next leader if the former one stopped leading.
  */
@@ -102,15 +102,15 @@ export class Operator {
     }
   }
 
-  /** Carries out a request that came from another node. */
+  /** Executes a request that came from another node. */
   async onRequest(payload: unknown): Promise<OperatorAnswer> {
-    return this.#carryOut(readOperatorRequest(payload));
+    return this.#execute(readOperatorRequest(payload));
   }
 
   async #at(node: NodeId, request: OperatorRequest, timeoutMs: number): Promise<OperatorAnswer> {
     const { self, links } = this.#options;
     if (request.about !== 'member') this.#checkMember(node);
-    if (node === self) return this.#carryOut(request);
+    if (node === self) return this.#execute(request);
     try {
       return readOperatorAnswer(await links.request(node, 'monitor', request, { timeoutMs }));
     } catch (error) {
@@ -118,7 +118,7 @@ export class Operator {
     }
   }
 
-  async #carryOut(request: OperatorRequest): Promise<OperatorAnswer> {
+  async #execute(request: OperatorRequest): Promise<OperatorAnswer> {
     const { changed, links, log, raft, self } = this.#options;
     log.info({ request }, 'an operator asked for this');
     switch (request.about) {

@@ -11,7 +11,7 @@ import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
-import { pictureType } from '#server/modules/files/stored-pictures.ts';
+import { fileEntityType } from '#server/modules/files/stored-files.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
@@ -326,7 +326,7 @@ test('every edge of a list is known that is longer than a prefix, or outgrows on
 
 test('pictures are cached only when they are read, and never displace the graph', async () => {
   const bench = new Bench();
-  const pictures = (): EntityId[] => range(10).map(() => bench.create(pictureType, 'x'.repeat(20_000)));
+  const pictures = (): EntityId[] => range(10).map(() => bench.create(fileEntityType, 'x'.repeat(20_000)));
   const older = pictures();
   const cache = await bench.start(100_000);
   const all = [...older, ...pictures()].map((id): CacheKey => ({ kind: 'entity', id }));
@@ -434,13 +434,13 @@ test('a cache is copied with its long lists and the ids of its pictures, while a
   const bench = new Bench();
   const long = bench.create();
   bench.toggle(long, range(edgesHeldMax + 500));
-  const pictures = range(5_000).map(() => bench.create(pictureType));
+  const pictures = range(5_000).map(() => bench.create(fileEntityType));
   bench.peers.set('n2', await bench.startPeer(8_000_000));
   let tick = 0;
   bench.meanwhile = () => {
     bench.toggle(long, [++tick * 100, 20_000 + tick]);
-    bench.write(pictures.splice(tick * 100, 1).map((id) => ({ kind: 'entity-removed', id, type: pictureType })));
-    pictures.push(bench.create(pictureType));
+    bench.write(pictures.splice(tick * 100, 1).map((id) => ({ kind: 'entity-removed', id, type: fileEntityType })));
+    pictures.push(bench.create(fileEntityType));
   };
   const cache = await bench.start(8_000_000);
   cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });

@@ -15,14 +15,14 @@ import { nodeFlags, type NodeProcessOptions } from './node-process.ts';
 
 const build = join(programFolder, 'server', 'build', 'build.ts');
 
-/** In a clone, builds the web client if its sources changed. Packages and containers hold the built client and nothing to build it with. */
+/** In a clone, builds the console if its sources changed. Packages and containers hold the built client and nothing to build it with. */
 export function updateClient(): void {
   if (!existsSync(build)) return;
   // In a separate process, because the bundler would stay in the memory of this one.
   const { status } = spawnSync(process.execPath, ['--disable-warning=ExperimentalWarning', build, 'client'], {
     stdio: ['ignore', 2, 2],
   });
-  if (status !== 0) throw new UsageError('The web client could not be built. Nothing was started.');
+  if (status !== 0) throw new UsageError('The console could not be built. Nothing was started.');
 }
 
 /** The schema and the switches are as the command line has them; empty: not given. */

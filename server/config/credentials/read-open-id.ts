@@ -25,7 +25,7 @@ function readProvider(source: ConfigSource, name: string): OpenIdProvider | null
     return null;
   }
   if (!isIssuer(URL.parse(issuer.text)))
-    source.refuse(issuer, 'an https address, or http on loopback, without a query and without /.well-known/');
+    source.refuse(issuer, 'an https URL, or http on loopback, without a query and without /.well-known/');
   const mode = source.variable(`${prefix}RESPONSE_MODE`);
   const postsForm = mode?.text === 'form_post';
   if (mode !== null && !postsForm && mode.text !== 'query') source.refuse(mode, 'query or form_post');
@@ -69,7 +69,7 @@ function isSigningKey(pem: string): boolean {
   }
 }
 
-/** Given the address of the metadata itself, the library would not compare the issuer in it. */
+/** Given the URL of the metadata itself, the library would not compare the issuer in it. */
 function isIssuer(url: URL | null): boolean {
   if (url === null || url.href !== url.origin + url.pathname || url.pathname.includes('/.well-known/')) return false;
   return url.protocol === 'https:' || (url.protocol === 'http:' && isLoopback(url.hostname.replace(/^\[|\]$/g, '')));

@@ -90,7 +90,7 @@ export function grants(graph: SymbolicGraph, demand: Demand): boolean {
 }
 
 export function applies(graph: SymbolicGraph, demand: Demand, clause: Clause): boolean {
-  // The client of a graph has a confirmed address, since anybody can get one.
+  // The client of a graph has a confirmed email address, since anybody can get one.
   if (clause.caller?.hasConfirmedEmail === false) return false;
   return partsOf(graph, demand, clause).every(({ entity, where, time }) => holds(graph, entity, where, time));
 }

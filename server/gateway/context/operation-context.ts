@@ -50,7 +50,7 @@ export interface RequestDetails {
   readonly callReads?: CallReads | undefined;
   /** The client gets the data as objects, and may change them. */
   readonly ownsData?: true;
-  /** The key of the client's address (`clientAt`), and the header `Origin` of its request. */
+  /** The key of the client's IP address (`clientAt`), and the header `Origin` of its request. */
   readonly address?: string;
   readonly origin?: string | undefined;
   readonly role?: ClientRole;

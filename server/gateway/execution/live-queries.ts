@@ -19,7 +19,7 @@ import { endedWith, ResultStream } from './result-stream.ts';
 import { reuses } from '../context/reuse.ts';
 
 /** Temporary errors. They end without an action of the client, for example when a new leader is elected. */
-const passing: ReadonlySet<unknown> = new Set<ErrorCode>([
+const transientCodes: ReadonlySet<unknown> = new Set<ErrorCode>([
   'BUSY',
   'DATABASE_BEHIND',
   'DATABASE_UNAVAILABLE',
@@ -213,7 +213,7 @@ class LiveQuery implements LiveProgress {
 }
 
 export function hasPassingError({ errors }: Pick<ExecutionResult, 'errors'>): boolean {
-  return errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
+  return errors?.some(({ extensions }) => transientCodes.has(extensions['code'])) ?? false;
 }
 
 const digestOfText = oncePer(({ text }: JsonText) => hash('sha1', text));

@@ -77,7 +77,7 @@ interface CachedText {
   readonly dependencies: readonly Dependency[];
   /** It is true from this index on, until an entry touches one of its dependencies. */
   trueSince: LogIndex;
-  /** When it changes without a commit, as the address of a private picture does. */
+  /** When it changes without a commit, as the URL of a private picture does. */
   readonly outdatedAtMs?: number | undefined;
 }
 

@@ -27,7 +27,7 @@ export type Credentials = Pick<GatewayConfig, 'tokenRoles' | 'tokenNames' | 'jso
 export interface Held {
   readonly client: Identity;
   readonly token: string | undefined;
-  /** The address of the client, which names it if no tokens are required. */
+  /** The IP address of the client, which names it if no tokens are required. */
   readonly address?: string | undefined;
   readonly end: () => void;
   /** Called with the client when its token was checked again. False: it may no longer use what is open. Default: true. */

@@ -41,7 +41,7 @@ export class AllowedOrigins {
    */
   isAllowed({ origin, host, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean {
     if (origin === undefined) return true;
-    // Only the browser itself can set this header, not a page. The browser knows the address of its page, even if
+    // Only the browser itself can set this header, not a page. The browser knows the URL of its page, even if
     // proxies change `Host` on the way, or if a referrer policy makes the origin of a form `null`.
     if (site === 'same-origin') return true;
     const from = canonicalOrigin(origin);
@@ -65,7 +65,7 @@ export class AllowedOrigins {
     return from !== null && origins.some((allowed) => canonicalOrigin(allowed) === from);
   }
 
-  /** The addresses that pages of this node may connect to, for the content security policy. */
+  /** The URLs that pages of this node may connect to, for the content security policy. */
   connectSources(): readonly string[] {
     return [
       ...new Set(

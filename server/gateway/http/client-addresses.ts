@@ -4,11 +4,11 @@ import { BlockList, isIP } from 'node:net';
 /** At most this many entries of `X-Forwarded-For` are examined, from the last one backwards. */
 const proxiesMax = 32;
 
-/** Finds the address of the client: the one that opened the connection or, behind trusted proxies, the one that they forward for. */
+/** Finds the IP address of the client: the one that opened the connection or, behind trusted proxies, the one that they forward for. */
 export class ClientAddresses {
   readonly #proxies: BlockList | null;
 
-  /** `trustedProxies`: addresses, and networks such as `10.0.0.0/8`. The caller has validated them. */
+  /** `trustedProxies`: IP addresses, and networks such as `10.0.0.0/8`. The caller has validated them. */
   constructor(trustedProxies: readonly string[]) {
     if (trustedProxies.length === 0) {
       this.#proxies = null;
@@ -23,7 +23,7 @@ export class ClientAddresses {
   }
 
   /**
-   * Undefined once the connection is closed. Each proxy appends the address that it received the request from. So the last address that is
+   * Undefined once the connection is closed. Each proxy appends the IP address that it received the request from. So the last IP address that is
    * not a trusted proxy is the client's.
    */
   of({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): string | undefined {
@@ -34,7 +34,7 @@ export class ClientAddresses {
     let from = peer;
     for (const text of named.toReversed()) {
       const address = withoutPort(text.trim());
-      // An entry that is not an address cannot be trusted, and neither can the entries before it.
+      // An entry that is not an IP address cannot be trusted, and neither can the entries before it.
       if (isIP(address) === 0) return from;
       from = address;
       if (!this.#isProxy(address)) return from;
@@ -56,7 +56,7 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 6 ? 'ipv6' : 'ipv4';
 }
 
-/** The key of a client without a token: its address. For IPv6 it is the /64 network, since one client has all the addresses in it. */
+/** The key of a client without a token: its IP address. For IPv6 it is the /64 network, since one client has all the IP addresses in it. */
 export function clientAt(address: string | undefined): string {
   if (address === undefined) return 'unknown';
   if (!address.includes(':') || address.includes('.')) return address;

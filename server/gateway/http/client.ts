@@ -8,7 +8,7 @@ export type Client = KnownClient | (Identity & { readonly role: null; readonly p
 export type KnownClient = Identity & { readonly role: ClientRole; readonly problem: null };
 
 export interface Identity {
-  /** Under this key its operations are counted: the digest, the subject or the person of its token, or its address if it has no valid one. */
+  /** Under this key its operations are counted: the digest, the subject or the person of its token, or its IP address if it has no valid one. */
   readonly name: string;
   /** The owner of its idempotency keys, who stays the same when a token is renewed. Null: unknown; all such clients share their keys. */
   readonly owner: string | null;

@@ -32,7 +32,7 @@ interface Asked {
 }
 
 /**
- * Headers that a response can replace. The web client has the same origin, so by default a page of a route runs no
+ * Headers that a response can replace. The console has the same origin, so by default a page of a route runs no
  * script. Without `allow-same-origin`, or with `no-referrer`, its forms would send `Origin: null` like a foreign page.
  */
 const defaultHeaders = {

@@ -181,14 +181,14 @@ export const tokenProblems = {
 
 export type TokenProblem = keyof typeof tokenProblems;
 
-/** Headers of every answer. Browsers must not guess another type, nor tell the sites that a page links to the address of the page. */
+/** Headers of every answer. Browsers must not guess another type, nor tell the sites that a page links to the URL of the page. */
 export const commonHeaders = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
 } as const;
 
 /**
- * The content security policy of the web client: pages run only code from their own files, and connect only to cluster members. These also have the
+ * The content security policy of the console: pages run only code from their own files, and connect only to cluster members. These also have the
  * images, if the node of the page has ended.
  */
 export function clientPolicy(connectSources: readonly string[]): string {

@@ -112,7 +112,7 @@ export class WebSocketEndpoint {
   readonly #options: WebSocketOptions;
   readonly #sockets: WebSocketServer;
   readonly #protocol: Server<Extra>;
-  /** Connections of each client, counted by address until the client has identified itself. */
+  /** Connections of each client, counted by IP address until the client has identified itself. */
   readonly #connected: OpenLimit;
   /** Queries and mutations that are being executed. */
   readonly #running = new Set<Promise<unknown>>();
@@ -171,7 +171,7 @@ export class WebSocketEndpoint {
     return this.#sockets.clients.size;
   }
 
-  /** Accepts an upgrade request whose host and origin were checked. `address`: the address of the client. */
+  /** Accepts an upgrade request whose host and origin were checked. `address`: the IP address of the client. */
   accept(
     request: IncomingMessage,
     { socket, head, address }: { readonly socket: Duplex; readonly head: Buffer; readonly address: string | undefined },

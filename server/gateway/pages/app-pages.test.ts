@@ -38,7 +38,7 @@ async function answersAt(paths: readonly string[], options = {}): Promise<readon
   return answers.map(({ status, text }) => (status === 200 ? text : status));
 }
 
-test('deep links get the page, without the policy of the web client', async () => {
+test('deep links get the page, without the policy of the console', async () => {
   const paths = ['/', '/playground', '/2027/1?a=b', '/u/node.js', '/@node.js', '/caf%C3%A9/', `/${'a'.repeat(300)}`];
   expect(await answersAt(paths, html)).toEqual(paths.map(() => 'app'));
   const { headers } = await gateway.fetch('/posts/7');
@@ -62,7 +62,7 @@ test('further pages and encoded names are found', async () => {
   expect((await gateway.fetch('/help?a=b')).headers.location).toBe('./help/?a=b');
 });
 
-test('the routes of the product win, and the web client is under /_/', async () => {
+test('the routes of the product win, and the console is under /_/', async () => {
   build({ metrics: 'file', '_/index.html': 'file' });
   const client = expect.stringContaining('<title>client');
   expect(await answersAt(['/metrics', '/_/', '/_/data/User'])).toEqual(['up 1\n', client, client]);

@@ -11,13 +11,13 @@ const appHeaders = { 'referrer-policy': 'strict-origin-when-cross-origin', 'x-fr
 const uncached = { 'cache-control': 'no-store' };
 
 interface SiteOptions extends Pick<GatewayConfig, 'dataFolder' | 'pages'> {
-  /** The folder of the built web client. */
+  /** The folder of the built console. */
   readonly clientFolder: string;
-  /** The content security policy of the web client. */
+  /** The content security policy of the console. */
   readonly clientPolicy: () => string;
 }
 
-/** Answers the paths that no route takes: with the app's pages and the web client under `/_/`, or with the web client alone. */
+/** Answers the paths that no route takes: with the app's pages and the console under `/_/`, or with the console alone. */
 export class Site {
   /** The path of the playground, without the first slash. */
   readonly playground: string;
@@ -47,7 +47,7 @@ export class Site {
     const edit = (text: string): string =>
       relocated(pages === undefined ? text : text.replace('<html', '<html data-beside-app'), path);
     if (await serveFile(exchange, { folder, path: '/index.html', headers, edit })) return;
-    replyNotBuilt(exchange, 404, 'The web client is not built: <code>npm run build</code>.');
+    replyNotBuilt(exchange, 404, 'The console is not built: <code>npm run build</code>.');
   }
 
   async #serveApp(exchange: Exchange, sent: string, folder: string): Promise<void> {
@@ -79,7 +79,7 @@ function decoded(path: string): string | null {
 }
 
 /**
- * Makes the addresses in `index.html` relative to a deep link: at `/u/7`, `./main.js` becomes `../main.js`. Absolute
+ * Makes the URLs in `index.html` relative to a deep link: at `/u/7`, `./main.js` becomes `../main.js`. Absolute
  * paths would lead out of a node that a proxy serves below a path.
  */
 function relocated(page: string, path: string): string {
@@ -88,7 +88,7 @@ function relocated(page: string, path: string): string {
 }
 
 /**
- * Whether the request can be for a page of the web client. Below the top level only `/assets/` contains files, so other
+ * Whether the request can be for a page of the console. Below the top level only `/assets/` contains files, so other
  * names there may have any ending: a handle may contain dots, and may well be `node.js`. So may a name after `/@`.
  */
 function isClientPage({ request }: Exchange, path: string): boolean {

@@ -255,7 +255,7 @@ describe('one mutation', () => {
     expect(await found(all, 'first: 9')).toHaveLength(tools.length);
   });
 
-  test('carries out typed mutations together, which refer to each other', async () => {
+  test('executes typed mutations together, which refer to each other', async () => {
     const data = await all.gateway.data(`mutation { batch(input: { operations: [
       { createPerson: { name: "dan", club: "${all.ids.get('north') ?? ''}" } }
       { createTool: { name: "Feile", owner: "#0", borrowers: [{ id: "#0", days: 1 }] } }

@@ -115,7 +115,7 @@ class ResultReader {
     const values = enumValuesIn(this.#schema.known).get(type);
     if (values !== undefined) return values.find((each) => each === value);
     const scalar = specifiedScalarTypes.find(({ name }) => name === type) ?? scalars[type];
-    // Pictures are addresses.
+    // Files are given as paths.
     if (scalar === undefined) return typeof value === 'string' ? value : undefined;
     return unlessThrown(() => scalar.parseValue?.(value));
   }

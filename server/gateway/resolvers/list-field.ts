@@ -19,7 +19,7 @@ import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.
 import { namedKey, type NamedKey } from '#server/graph/query/named-keys.ts';
 import { Scan } from '#server/graph/query/scan.ts';
 import { loopThresholds, thresholds } from '#server/graph/query/thresholds.ts';
-import { foundBackwards } from '#server/graph/query/way-back.ts';
+import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { oncePerRun } from '../context/once-per-run.ts';
 import type { OperationContext } from '../context/operation-context.ts';
@@ -191,7 +191,7 @@ export class ListField {
       cachedCount: ({ from, association }: IndexedList) => reader.cachedCount(from, association),
     };
     const lengthMax = count > thresholds.shortList ? loopThresholds.named : thresholds.listedPerLookup * count;
-    return foundBackwards(start, { graph, parameters: this.#parameters }, lengthMax);
+    return reverseLookup(start, { graph, parameters: this.#parameters }, lengthMax);
   }
 
   #among(from: EntityId, ids: readonly EntityId[], detail = sources.named): readonly Association[] {

@@ -7,7 +7,7 @@ import type { AnyIndexedQuery, AssociatedCondition, Condition, Conditions } from
 import { operators } from '#server/graph/query/operators.ts';
 import { withCombination } from '#server/graph/query/named-keys.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
-import { hasWayBack } from '#server/graph/query/way-back.ts';
+import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { associated } from '#server/graph/query/where.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { isClient, leadsToClient, namesClient } from '#server/graph/rules/client-conditions.ts';
@@ -49,7 +49,8 @@ interface ClientInList {
 export function planLoop(declarations: Declarations, list: AssociationDeclaration, stated: Conditions): LoopPlan {
   const where = rewritten(stated, (each) => [each.kind === 'associated' ? withCombination(declarations, each) : each]);
   const search = (each: Conditions) => withCombination(declarations, associated(list, list.inverse, each));
-  const isThroughList = (each: Condition): boolean => leadsToClient(each) && hasWayBack(each) && followsList(each);
+  const isThroughList = (each: Condition): boolean =>
+    leadsToClient(each) && hasReverseLookup(each) && followsList(each);
   const start = where.find(({ kind }) => kind === 'ids') ?? where.find(isThroughList);
   const paths = pathsToClient(declarations, list.toType, stated);
   const ofClient = paths.length > 0 && {
@@ -63,8 +64,8 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
     associated: where.filter((each) => followsAssociation([each])),
     search: search(where),
     start: start ? [start] : null,
-    isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasWayBack),
-    namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasWayBack(each)),
+    isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasReverseLookup),
+    namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasReverseLookup(each)),
     ofClient: ofClient || null,
   };
 }

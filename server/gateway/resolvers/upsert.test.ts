@@ -93,7 +93,7 @@ describe('in a batch', () => {
     const { errors } = await gateway.execute(
       batch(`{ deleteTool: { id: "${id}" } } { upsertTool: { name: "Saw", price: 2 } }`),
     );
-    expect(errors?.[0]?.message).toMatch(/Tool: put it before operation 0, which takes a Tool its key/);
+    expect(errors?.[0]?.message).toMatch(/Tool: put it before operation 0, which changes or removes a Tool's key/);
   });
 });
 

@@ -91,7 +91,7 @@ export class ClientRules {
   #readEnds({ clause, type, parameter }: LastStep): MaybePromise<void> {
     const { subject } = this.#situation;
     if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(clause)) return;
-    const inverse = this.#wayBack(type);
+    const inverse = this.#inverseOf(type);
     if (inverse === null) return;
     return andThen(this.#options.reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {
       const ends = edges.length > ownEdgesMax ? null : edges.map(({ to }) => to);
@@ -108,7 +108,7 @@ export class ClientRules {
     const length = ownListLengths.get(known);
     if (length === undefined) return null;
     const { reader, declarations } = this.#options;
-    const inverse = this.#wayBack(type);
+    const inverse = this.#inverseOf(type);
     if (inverse === null || !reader.holdsAll(declaredAssociation(declarations, type).toType)) return null;
     const prefix = reader.list(subject, inverse, length);
     if (isPromise(prefix) || !prefix.complete) return null;
@@ -118,7 +118,7 @@ export class ClientRules {
   }
 
   /** The inverse, if it finds all entities that lead to the client, and none of other types. */
-  #wayBack(type: AssociationType): AssociationType | null {
+  #inverseOf(type: AssociationType): AssociationType | null {
     const { declarations, history } = this.#options;
     const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
     const isMirrored =

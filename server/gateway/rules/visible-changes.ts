@@ -38,7 +38,7 @@ export class VisibleChanges {
 
   /**
    * Whether the subscriber could see what has changed at its commit, and can see it now; for a removal, whether it could before. Rejects with a
-   * GraphError if this cannot be decided: HISTORY_GONE, or a passing one, after which the subscriber can continue from this commit.
+   * GraphError if this cannot be decided: HISTORY_GONE, or a transient one, after which the subscriber can continue from this commit.
    */
   async isVisible(change: ChangeToCheck, commit: LogIndex): Promise<boolean> {
     if (this.#isOpen(change)) return true;

@@ -43,7 +43,7 @@ export const gatewayConfig: GatewayConfig = {
   },
 };
 
-/** A gateway on a free port of this machine, over a node in memory, with a small web client. `types`: added to the built-in ones. */
+/** A gateway on a free port of this machine, over a node in memory, with a small console. `types`: added to the built-in ones. */
 export async function serveGateway(
   config: Partial<GatewayConfig & { readonly schema: Partial<OwnSchema> }> = {},
   timeouts: NonNullable<PublicPortOptions['timeouts']> = {},

@@ -215,10 +215,10 @@ test('computed properties are true between the changes of a function, also if so
     library.mutate([tool, tool, tool]);
     for (const { draws, readsFrom } of calls) {
       const steps = draws.map((each) => operationsOf(library, each, 0)).filter(({ length }) => length > 0);
-      library.call(({ carryOut, draft, followComputed }) => {
+      library.call(({ execute, draft, followComputed }) => {
         for (const [nth, operations] of steps.entries()) {
           try {
-            carryOut(operations);
+            execute(operations);
           } catch (error) {
             if (!(error instanceof Refusal)) throw error;
           }

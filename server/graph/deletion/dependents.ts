@@ -27,7 +27,7 @@ export function smallDeletionOf(draft: GraphDraft, entity: Entity): readonly Ent
     return edgesCount(draft, entity) <= edgesMax ? [entity] : null;
   const all = withDependents(draft, [entity], edgesMax);
   if (all === null) return null;
-  // What an earlier deletion dooms is left to it, so that no trigger runs twice.
+  // An earlier large deletion already includes one of these entities. Leave them to it, so that no trigger runs twice.
   if ((draft.isDeleting || draft.isPartOfDeletion) && readEach(all, ({ id }) => isDoomed(draft, id)).includes(true))
     return null;
   const ids = new Set(all.map(({ id }) => id));

@@ -31,7 +31,7 @@ const declarations: Declarations = {
 /** The outcome of a function that makes these changes as its caller, one after the other. */
 function outcomeOf(graph: SocialGraph, changes: readonly Operation[], sender: Partial<Command> = {}): string {
   const call: AppFunctions['call'] = (_, { caller }) => {
-    for (const operation of changes) caller?.carryOut([operation]);
+    for (const operation of changes) caller?.execute([operation]);
     return [];
   };
   const progress = new CheckProgress();

@@ -40,7 +40,7 @@ export interface AppFunctions {
   call(mutation: { readonly name: string; readonly input: PropertyChanges }, context: FunctionContext): Returned;
   /**
    * Shows changed entities to their triggers, which may refuse the command. It stops after the first trigger that calls
-   * `carryOut`, and returns its change. Undefined: all have run, and none did.
+   * `execute`, and returns its change. Undefined: all have run, and none did.
    */
   runTriggers(changes: readonly EntityChange[], context: FunctionContext): EntityChange | undefined;
 }
@@ -57,12 +57,12 @@ export interface FunctionContext {
   /** The idempotency key of the command, which is the same each time it is evaluated. */
   readonly key: string;
   /** Evaluates further operations as a part of the command: all of them, or none. No rules apply. */
-  readonly carryOut: (operations: readonly Operation[]) => readonly OperationResult[];
+  readonly execute: (operations: readonly Operation[]) => readonly OperationResult[];
   /** Creates the jobs for which a function has asked. No trigger sees those of a trigger. */
   readonly addJobs: (operations: readonly Operation[]) => void;
   /** Functions with the same object share their time, and the long texts that they may read. */
   readonly budget: object;
-  /** From now on, computed properties in the draft include what `carryOut` has changed. Otherwise they follow at the end of the command. */
+  /** From now on, computed properties in the draft include what `execute` has changed. Otherwise they follow at the end of the command. */
   readonly followComputed: () => void;
   /** The rights of the caller. Null if the function has all rights, as triggers always do. */
   readonly caller: CallerRights | null;
@@ -73,7 +73,7 @@ export interface CallerRights {
   /** What the caller may read, until the next change. */
   readonly graph: () => CallerGraph;
   /** Authorizes the operations like a mutation of the caller, on the graph with the changes so far. */
-  readonly carryOut: FunctionContext['carryOut'];
+  readonly execute: FunctionContext['execute'];
 }
 
 /** Whether the function that a command calls has only the rights of its caller. */
@@ -115,7 +115,7 @@ export class FunctionsUnavailable extends FunctionFailed {}
 export interface TriggerScope extends Pick<CalledFunctionsOptions, 'functions' | 'context' | 'view'> {
   readonly shown: FunctionContext;
   /** Evaluates operations on a draft of their own, and then calls `end` with that draft. */
-  readonly carryOut: (operations: readonly Operation[], end: (step: GraphDraft) => void) => readonly OperationResult[];
+  readonly execute: (operations: readonly Operation[], end: (step: GraphDraft) => void) => readonly OperationResult[];
 }
 
 interface CalledFunctionsOptions {
@@ -152,8 +152,8 @@ export class CalledFunctions {
         isOfReader: command.isOfReader === true,
       }),
       key: context.key,
-      carryOut: (operations) => this.#carryOut({ operations }),
-      addJobs: (operations) => this.#carryOut({ operations }),
+      execute: (operations) => this.#execute({ operations }),
+      addJobs: (operations) => this.#execute({ operations }),
       budget: {},
       followComputed: () => {
         if (!this.#followsComputed) followComputed(draft, view);
@@ -162,7 +162,7 @@ export class CalledFunctions {
       caller: bindsFunctions(declarations, command)
         ? {
             graph: () => (this.#callerGraph ??= new CallerGraph(this.#functionContext.now, this.#presentActor())),
-            carryOut: (operations) => this.#carryOutAsCaller(operations),
+            execute: (operations) => this.#executeAsCaller(operations),
           }
         : null,
     };
@@ -181,7 +181,7 @@ export class CalledFunctions {
     // They follow each change of a trigger when that is completed.
     this.#followsComputed = false;
     const shown = { ...this.#functionContext, followComputed: () => undefined, caller: null };
-    return { functions, context, shown, view, carryOut: (operations, end) => this.#carryOut({ operations }, end) };
+    return { functions, context, shown, view, execute: (operations, end) => this.#execute({ operations }, end) };
   }
 
   /** The caller stays the same person if the function renames them. */
@@ -194,15 +194,15 @@ export class CalledFunctions {
     return typeof name === 'string' ? name : actor;
   }
 
-  #carryOutAsCaller(operations: readonly Operation[]): readonly OperationResult[] {
+  #executeAsCaller(operations: readonly Operation[]): readonly OperationResult[] {
     const { command, context } = this.#options;
     if (command.isOfReader === true) throw new Refusal('FORBIDDEN', 'you may only read');
     for (const module of context.draft.declarations.modules ?? []) module.checkMutation?.(operations);
-    return this.#carryOut({ operations, actor: this.#presentActor() });
+    return this.#execute({ operations, actor: this.#presentActor() });
   }
 
   /** Lets a function change the graph with operations like those of clients. It may catch a refusal, so that leaves no effects. */
-  #carryOut(change: Command, end?: (step: GraphDraft) => void): readonly OperationResult[] {
+  #execute(change: Command, end?: (step: GraphDraft) => void): readonly OperationResult[] {
     const { draft } = this.#options.context;
     const { declarations, view } = draft;
     validateCommand(change, declarations);

@@ -25,7 +25,7 @@ export interface Deletion extends Pick<Entity, 'id' | 'type'> {
 interface ReadFile {
   readonly id: EntityId;
   readonly name: string;
-  /** One address, or a list of them. */
+  /** One path, or a list of them. */
   readonly address: JsonValue;
 }
 
@@ -282,7 +282,7 @@ export class GraphDraft {
 
   /** The effects to log: the last one on each row, without those that change nothing in the graph. */
   takeEffects(): Effect[] {
-    return this.#effects.filter((effect) => !this.#isVain(effect));
+    return this.#effects.filter((effect) => !this.#isNoOp(effect));
   }
 
   /** The edge itself, and its other direction: for `put` as it will be, for `remove` as it is stored. */
@@ -334,7 +334,7 @@ export class GraphDraft {
   }
 
   /** Whether an effect changes nothing: the command created the row and removed it again, or restored its old value. */
-  #isVain(effect: Effect): boolean {
+  #isNoOp(effect: Effect): boolean {
     switch (effect.kind) {
       case 'entity-removed':
         return this.view.hasCreated(effect.id);

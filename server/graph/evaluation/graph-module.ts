@@ -8,7 +8,7 @@ import type { GraphView } from './graph-view.ts';
 export interface GraphModule {
   /** Operations that only the module sends, by their names. */
   readonly operations?: Readonly<Record<string, ModuleOperation>>;
-  /** Members of `graph.operator` in an app's functions, by their names. Each takes addresses, and sends its operation with each as `address`. */
+  /** Members of `graph.operator` in an app's functions, by their names. Each takes paths, and sends its operation with each as `address`. */
   readonly functionCalls?: Readonly<Record<string, FunctionCall>>;
   /** Checks the operations of a client's mutation, at the node that was asked, and those that a function makes with its caller's rights. Throws GraphError. */
   checkMutation?(operations: readonly Operation[]): void;

@@ -14,7 +14,7 @@ import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { readEach } from './graph-view.ts';
 import type { Refusal } from './refusal.ts';
 import { takenKey } from './unique-keys.ts';
-import { withoutVainChanges } from './vain-changes.ts';
+import { withoutNoOpChanges } from './no-op-changes.ts';
 
 /** An entity that an operation wanted to create, and that is there already. */
 export interface PresentEntity {
@@ -60,7 +60,7 @@ export function settle(
     at,
     ...associationsOf(command.operations, at).map((_, nth) => at + 1 + nth),
   ]);
-  const rest = withoutVainChanges(operations, new Set(positions), { whole, caller });
+  const rest = withoutNoOpChanges(operations, new Set(positions), { whole, caller });
   return { command: { ...command, operations: rest }, present };
 }
 

@@ -29,8 +29,8 @@ function annAndBob(count: number, next: (lost: number) => number) {
   const [ann, bob] = [graph.user('ann'), graph.user('bob', { lost: 0 })];
   const statuses = Array.from({ length: count }, () => graph.status('hi'));
   for (const status of statuses) graph.run(join(ann, 'posted', status));
-  const write = ({ carryOut, draft }: FunctionContext) =>
-    carryOut([change(bob, { lost: next(Number(draft.entity(bob)?.properties['lost'])) })]);
+  const write = ({ execute, draft }: FunctionContext) =>
+    execute([change(bob, { lost: next(Number(draft.entity(bob)?.properties['lost'])) })]);
   const functions: AppFunctions = {
     loading: null,
     has: () => false,
@@ -87,7 +87,7 @@ test('each trigger writes once, on top of what was committed during the pauses',
   expect(deleteAnn()).toEqual(['pending', 1_240]);
 });
 
-test('a write that was in vain is tried again if the trigger that made it first is gone', () => {
+test('a write that was a no-op is tried again if the trigger that made it first is gone', () => {
   const { ann, statuses, attempt, commit, deleteAnn } = annAndBob(250, () => 1);
   // This evaluation is dropped, as when the entry is full.
   expect(attempt(remove(ann), { isTimeUp: () => false })?.outcome.kind).toBe('pending');

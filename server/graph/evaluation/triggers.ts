@@ -167,13 +167,13 @@ export class Triggers {
   /** Runs the triggers for a step of a large deletion. They can neither refuse it nor change anything. */
   runEach(onFailure: (error: Error) => void): void {
     const { functions, shown } = this.#options;
-    const carryOut = (): never => {
+    const execute = (): never => {
       throw new Refusal('FORBIDDEN', 'a trigger can change nothing in the later commits of a deletion');
     };
     this.#enqueue(this.#draft.effects, null);
     for (const turn of this.#turnsOf([...this.#queue]))
       try {
-        if (turn.isWanted) functions.runTriggers([turn], { ...shown, carryOut });
+        if (turn.isWanted) functions.runTriggers([turn], { ...shown, execute });
       } catch (error) {
         if (!(error instanceof Refusal) && !(error instanceof GraphError)) throw error;
         onFailure(error);
@@ -271,7 +271,7 @@ export class Triggers {
 
   #contextOf(id: EntityId, shown: FunctionContext): FunctionContext {
     const before = this.#graphOf(this.#seen.get(id));
-    return { ...shown, before, carryOut: (operations) => this.#carryOut(operations) };
+    return { ...shown, before, execute: (operations) => this.#execute(operations) };
   }
 
   /** The graph at the last run of a trigger, or else before the command. */
@@ -330,8 +330,8 @@ export class Triggers {
   }
 
   /** Each change of a trigger is whole by itself, so that the next trigger reads a valid graph. */
-  #carryOut(operations: readonly Operation[]): readonly OperationResult[] {
-    const { carryOut, complete, context, view } = this.#options;
+  #execute(operations: readonly Operation[]): readonly OperationResult[] {
+    const { execute, complete, context, view } = this.#options;
     const draft = this.#draft;
     if (context.progress.leader?.isReadyFor?.({ operations }, draft.view) === false)
       context.progress.pause({ kind: 'schema' });
@@ -341,7 +341,7 @@ export class Triggers {
     };
     const largeDeletions = largeDeletionsOf(draft);
     this.#askedChanges += 1;
-    const results = carryOut(operations, end);
+    const results = execute(operations, end);
     if (largeDeletionsOf(draft) > largeDeletions)
       draft.allOrNothing((step) => {
         undoDoomedWrites(step, view);

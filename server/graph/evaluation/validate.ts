@@ -149,7 +149,7 @@ function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration, spac
   const name = entityName(check, type);
   throw badInput(
     check,
-    `creates or changes a ${name}: put it before operation ${position}, which takes a ${name} its key`,
+    `creates or changes a ${name}: put it before operation ${position}, which changes or removes a ${name}'s key`,
   );
 }
 

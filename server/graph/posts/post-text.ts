@@ -1,5 +1,5 @@
 /**
- * Finds the web addresses, mentions and hashtags in a text. The page links them, and the search finds posts by their mentions and hashtags,
+ * Finds the URLs, mentions and hashtags in a text. The page links them, and the search finds posts by their mentions and hashtags,
  * so both use this file. If it finds other tags in any text, `tagsVersion` must be raised: the stored tags are then written again.
  */
 export const tagsVersion = 1;
@@ -20,13 +20,13 @@ const tag = new RegExp(
   'gu',
 );
 
-/** Invisible characters end an address: they could make it look like another one. */
+/** Invisible characters end a URL: they could make it look like another one. */
 const address = /(?<![a-z0-9])https?:\/\/[^\s\p{C}<>"“”«»]+/giu;
-/** Punctuation that belongs to the sentence, not to the address before it. */
+/** Punctuation that belongs to the sentence, not to the URL before it. */
 const afterwards = /[.,;:!?'’…*。、，！？」』】\])}）]$/u;
 const brackets: Readonly<Record<string, string>> = { ')': '(', ']': '[', '}': '{' };
 
-/** Splits a text into links and the text between them. The parts together are the whole text. Addresses are only those of http and https. */
+/** Splits a text into links and the text between them. The parts together are the whole text. URLs are only those of http and https. */
 export function textParts(text: string): readonly TextPart[] {
   const addresses = split(text, 'address', address, (found) => {
     const link = withoutEnd(found);
@@ -62,7 +62,7 @@ function split(text: string, kind: TextPart['kind'], wanted: RegExp, linkIn: (fo
   return parts;
 }
 
-/** Removes the punctuation at the end. A bracket that the address opens itself belongs to it: `/wiki/Graph_(abstract)`. */
+/** Removes the punctuation at the end. A bracket that the URL opens itself belongs to it: `/wiki/Graph_(abstract)`. */
 function withoutEnd(found: string): string {
   const unopened = new Map(
     Object.entries(brackets).map(([closing, opening]) => [

@@ -19,7 +19,7 @@ import type {
 } from './indexed-query.ts';
 import { operators } from './operators.ts';
 import { namedKey, type NamedKey } from './named-keys.ts';
-import { foundBackwards, hasWayBack } from './way-back.ts';
+import { reverseLookup, hasReverseLookup } from './reverse-lookup.ts';
 import { declaredIndex, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
@@ -58,7 +58,7 @@ const associatedMax = 10_000;
 const beforeDatabaseMax = bound(associatedMax, { small: 2 });
 /** Most lists are short, or have a match near their head. So this many entries are checked before the rest is loaded. */
 const headLength = bound(16, { small: 1 });
-/** If both a list and the way back are longer than was tried, the next try reads so many times as much. */
+/** If both a list and the reverse lookup are longer than was tried, the next try reads so many times as much. */
 const growth = 8;
 
 type AskedValue = Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>;
@@ -120,12 +120,12 @@ interface Source {
   readonly knownEdge: ScanOptions['knownEdge'];
   /** What is known about the entities to which single associations have led. Null: the graph may change. */
   readonly decided: Map<ListSearch, Map<EntityId, boolean>> | null;
-  /** The same for the ways back, which many lists share. */
-  readonly waysBack: Map<ListSearch, WayBack> | null;
+  /** The same for the reverse lookups, which many lists share. */
+  readonly reverseLookups: Map<ListSearch, ReverseLookup> | null;
 }
 
 /** What one scan knows about the entries that a condition can match, in any list. */
-interface WayBack {
+interface ReverseLookup {
   /** They are more than this. */
   exceeds: number;
   /** So many entries of lists were checked instead. */
@@ -163,7 +163,7 @@ export class Scan {
       parameters,
       knownEdge,
       decided: isFrozen ? new Map() : null,
-      waysBack: isFrozen ? new Map() : null,
+      reverseLookups: isFrozen ? new Map() : null,
     };
   }
 
@@ -300,7 +300,7 @@ class ListSearch {
       };
     }
     const named = newest === undefined ? where.find((each) => each.kind === 'ids')?.ids : undefined;
-    const isTwoWay = newest === undefined && where.some(hasWayBack);
+    const isTwoWay = newest === undefined && where.some(hasReverseLookup);
     return ({ id }, source) => {
       const ids = named && boundIds(named, source.parameters);
       // The list may be long, so the edges themselves are looked up.
@@ -321,12 +321,12 @@ class ListSearch {
   }
 
   #searchShorterSide(from: EntityId, source: Source): Truth {
-    const way = source.waysBack?.get(this) ?? { exceeds: 0, checked: 0, entriesOf: null };
-    source.waysBack?.set(this, way);
+    const way = source.reverseLookups?.get(this) ?? { exceeds: 0, checked: 0, entriesOf: null };
+    source.reverseLookups?.set(this, way);
     const lengthMax = source.graph.askDatabase ? beforeDatabaseMax : associatedMax;
     const longer = (length: number): number => Math.min(growth * length, lengthMax);
     for (let length = headLength; ; length = longer(length)) {
-      // The way back serves all lists, so it may cost as much as these have together.
+      // The reverse lookup serves all lists, so it may cost as much as these have together.
       const worth = way.checked > longer(way.exceeds) ? Math.max(length, longer(way.exceeds)) : length;
       if (way.entriesOf === null && way.exceeds < worth && !this.#goBack(way, worth, source)) return undefined;
       const entries = way.entriesOf?.(from);
@@ -342,9 +342,9 @@ class ListSearch {
   }
 
   /** Notes in `way` what it finds. Returns false if values are missing. */
-  #goBack(way: WayBack, lengthMax: number, source: Source): boolean {
+  #goBack(way: ReverseLookup, lengthMax: number, source: Source): boolean {
     const { inverse, where } = this.#condition;
-    const entries = foundBackwards(where, source, lengthMax);
+    const entries = reverseLookup(where, source, lengthMax);
     if (entries === null) way.exceeds = lengthMax;
     if (!entries) return entries === null;
     if (inverse === null || source.declarations.associations?.get(inverse)?.single !== true) {

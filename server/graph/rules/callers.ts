@@ -50,7 +50,7 @@ const proofOf = oncePer(({ where, isOfDenial }: CallerCondition): Conditions => 
   return precompiled(isOfDenial ? not(forward) : forward);
 });
 
-/** Whether the account has a confirmed address. If its name looks like an address, it must be that one, or anybody could pass for its owner. */
+/** Whether the account has a confirmed email address. If its name looks like an address, it must be that one, or anybody could pass for its owner. */
 export function hasConfirmedEmail({ rules }: Declarations, person: Entity): boolean {
   if (!rules?.subject) return false;
   const email = confirmedEmail(person, rules.subject);

@@ -31,7 +31,7 @@ export interface CallerCondition {
   /** Equal if all other members are. */
   readonly key: string;
   readonly where: Conditions;
-  /** Whether the caller must have a confirmed address, or null if that does not matter. */
+  /** Whether the caller must have a confirmed email address, or null if that does not matter. */
   readonly hasConfirmedEmail: boolean | null;
   readonly isOfDenial: boolean;
 }

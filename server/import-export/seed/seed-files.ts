@@ -1,4 +1,4 @@
-/** The files that a seed brings along in `$files`: data URLs by their addresses. An address follows from the bytes, so it holds in any cluster. */
+/** The files that a seed brings along in `$files`: data URLs by their paths. A path follows from the bytes, so it holds in any cluster. */
 import type { Client } from '#server/client/client.ts';
 import type { SeedFile } from './seed-entities.ts';
 import { isObject } from '#server/import-export/formats/json-values.ts';

@@ -168,7 +168,7 @@ function withEdges(
 ): ImportKinds {
   const { inverse = null, to = [], properties = [] } = owner.associations.find(({ type }) => type === edge) ?? {};
   const targets = types.filter(({ type }) => to.includes(type));
-  // Of several types, the first one that has a field for the way back.
+  // Of several types, the first one that has a field for the inverse.
   const target =
     targets.length === 1
       ? targets[0]

@@ -18,7 +18,7 @@ import { adviceOnConflict } from './export-fit.ts';
 import { chunks, lookUpsPerRequest } from '#server/import-export/seed/look-up.ts';
 import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import type { RescuedFiles } from '#server/modules/files/rescued-files.ts';
-import { sendPictures } from './send-pictures.ts';
+import { sendInlineFiles } from './send-files.ts';
 
 /** An entity that a file names, with its properties there. */
 interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' | 'createdAt' | 'endNames'> {
@@ -355,7 +355,7 @@ export class CopiedEntities extends EntityWriter {
   ): Promise<BatchAnswer> {
     const entities = lines.flatMap(({ record }, nth) => (record.kind === 'node' ? [{ ...record, nth }] : []));
     await this.#checkBeforeFirst(client, options.keyOf(lines));
-    await sendPictures(client, this.#files, entities);
+    await sendInlineFiles(client, this.#files, entities);
     const answer = await sendLines(client, { ...options, lines, adviceOnConflict }, this.#sending);
     this.#notes.atomically(() => {
       // Without any progress, the next import would not use these ids.

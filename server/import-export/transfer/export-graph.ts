@@ -5,7 +5,7 @@ import { allAssociations, type ListPosition } from './graph-pages.ts';
 import { hasToken, rightsAdvice } from '#server/client/command-token.ts';
 import { missesUndeclared } from '#server/import-export/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { pictureAddressesIn } from '#server/modules/files/exported-pictures.ts';
+import { filePathsIn } from '#server/modules/files/exported-files.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
 import { ExportReader, storedTypeOf, unknownRights } from './export-reader.ts';
 import type { ImportOptions } from './import-source.ts';
@@ -111,9 +111,9 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
     stage.addEntities(
       kept.map(({ id, type, properties, createdAt }) => ({ kind: 'entity', id, type, properties, createdAt })),
     );
-    if (stage.form.holdsPictures)
-      for (const address of pictureAddressesIn(JSON.stringify(items)))
-        if (!stage.hasPicture(address)) await stage.addPicture(address, (take) => reader.picture(address, take));
+    if (stage.form.holdsFiles)
+      for (const address of filePathsIn(JSON.stringify(items)))
+        if (!stage.hasFile(address)) await stage.addFile(address, (take) => reader.file(address, take));
     const lists = items.flatMap(({ id }) => entity.associations.map((each) => ({ ...each, from: id, after: null })));
     await exportLists(lists, reader, stage);
     done += items.length;

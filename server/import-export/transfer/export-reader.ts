@@ -7,7 +7,7 @@ import { fittingPage } from '#server/import-export/seed/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { fetchPicture, type TakeParts } from '#server/modules/files/exported-pictures.ts';
+import { fetchFile, type TakeParts } from '#server/modules/files/exported-files.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ReadEntity {
@@ -27,7 +27,7 @@ interface ReadEdge extends StoredEdge {
 const rawField = 'undeclared(all: true)';
 const entitiesPerPage = 100;
 const edgesPerPage = 100;
-const picturePauseMs = 500;
+const filePauseMs = 500;
 const healthMsMax = 3_000;
 
 /** What the nodes store, by the names under which it is stored. */
@@ -56,7 +56,7 @@ interface Connection<Item> {
 export class ExportReader implements GraphPages<ReadEdge> {
   readonly client: Client;
   types: readonly DeclaredType[] = [];
-  /** The addresses of the pictures whose files no node has. */
+  /** The paths of the pictures whose files no node has. */
   readonly missingPictures: string[] = [];
   #stored: StoredTypes = { entityTypes: [], associationTypes: [] };
   /** The types that are read with `rawField`. */
@@ -194,7 +194,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
   }
 
   /** Downloads a picture or a file. Null: it is gone, or no node has it. Other nodes are asked while one does not answer, and `take` then begins again. */
-  async picture(address: string, take: TakeParts): Promise<'found' | 'taken-down' | null> {
+  async file(address: string, take: TakeParts): Promise<'found' | 'taken-down' | null> {
     const { connection } = this.client;
     const lacking = new Set<string>();
     let failedAtMs: number | undefined;
@@ -203,7 +203,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
       // The node has answered, so a failure lies with the file.
       let isOfFile = false;
       try {
-        const { isFileMissing, isTakenDown, isUnreadable, status } = await fetchPicture(
+        const { isFileMissing, isTakenDown, isUnreadable, status } = await fetchFile(
           this.client,
           { origin, address },
           take,
@@ -232,7 +232,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
       if (waitedMs > this.#timeoutMs)
         throw new UsageError(`Nothing was exported, since ${origin}/${address} cannot be read (${reason}).`);
       noteWaiting(`${origin}: ${reason}`, waitedMs);
-      await pause(picturePauseMs);
+      await pause(filePauseMs);
     }
     this.missingPictures.push(address);
     return null;

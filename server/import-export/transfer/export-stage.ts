@@ -2,8 +2,8 @@ import { open, rm } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { pictureAddressesIn, type TakeParts } from '#server/modules/files/exported-pictures.ts';
-import { pictureBytesMax } from '#server/modules/files/stored-pictures.ts';
+import { filePathsIn, type TakeParts } from '#server/modules/files/exported-files.ts';
+import { pictureBytesMax } from '#server/modules/files/stored-files.ts';
 import { inParts, partBytes } from '#server/modules/files/in-parts.ts';
 import { readLine, writeLine, graphFileVersion, type AssociationLine, type EntityLine } from './graph-file.ts';
 import { DiskMap } from './disk-map.ts';
@@ -56,15 +56,12 @@ export class GraphStage {
     this.entityCount += lines.length;
   }
 
-  hasPicture(address: string): boolean {
+  hasFile(address: string): boolean {
     return this.#parts.entities.get(address) !== null;
   }
 
-  /** Keeps the lines of a picture or a file, and their number under its address. It has none if it is missing, or was removed after its entity was read. */
-  async addPicture(
-    address: string,
-    download: (take: TakeParts) => Promise<'found' | 'taken-down' | null>,
-  ): Promise<void> {
+  /** Keeps the lines of a picture or a file, and their number under its path. It has none if it is missing, or was removed after its entity was read. */
+  async addFile(address: string, download: (take: TakeParts) => Promise<'found' | 'taken-down' | null>): Promise<void> {
     const { entities } = this.#parts;
     let count = 0;
     const add = (line: Parameters<typeof writeLine>[0]): void => entities.set(`${address} ${count++}`, writeLine(line));
@@ -108,11 +105,11 @@ export class GraphStage {
 
   /** Adds the pictures to the first line that refers to them. Such a line is written alone, since it may have a few megabytes. */
   async #appendEntities(page: string): Promise<void> {
-    if (!this.form.holdsPictures || pictureAddressesIn(page).size === 0) return this.#append(this.form.entities(page));
+    if (!this.form.holdsFiles || filePathsIn(page).size === 0) return this.#append(this.form.entities(page));
     let lines = '';
     for (const text of page.split('\n').filter((each) => each !== '')) {
       const line = readLine(text);
-      const files = line.kind === 'entity' ? await this.#takePictures(line) : [];
+      const files = line.kind === 'entity' ? await this.#takeInlineFiles(line) : [];
       if (files.length === 0) lines += `${text}\n`;
       else {
         await this.#append(`${lines}${writeLine({ ...line, pictures: Object.fromEntries(files) } as EntityLine)}`);
@@ -123,10 +120,10 @@ export class GraphStage {
   }
 
   /** The small pictures that no line before this one has. Large ones and files are written at once, in lines of their own, since lines have a limit. */
-  async #takePictures({ properties }: EntityLine): Promise<readonly (readonly [address: string, data: string])[]> {
+  async #takeInlineFiles({ properties }: EntityLine): Promise<readonly (readonly [address: string, data: string])[]> {
     const { entities } = this.#parts;
     const small: [string, string][] = [];
-    for (const address of pictureAddressesIn(JSON.stringify(properties))) {
+    for (const address of filePathsIn(JSON.stringify(properties))) {
       const count = Number(entities.get(address));
       if (count > 0) entities.set(address, '0');
       for (let part = 0; part < count; part++) {
@@ -191,8 +188,8 @@ async function openParts(parts: string, file: string) {
 
 /** How an export writes what it has read. All lines are noted before the first is written. */
 export interface ExportForm {
-  /** Whether pictures are in the lines of entities. */
-  readonly holdsPictures: boolean;
+  /** Whether files are in the lines of entities. */
+  readonly holdsFiles: boolean;
   /** The name of an entity in the lines of its associations. It is kept until these are written. */
   nameOf(line: EntityLine): string;
   noteAssociation(line: AssociationLine): void;
@@ -205,7 +202,7 @@ export interface ExportForm {
 }
 
 export const jsonLines: ExportForm = {
-  holdsPictures: true,
+  holdsFiles: true,
   nameOf: () => '',
   noteAssociation: () => {},
   begin: (of) => writeLine({ kind: 'graph', version: graphFileVersion, ...of }),

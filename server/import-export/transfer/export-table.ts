@@ -80,7 +80,7 @@ function csvForm(
     return typeof name === 'string' ? name : id;
   };
   return {
-    holdsPictures: false,
+    holdsFiles: false,
     nameOf,
     noteAssociation: ({ properties }) => {
       for (const name of Object.keys(properties)) titles.add(name);

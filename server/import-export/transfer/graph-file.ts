@@ -37,7 +37,7 @@ type GraphLine =
 export type { AssociationLine };
 
 export interface EntityLine extends PlainEntityLine {
-  /** The files in base64, by their addresses, which the properties contain. Missing: no entity before lacked any. */
+  /** The files in base64, by their paths, which the properties contain. Missing: no entity before lacked any. */
   readonly pictures?: Readonly<Record<string, string>>;
 }
 
@@ -107,7 +107,7 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
     cluster: '',
     entityTypes: new Set(),
     associationTypes: new Map(),
-    pictureLines: new Set(),
+    fileLines: new Set(),
   };
   let isRight = false;
   const read = async function* (onRead?: ImportOptions['onProgress']): AsyncGenerator<readonly ImportRecord[]> {
@@ -155,12 +155,12 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
     header: null,
     progress: { stage: 'entities and associations', total: entities + associations },
     records: () => read(),
-    largePictures: () => picturesAt(content.pictureLines, source, file),
+    separateFiles: () => filesAt(content.fileLines, source, file),
     close: () => lineOf.close(),
   };
 }
 
-async function* picturesAt(lines: ReadonlySet<number>, source: ImportSource, file: string): AsyncGenerator<FileLine> {
+async function* filesAt(lines: ReadonlySet<number>, source: ImportSource, file: string): AsyncGenerator<FileLine> {
   if (lines.size === 0) return;
   let line = 0;
   for await (const texts of linesOfSource(source, file))
@@ -179,7 +179,7 @@ interface NotedContent extends ExportContent {
   cluster: string;
   readonly entityTypes: Set<string>;
   readonly associationTypes: Map<string, number>;
-  readonly pictureLines: Set<number>;
+  readonly fileLines: Set<number>;
 }
 
 /** More than any schema has. A file with further names is refused for one of these. */
@@ -240,7 +240,7 @@ class ExportLines {
     const { content } = this.#of;
     const { entityTypes, associationTypes } = content;
     if (line.kind === 'graph') content.cluster = line.cluster;
-    else if (isFileLine(line)) content.pictureLines.add(this.#line);
+    else if (isFileLine(line)) content.fileLines.add(this.#line);
     else if (line.kind === 'entity' && entityTypes.size < typesMax) entityTypes.add(line.type);
     else if (line.kind === 'association' && associationTypes.size < typesMax && !associationTypes.has(line.type))
       associationTypes.set(line.type, this.#line);

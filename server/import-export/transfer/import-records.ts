@@ -71,7 +71,7 @@ export interface CheckedGraph {
   /** Reads the file again, to send it. Each reading yields the same records. */
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
   /** Reads the pictures and files that have their own lines in an export. */
-  readonly largePictures?: () => AsyncIterable<FileLine>;
+  readonly separateFiles?: () => AsyncIterable<FileLine>;
   /** Removes what the first reading has noted in temporary files. */
   readonly close: () => void;
 }

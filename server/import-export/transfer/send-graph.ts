@@ -3,7 +3,7 @@ import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { AssociationRecord, CheckedGraph, SentRecord } from './import-records.ts';
 import { RescuedFiles, type LeftOutFile } from '#server/modules/files/rescued-files.ts';
-import { sendFileLines } from './send-pictures.ts';
+import { sendFileLines } from './send-files.ts';
 import { LeftOutLines } from './left-out-lines.ts';
 import { untilDatabaseFollows } from './wait-for-cluster.ts';
 import { CopiedEntities, NamedEntities } from './entity-writers.ts';
@@ -113,7 +113,7 @@ export class GraphSender {
   }
 
   async #sendAll(): Promise<void> {
-    const fileLines = this.#graph.largePictures?.();
+    const fileLines = this.#graph.separateFiles?.();
     if (fileLines) await sendFileLines(this.#of.target.clients[0], this.#files, fileLines);
     const hiding = await hidingPathsOf(this.#graph, this.#of);
     if (hiding === null) return this.#sendSteps(this.#graph.records(), 0);

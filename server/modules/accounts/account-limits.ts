@@ -38,7 +38,7 @@ export class AccountLimits {
     };
   }
 
-  /** Throws RATE_LIMITED. The address counts first, so that one address cannot fill the other tables with invented names. */
+  /** Throws RATE_LIMITED. The IP address counts first, so that one IP address cannot fill the other tables with invented names. */
   countAttempt({ address, name }: { readonly address: string; readonly name: string }): void {
     const account = foldedName(foldedEmail(name.trim().slice(0, keyBytesMax)));
     this.countAttemptFrom(address);
@@ -69,7 +69,7 @@ export class AccountLimits {
 
   /** Throws RATE_LIMITED. */
   countSignUp(address: string): void {
-    this.#count('signUps', address, 'new accounts from this address');
+    this.#count('signUps', address, 'new accounts from this IP address');
   }
 
   #count(counted: Counted, key: string, what: string): void {

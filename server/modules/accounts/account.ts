@@ -24,11 +24,11 @@ export type Account = StoredIdentities & {
   readonly passkeys?: readonly Passkey[];
   /** The challenges of passkeys that were answered and end last, in the order of their ends. */
   readonly challenges?: readonly Challenge[];
-  /** The address that was confirmed last; `emailsOf` tells if it still counts. For stored data of 0.5.0: several accounts may have the same one. */
+  /** The email address that was confirmed last; `emailsOf` tells if it still counts. For stored data of 0.5.0: several accounts may have the same one. */
   readonly email?: string | null;
-  /** The address to which the last link for a confirmation was sent. It outlasts the code. */
+  /** The email address to which the last link for a confirmation was sent. It outlasts the code. */
   readonly pendingEmail?: string | null;
-  /** A name that an operator has removed as the address. It gets no reset until it is confirmed again. */
+  /** A name that an operator has removed as the email address. It gets no reset until it is confirmed again. */
   readonly removedEmail?: string | null;
   readonly codes?: readonly StoredCode[];
   /**
@@ -54,7 +54,7 @@ export type AccountChange = CodeChange &
   IdentityChange & {
     readonly email?: string | null;
     readonly removedEmail?: string | null;
-    /** The new address also becomes the name of the account. */
+    /** The new email address also becomes the name of the account. */
     readonly renames?: boolean;
     readonly password?: string;
     readonly operates?: boolean;

@@ -25,7 +25,7 @@ import { People, type PeopleOptions } from './people.ts';
 import { Sessions, type SignedIn } from './sessions.ts';
 import { SignInLinks } from './sign-in-links.ts';
 import { signUpInput } from './sign-up-input.ts';
-import { routesBack } from './way-back.ts';
+import { callbackRoutes } from './open-id-callback.ts';
 
 interface AccountsOptions extends PeopleOptions, AccountLimitsOptions, LinkSettings {
   readonly clusterSecret: string;
@@ -70,7 +70,7 @@ export interface AccountSettings {
   readonly name: string;
   readonly operates?: boolean | null;
   readonly password?: string | null;
-  /** The empty string removes the address. */
+  /** The empty string removes the email address. */
   readonly email?: string | null;
 }
 
@@ -111,7 +111,7 @@ export class Accounts implements ModuleService {
     this.#options = options;
     this.#people = new People(options);
     this.#openId = new OpenId({ ...options, tokens });
-    this.routes = [plainPageRoute(), ...routesBack(options.openId ?? [], options.isAllowedOrigin)];
+    this.routes = [plainPageRoute(), ...callbackRoutes(options.openId ?? [], options.isAllowedOrigin)];
     this.#passkeys = new Passkeys({ ...options, tokens });
     const ways = { providers: this.providers, signsInByLink: options.signInByLink !== 'off' };
     this.sessions = new Sessions({ ...options, ...ways, people: this.#people, tokens });
@@ -157,11 +157,11 @@ export class Accounts implements ModuleService {
     }
   }
 
-  /** `name`: that of the account, or its confirmed address. */
+  /** `name`: that of the account, or its confirmed email address. */
   async signIn(caller: Caller, name: string, password: string): Promise<SignedIn> {
     const find = async () => {
       const [first = null, second = null] = await this.#people.meantBy(name);
-      // An address may be confirmed by one account and be the name of another. Both are always tried, so that the time does not tell.
+      // An email address may be confirmed by one account and be the name of another. Both are always tried, so that the time does not tell.
       return normalizedEmail(name.trim()) === null ? [first] : [first, second];
     };
     return this.sessions.begin(this.sessions.of(await this.#verify(caller, { name, password, find })));
@@ -208,7 +208,7 @@ export class Accounts implements ModuleService {
     await this.#writer.commit(caller, (await this.#own(caller)).id, { session: Date.now() });
   }
 
-  /** It needs a proof, since the address outlives the session. */
+  /** It needs a proof, since the email address outlives the session. */
   async requestEmailConfirmation(
     caller: Caller,
     { email, ...proof }: Proof & { readonly email: string },
@@ -217,7 +217,7 @@ export class Accounts implements ModuleService {
   }
 
   /**
-   * It needs the session, or the password if the link is opened on another device. Otherwise whoever owns a mistyped address could confirm it and
+   * It needs the session, or the password if the link is opened on another device. Otherwise whoever owns a mistyped email address could confirm it and
    * reset the password, and the owner of an address could be tricked into confirming a stranger's account.
    */
   async confirmEmail(caller: Caller, code: string, password: string | null): Promise<void> {
@@ -253,7 +253,7 @@ export class Accounts implements ModuleService {
     };
   }
 
-  /** For operators. All sessions of the person end, unless it only repeats their address. */
+  /** For operators. All sessions of the person end, unless it only repeats their email address. */
   async setAccount(caller: Caller, settings: AccountSettings): Promise<void> {
     const { email = null, name, operates = null, password = null } = settings;
     const { subject } = this.#options;
@@ -403,7 +403,7 @@ export class Accounts implements ModuleService {
     await this.#writer.deletePerson({ ...caller, session }, along);
   }
 
-  /** One commit has the person, their account, and its confirmed address or the code of its first link. */
+  /** One commit has the person, their account, and its confirmed email address or the code of its first link. */
   async #create(
     caller: Caller,
     { change, name, properties, stated }: NewAccount,
@@ -425,7 +425,7 @@ export class Accounts implements ModuleService {
   }
 
   /**
-   * Throws CONFLICT if the provider's address leads to an account. Anybody can state an unverified address, so that
+   * Throws CONFLICT if the provider's email address leads to an account. Anybody can state an unverified address, so that
    * counts only for an identity that the account once had.
    */
   async #refuseSecondAccount({ id }: Identity, { email, isVerified }: StatedEmail): Promise<void> {

@@ -14,7 +14,7 @@ interface Emails {
   readonly confirmed: string | null;
   /** The latest one that waits for its confirmation. */
   readonly pending: string | null;
-  /** A name that is an unconfirmed address. Whoever reads its mail may take the account over, unless it is an operator's. */
+  /** A name that is an unconfirmed email address. Whoever reads its mail may take the account over, unless it is an operator's. */
   readonly claimable: string | null;
 }
 
@@ -24,13 +24,13 @@ export function emailsOf(person: Entity | null, subject: SubjectProperty): Email
   const confirmed = confirmedEmail(person, subject);
   const name = subject.isEmail && confirmed === null ? normalizedEmail(nameOfPerson(person, subject) ?? '') : null;
   const pendingName = name !== null && isSameEmail(account.removedEmail, name) ? null : name;
-  // For stored data of 0.6.0: only the code of the link has the pending address.
+  // For stored data of 0.6.0: only the code of the link has the pending email address.
   const { pendingEmail = account.codes?.findLast(({ purpose }) => purpose === 'confirm-email')?.email } = account;
   const requested = pendingEmail && !isSameEmail(account.email, pendingEmail) ? pendingEmail : null;
   return { confirmed, pending: requested ?? pendingName, claimable: account.operates ? null : pendingName };
 }
 
-/** The account without a former address, and without the codes of resets and sign-ins that were sent to one. */
+/** The account without a former email address, and without the codes of resets and sign-ins that were sent to one. */
 export function currentAccount(person: Entity | null, subject: SubjectProperty): Account | null {
   const account = accountOf(person);
   if (account === null) return null;
@@ -42,19 +42,19 @@ export function currentAccount(person: Entity | null, subject: SubjectProperty):
   return email === confirmed && kept.length === codes.length ? account : { ...account, email: confirmed, codes: kept };
 }
 
-/** An address that comes with a sign-up. Only a provider gives a verified one. */
+/** An email address that comes with a sign-up. Only a provider gives a verified one. */
 export interface StatedEmail {
   readonly email: string;
   readonly isVerified: boolean;
 }
 
-/** The address with which an account begins. Where names are addresses it is the name, whatever else is stated. */
+/** The email address with which an account begins. Where names are addresses it is the name, whatever else is stated. */
 export function firstEmail(name: string, stated: StatedEmail | null, subject: SubjectProperty): StatedEmail | null {
   if (!subject.isEmail) return stated;
   return { email: name, isVerified: stated?.isVerified === true && isSameEmail(stated.email, name) };
 }
 
-/** The change that makes this the confirmed address of the person. Null removes their address. */
+/** The change that makes this the confirmed email address of the person. Null removes their address. */
 export function changeOfEmail(person: Entity, email: string | null, subject: SubjectProperty): AccountChange {
   const name = nameOfPerson(person, subject);
   if (!subject.isEmail) return { email };
@@ -62,22 +62,22 @@ export function changeOfEmail(person: Entity, email: string | null, subject: Sub
   return { email, ...(!isSameEmail(name, email) && { renames: true }) };
 }
 
-/** The address as it is stored and mailed to. Throws BAD_INPUT. */
+/** The email address as it is stored and mailed to. Throws BAD_INPUT. */
 export function checkedEmail(text: string, field = 'email'): string {
   const email = normalizedEmail(text);
   if (email !== null) return email;
   throw new GraphError('BAD_INPUT', `${field} must be one address, such as ada@example.org`, { field });
 }
 
-/** The keys that find a person by their confirmed address. A key may outlive it, so whoever finds a person asks `hasConfirmed`. */
+/** The keys that find a person by their confirmed email address. A key may outlive it, so whoever finds a person asks `hasConfirmed`. */
 export const emails = '__Email';
 
-/** The key of an address as it is stored. */
+/** The key of an email address as it is stored. */
 export function emailKey(email: string): string {
   return hash('sha256', inSmallLetters(email), 'base64url');
 }
 
-/** The keys of all spellings of an address, that of the given one first. */
+/** The keys of all spellings of an email address, that of the given one first. */
 export function emailKeys(email: string): readonly string[] {
   return emailSpellings(email).map(emailKey);
 }

@@ -1,4 +1,4 @@
-/** Checks the session of a command, changes accounts, and keeps their names, addresses and identities apart. */
+/** Checks the session of a command, changes accounts, and keeps their names, email addresses and identities apart. */
 import { isDoomed } from '#server/graph/deletion/doomed.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
@@ -41,7 +41,7 @@ const accountChange: ModuleOperation = {
 
 export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
   'change-account': accountChange,
-  // A leader of 0.5.0 refuses this name. It would neither keep addresses unique nor store several identities.
+  // A leader of 0.5.0 refuses this name. It would neither keep email addresses unique nor store several identities.
   'change-account-keys': accountChange,
   // A leader of 0.6.0 refuses this name. It would ignore `removedEmail`.
   'remove-account-email': accountChange,
@@ -139,7 +139,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
 
 /**
  * Gives people the keys that they lack: in `foldedNames` if they were imported or stored by 0.2.1, and in `emails` if they were stored by 0.5.0 or
- * earlier. Of several with the same name, the first keeps the key; of several with the same address, the oldest gets it. `upTo`: all people up to
+ * earlier. Of several with the same name, the first keeps the key; of several with the same email address, the oldest gets it. `upTo`: all people up to
  * this one have their keys afterwards; null if that is not known.
  */
 function foldNames(
@@ -190,7 +190,7 @@ function followIdentities(draft: GraphDraft, id: EntityId, former: Account | nul
   }
 }
 
-/** Refuses a confirmation whose address a trigger has replaced. It would leave the account without a confirmed one. */
+/** Refuses a confirmation whose email address a trigger has replaced. It would leave the account without a confirmed one. */
 function refuseRewrittenEmail(before: Entity, now: Entity | null, subject: SubjectProperty): void {
   const email = accountOf(now)?.email ?? null;
   if (email === null || email === accountOf(before)?.email || hasConfirmed(now, email, subject)) return;
@@ -198,7 +198,7 @@ function refuseRewrittenEmail(before: Entity, now: Entity | null, subject: Subje
   throw new Refusal('BAD_INPUT', message).about({ field: 'email' });
 }
 
-/** Where names are addresses, a new name ends the former address and all mailed codes, whoever has written it. */
+/** Where names are email addresses, a new name ends the former address and all mailed codes, whoever has written it. */
 function dropFormerEmail(draft: GraphDraft, id: EntityId, formerName: string | null): void {
   const [person, subject] = [draft.entity(id), subjectOf(draft)];
   const account = subject.isEmail ? currentAccount(person, subject) : null;
@@ -209,7 +209,7 @@ function dropFormerEmail(draft: GraphDraft, id: EntityId, formerName: string | n
 }
 
 /**
- * Keeps the key of a confirmed address. A new account with the address of another one is refused; a person who is
+ * Keeps the key of a confirmed email address. A new account with the address of another one is refused; a person who is
  * brought back loses it. For stored data of 0.5.0: an account that shares its address gets the key with its first change
  * after that is free.
  */
@@ -228,7 +228,7 @@ function followEmail(draft: GraphDraft, id: EntityId, former: Account | null): v
   else if (former === null) putAccount(draft, person, { ...account, email: null });
 }
 
-/** The person to whom a key of an address leads, if they still have it. */
+/** The person to whom a key of an email address leads, if they still have it. */
 function emailHolder(draft: GraphDraft, email: string): EntityId | null {
   const ids = emailKeys(email).flatMap((key) => draft.unique(emails, key) ?? []);
   return ids.find((id) => !isDoomed(draft, id) && hasConfirmed(draft.entity(id), email, subjectOf(draft))) ?? null;

@@ -11,7 +11,7 @@ const lookMs = 10_000;
 const peoplePerPage = 100;
 
 /**
- * Adds the keys that find people by a name with capital letters (`folded-names.ts`) or by their address (`emails.ts`). A commit does that for
+ * Adds the keys that find people by a name with capital letters (`folded-names.ts`) or by their email address (`emails.ts`). A commit does that for
  * a new account. This does it for the people who were imported or stored by an earlier release. Ids only grow, so it looks at each person once.
  */
 export class FoldNamesTask implements LeaderTask {
@@ -33,7 +33,7 @@ export class FoldNamesTask implements LeaderTask {
   }
 
   async run(signal: AbortSignal): Promise<number> {
-    // For mixed nodes of 0.5.0: one of them may have led since, and stored addresses without keys.
+    // For mixed nodes of 0.5.0: one of them may have led since, and stored email addresses without keys.
     if (this.#term?.aborted) [this.#doneUpTo, this.#unrecorded] = [0, 0];
     this.#term = signal;
     const [recorded] = await this.#leader.read([uniqueKey(foldedUpToKey(this.#subject))]);

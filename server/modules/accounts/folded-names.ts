@@ -18,7 +18,7 @@ export function foldedKey(name: string): string {
   return hash('sha256', foldedName(name), 'base64url');
 }
 
-/** The key that leads to the newest person up to whom all have their keys, those of their addresses included. */
+/** The key that leads to the newest person up to whom all have their keys, those of their email addresses included. */
 export function foldedUpToKey({ property, type }: SubjectProperty): string {
   return `${type}.${property} with addresses`;
 }

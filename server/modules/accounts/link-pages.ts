@@ -7,7 +7,7 @@ import { programFolder } from '#server/config/program-folder.ts';
 import type { Route } from '#server/gateway/context/module-services.ts';
 import { reply, type Exchange } from '#server/gateway/http/reply.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { originOf } from './way-back.ts';
+import { originOf } from './open-id-callback.ts';
 
 export interface LinkPages {
   /** No part of a request may decide where a link leads, or its sender could get the code. */

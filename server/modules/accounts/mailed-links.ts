@@ -39,7 +39,7 @@ const lookPausesMs = [250, 1_000, 2_000, 5_000, 15_000, 60_000];
 /** The other ways into an account may be those of somebody who has stolen it, or has taken its name first. */
 export const withoutOtherWays = { removesPasskeys: true, identity: null } as const;
 
-/** Sends the links with one-time codes that confirm an address, reset a password or sign in. */
+/** Sends the links with one-time codes that confirm an email address, reset a password or sign in. */
 export class MailedLinks {
   readonly #options: LinksOptions;
 
@@ -54,7 +54,7 @@ export class MailedLinks {
     await this.#send(caller, person, { purpose: 'confirm-email', email, returnTo: this.#askingPage(caller) });
   }
 
-  /** It is sent also if the address is taken, which only its reader learns. `session`: the number of the new account. */
+  /** It is sent also if the email address is taken, which only its reader learns. `session`: the number of the new account. */
   firstLink(caller: Caller, email: string, session: number): FirstLink {
     const link = { purpose: 'confirm-email', email, returnTo: this.#askingPage(caller) } as const;
     const secret = newSecret();
@@ -80,7 +80,7 @@ export class MailedLinks {
     await writer.commit(caller, person.id, { usedCode: hash, ...changeOfEmail(person, email, subject) });
   }
 
-  /** `text`: a name or an address. */
+  /** `text`: a name or an email address. */
   async requestReset(caller: Caller, text: string): Promise<void> {
     const { limits, people } = this.#options;
     limits.countLink(caller.address);
@@ -123,7 +123,7 @@ export class MailedLinks {
 
   async #welcome(caller: Caller, person: Entity, link: Link, secret: string): Promise<void> {
     const { limits, service } = this.#options;
-    // Signing up goes on without the link, or strangers could prevent it by asking for links to this address.
+    // Signing up goes on without the link, or strangers could prevent it by asking for links to this email address.
     if (!limits.takeRecipient({ address: caller.address, email: link.email })) return;
     const code = codeOf(person.id, secret);
     // For mixed nodes of 0.6.0: they know a code only by the hash of all of it. The others take it even if this fails.
@@ -147,7 +147,7 @@ export class MailedLinks {
   async #store(caller: Caller, person: Entity, link: Link, code: string): Promise<Commit> {
     const { sessions, writer } = this.#options;
     const newCode = { ...link, hash: hashOfCode(code), session: sessions.of(person).number };
-    // `mutationStatus` would show a refusal, and so that the account has an address.
+    // `mutationStatus` would show a refusal, and so that the account has an email address.
     return writer.commit(caller, person.id, { newCode, ifRoom: link.purpose !== 'confirm-email' });
   }
 

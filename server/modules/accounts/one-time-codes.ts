@@ -1,4 +1,4 @@
-/** Codes that prove that somebody reads the mail of an address. An account stores only their hashes. */
+/** Codes that prove that somebody reads the mail of an email address. An account stores only their hashes. */
 import { hash, randomBytes } from 'node:crypto';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -16,7 +16,7 @@ export type StoredCode = {
   /** It ends with the sessions of this number. */
   readonly session: number;
   /**
-   * A reset or sign-in that was sent to the name of the account, an address that is not confirmed. It outlasts the sessions: otherwise somebody who has
+   * A reset or sign-in that was sent to the name of the account, an email address that is not confirmed. It outlasts the sessions: otherwise somebody who has
    * taken that name could end every code of its owner by signing out.
    */
   readonly claims?: boolean;
@@ -84,7 +84,7 @@ export function changedCodes(
     const used = valid.find((each) => each.hash === usedCode);
     if (used === undefined) throw wrongCode();
     if (used.purpose === 'sign-in' && !used.claims) return valid.filter(({ purpose }) => purpose !== 'sign-in');
-    // A reset through another address leaves the name unconfirmed, so its owner's codes stay.
+    // A reset through another email address leaves the name unconfirmed, so its owner's codes stay.
     return used.purpose === 'reset-password' && !used.claims ? valid.filter(({ claims }) => claims) : [];
   }
   if (added === undefined || (ifFirst && valid.length > 0)) return valid;

@@ -80,8 +80,8 @@ test('a provider that was down is asked again, and its tokens need one of its ke
 
 test.each([
   ['', 'needs both'],
-  ['http://id.example', 'an https address'],
-  ['https://id.example/.well-known/openid-configuration', 'an https address'],
+  ['http://id.example', 'an https URL'],
+  ['https://id.example/.well-known/openid-configuration', 'an https URL'],
   ['https://id.example', 'needs --accounts'],
 ])('the issuer "%s" is refused: %s', (issuer, problem) => {
   const env = { INSTAFACE_OIDC_ISSUER: issuer, INSTAFACE_OIDC_CLIENT_ID: 'app' };

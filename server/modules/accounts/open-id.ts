@@ -9,7 +9,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { AccountTokens } from './account-tokens.ts';
 import type { StatedEmail } from './emails.ts';
 import type { Identity } from './identities.ts';
-import { isAnswerOf, originOf, redirectUri } from './way-back.ts';
+import { isAnswerOf, originOf, redirectUri } from './open-id-callback.ts';
 
 /** Loaded when somebody uses the provider, since most nodes have none. */
 const library = () => import('openid-client');
@@ -32,7 +32,7 @@ export interface OpenIdAnswer {
 interface Identified {
   /** Made of issuer and subject, the only stable identifier (OpenID Connect Core, 5.7). */
   readonly identity: Identity;
-  /** Returns their address. That may take another request to the provider. */
+  /** Returns their email address. That may take another request to the provider. */
   readonly readEmail: () => Promise<StatedEmail | null>;
 }
 
@@ -141,7 +141,7 @@ export class OpenId {
     const id = hash('sha256', JSON.stringify([claims.iss, claims.sub]), 'base64url');
     const readEmail = async (): Promise<StatedEmail | null> => {
       const inToken = statedEmail(claims);
-      // In this flow, only the UserInfo endpoint has to give the address (OpenID Connect Core, 5.4).
+      // In this flow, only the UserInfo endpoint has to give the email address (OpenID Connect Core, 5.4).
       const isComplete = inToken !== null && (inToken.isVerified || 'email_verified' in claims);
       if (isComplete || metadata.serverMetadata().userinfo_endpoint === undefined) return inToken;
       const info = await fetchUserInfo(metadata, granted.access_token, claims.sub).catch((error: unknown) => {

@@ -21,7 +21,7 @@ export interface PeopleOptions {
 
 type KeyReader = Pick<Reader, 'entity' | 'unique'>;
 
-/** The person who has confirmed this address, in any spelling. */
+/** The person who has confirmed this email address, in any spelling. */
 export function personWithEmail(
   reader: KeyReader,
   email: string,
@@ -87,7 +87,7 @@ export class People {
   }
 
   /**
-   * Whom somebody may mean who signs in with this text: first the person who has confirmed it as their address, then the one who has it as their
+   * Whom somebody may mean who signs in with this text: first the person who has confirmed it as their email address, then the one who has it as their
    * name, in any case. For stored data of 0.5.0: of several with this address, the one who also has it as their name comes first.
    */
   async meantBy(text: string): Promise<readonly Entity[]> {

@@ -53,8 +53,8 @@ function stateText(person: string, state: string): string {
       rolesOfAccounts(${people}): [String]
       "For operators: the account of each person. Null for a person without one."
       accountsOfPeople(${people}): [${state}]
-      "For operators: the account that has confirmed an address."
-      accountWithEmail("The address, in any case." email: String!): ${state}
+      "For operators: the account that has confirmed an email address."
+      accountWithEmail("The email address, in any case." email: String!): ${state}
       "For operators: the account with a name."
       accountWithName("The name, in any case." name: String!): ${state}
     }
@@ -66,9 +66,9 @@ function stateText(person: string, state: string): string {
       name: String
       "\`write\` or \`operate\`."
       role: String!
-      "The confirmed address."
+      "The confirmed email address."
       email: String
-      "The address that waits for its confirmation."
+      "The email address that waits for its confirmation."
       pendingEmail: String
       "The providers of OpenID Connect that are connected."
       providers: [String!]!
@@ -89,27 +89,27 @@ const proofText = `
 function linksText(person: PersonOperations, session: string): string {
   return `
     type Query {
-      "The confirmed address of one's own account."
+      "The confirmed email address of one's own account."
       myEmail: String
     }
     type Mutation {
-      "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present address."
+      "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present email address."
       requestEmailConfirmation(
-        "The new address."
+        "The new email address."
         email: String!
         ${proofText}
       ): Boolean
-      "Gives one's own account the address to which the code was sent. CONFLICT: another account has confirmed it."
+      "Gives one's own account the email address to which the code was sent. CONFLICT: another account has confirmed it."
       confirmEmail("The code of the link." code: String! "The own password, in place of a session." password: String): Boolean
-      "Sends a link with a code for \`resetPassword\` to the confirmed address. The answer is the same if there is no such account or address."
-      requestPasswordReset("The address or the name of the account." name: String!): Boolean
+      "Sends a link with a code for \`resetPassword\` to the confirmed email address. The answer is the same if there is no such account or address."
+      requestPasswordReset("The email address or the name of the account." name: String!): Boolean
       "Sets a new password, and signs in. All other sessions and ways to sign in end."
       resetPassword("The code of the link." code: String! "The new password." password: String!): ${session}
-      "Sends a link that signs in or up, if the app has turned that on. The answer is the same for every address."
-      requestSignInLink("The address." email: String! "The page to return to. Default: the origin of the request." returnTo: String): Boolean
-      "Signs in. If the address was not confirmed, all other sessions and ways to sign in end."
+      "Sends a link that signs in or up, if the app has turned that on. The answer is the same for every email address."
+      requestSignInLink("The email address." email: String! "The page to return to. Default: the origin of the request." returnTo: String): Boolean
+      "Signs in. If the email address was not confirmed, all other sessions and ways to sign in end."
       signInWithLink("The code of the link." code: String!): ${session}
-      "Creates a ${person.type} with an account that has the address of the link and no password, and signs in."
+      "Creates a ${person.type} with an account that has the email address of the link and no password, and signs in."
       signUpWithLink("The new ${person.type}." input: ${person.createInput}! "The code of the link." code: String!): ${session}
       "Returns the \`purpose\`, \`email\` and \`returnTo\` of a mailed link, and does not use it up."
       describeAccountLink("The code of the link." code: String!): JSON
@@ -134,7 +134,7 @@ function openIdText(person: PersonOperations, session: string): string {
         provider: String
         ${proofText}
       ): JSON
-      "Signs in. NOT_FOUND: the identity has no account, and the error has a \`ticket\` to create one. CONFLICT: its address has one."
+      "Signs in. NOT_FOUND: the identity has no account, and the error has a \`ticket\` to create one. CONFLICT: its email address has one."
       signInWithOpenId(${answer}): ${session}
       "Creates a ${person.type} with an account for an identity, and signs in."
       signUpWithOpenId("The new ${person.type}." input: ${person.createInput}! "That of the error." ticket: String!): ${session}
@@ -158,12 +158,12 @@ function operationsText(person: PersonOperations, session: string): string {
         input: ${person.createInput}!
         "8 to 256 characters, and not a common password."
         password: String!
-        "An address, which gets a link with a code for \`confirmEmail\`. Leave it out if the name of the account is the address."
+        "An email address, which gets a link with a code for \`confirmEmail\`. Leave it out if the name of the account is the address."
         email: String
       ): ${session}
       "Signs in. After too many attempts it fails with RATE_LIMITED for a while."
       signIn(
-        "The confirmed address or the name of the account."
+        "The confirmed email address or the name of the account."
         name: String!
         "Its password."
         password: String!
@@ -205,11 +205,11 @@ function operationsText(person: PersonOperations, session: string): string {
       setAccount(
         "The name of the account."
         name: String!
-        "The new password, with 8 to 256 characters. It removes the passkeys, the providers and the former address."
+        "The new password, with 8 to 256 characters. It removes the passkeys, the providers and the former email address."
         password: String
         "Whether the person is an operator, to whom no rules apply."
         operates: Boolean
-        "The address, which counts as confirmed. An empty one removes it. A new account needs this or a password."
+        "The email address, which counts as confirmed. An empty one removes it. A new account needs this or a password."
         email: String
       ): Boolean
     }`;

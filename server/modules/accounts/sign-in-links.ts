@@ -29,7 +29,7 @@ interface Ticket extends Pick<LinkDescription, 'email' | 'returnTo'> {
 /** For this long, the retry of a sign-in gets the session whose answer was lost. */
 const retryMs = 2 * 60_000;
 
-/** Signs people in by a mailed link. An address without an account gets a link to sign up. */
+/** Signs people in by a mailed link. An email address without an account gets a link to sign up. */
 export class SignInLinks {
   readonly #options: SignInLinksOptions;
 
@@ -37,7 +37,7 @@ export class SignInLinks {
     this.#options = options;
   }
 
-  /** Every address counts for the same limits, makes one commit and gets the same answer. */
+  /** Every email address counts for the same limits, makes one commit and gets the same answer. */
   async request(caller: Caller, asked: LinkRequest): Promise<void> {
     const { limits, links, signInByLink, tokens, writer } = this.#options;
     this.#refuseIfOff();
@@ -47,7 +47,7 @@ export class SignInLinks {
     limits.countRecipient({ address: caller.address, email });
     const issuedAtMs = Date.now();
     const untilSeconds = Math.floor((issuedAtMs + codeMs) / 1_000);
-    // It is signed for every address, so that the time does not tell which need it.
+    // It is signed for every email address, so that the time does not tell which need it.
     const ticket = await tokens.sign('sign-up', { subject: email, untilSeconds, claims: { issuedAtMs, returnTo } });
     const person = await this.#holder(email);
     if (person !== null || signInByLink !== 'all')
@@ -92,7 +92,7 @@ export class SignInLinks {
     return { email: sub, issuedAtMs: Number(issuedAtMs), returnTo: typeof returnTo === 'string' ? returnTo : null };
   }
 
-  /** The code of a sign-up counts as used once its address has an account. */
+  /** The code of a sign-up counts as used once its email address has an account. */
   async refuseIfTaken(email: string): Promise<void> {
     if ((await this.#holder(email)) !== null) throw wrongCode();
   }
@@ -109,7 +109,7 @@ export class SignInLinks {
     return { ...session, number };
   }
 
-  /** The person whose address this is. A handle that only looks like it does not count. */
+  /** The person whose email address this is. A handle that only looks like it does not count. */
   async #holder(email: string): Promise<Entity | null> {
     const { people, subject } = this.#options;
     const [person = null] = await people.meantBy(email);
@@ -123,7 +123,7 @@ export class SignInLinks {
   }
 }
 
-/** Adds the session's number and the address to the intent. So a retry is recognised only while the account has both. */
+/** Adds the session's number and the email address to the intent. So a retry is recognised only while the account has both. */
 function withOutcome(caller: Caller, number: number, email: string): Caller {
   const { idempotency } = caller;
   const intent = `${idempotency?.intent} ${number} ${foldedEmail(email)}`;

@@ -2,7 +2,7 @@ import { Kind, print } from 'graphql';
 import type { LinkDescription } from '#schema/account-links.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 
-/** What a form must ask a new person. `email`: their address, if that is the value of the field `subject`. */
+/** What a form must ask a new person. `email`: their email address, if that is the value of the field `subject`. */
 export function signUpInput(
   known: KnownDefinitions,
   { email, subject, type }: { readonly type: string; readonly subject: string; readonly email: string | null },

@@ -1,7 +1,7 @@
 /** The headers that let a browser show a file, and keep it from running one. A sender may claim any type, so only listed ones are passed on. */
 import { labelHeader } from '#server/client/file-label.ts';
 import { usualType } from './media-types.ts';
-import type { FileLabel } from './stored-pictures.ts';
+import type { FileLabel } from './stored-files.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -31,7 +31,7 @@ export function exportHeaders({ name, type }: FileLabel): Headers {
   };
 }
 
-/** The headers for a browser. `isDownload`: the address asks that the file be saved. */
+/** The headers for a browser. `isDownload`: the URL asks that the file be saved. */
 export function fileHeaders({ name, type: sentType }: FileLabel, isDownload: boolean): Headers {
   const type = media.test(sentType) ? sentType : usualType(sentType);
   const isShort = encodeURIComponent(name).length <= repeatedNameBytesMax;

@@ -2,7 +2,7 @@
 import type { Declarations, PropertyConstraint } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { typeOfFormat, unknownType, usualType } from './media-types.ts';
-import type { FileFacts, FileLabel } from './stored-pictures.ts';
+import type { FileFacts, FileLabel } from './stored-files.ts';
 
 /** For a property without `maxBytes`. */
 export const defaultFileBytesMax = 25 * 2 ** 20;
@@ -12,7 +12,7 @@ const typeForm = /^[a-z\d][\w!#$&^.+-]{0,126}\/[a-z\d][\w!#$&^.+-]{0,126}$/;
 /** They could make a name a path, break a header, or let `exe.pdf` read backwards. */
 const unsafeCharacters = /[/\\\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 
-/** The form in which a name and a type are stored. It must not change, since an import must get the same address again. Throws BAD_INPUT. */
+/** The form in which a name and a type are stored. It must not change, since an import must get the same path again. Throws BAD_INPUT. */
 export function labelOf(givenName: string | null | undefined, givenType: string | null | undefined): FileLabel {
   const name = (givenName ?? '').toWellFormed().replace(unsafeCharacters, '_').trim() || 'file';
   const type = givenType?.split(';')[0]?.trim().toLowerCase() || unknownType;

@@ -1,5 +1,5 @@
 /** Devices give one format several media types: a browser takes the type from the system's settings for the ending. */
-import type { FileLabel } from './stored-pictures.ts';
+import type { FileLabel } from './stored-files.ts';
 
 export const unknownType = 'application/octet-stream';
 const office = 'application/vnd.openxmlformats-officedocument';

@@ -1,35 +1,35 @@
 import { withTraits } from '#server/gateway/resolvers/resolver.ts';
 import type { ReferenceScalar } from '#server/graph/declarations.ts';
 import type { Module } from '../module.ts';
-import { followPictures } from './evaluate-pictures.ts';
+import { followFiles } from './evaluate-files.ts';
 import { keepFileAddresses } from './keep-addresses.ts';
-import { objectRemoval, pictureExpiry, urgentRemoval } from './picture-expiry.ts';
-import { detailsResolvers, pictureResolvers, withPictureDetails } from './picture-fields.ts';
-import { pictureOperations } from './picture-operations.ts';
-import { PictureRoutes } from './picture-route.ts';
-import { storageOf } from './picture-storage.ts';
-import { isFileKey, isPrivateKey, pictureKey } from './stored-pictures.ts';
+import { objectRemoval, fileExpiry, urgentRemoval } from './file-expiry.ts';
+import { detailsResolvers, fileResolvers, withFileDetails } from './file-fields.ts';
+import { fileOperations } from './file-operations.ts';
+import { FileRoutes } from './file-routes.ts';
+import { storageOf } from './file-storage.ts';
+import { isPlainFileKey, isPrivateKey, fileKey } from './stored-files.ts';
 import { followCharges } from './unused-bytes.ts';
 
-export const pictures: Module = {
+export const files: Module = {
   laterFiles: ['picture', 'file', 'take-down', 'discard', 'status-pictures', 'user-picture', 'keep-addresses'].map(
     (name) => `server/modules/files/${name}.graphql`,
   ),
   scalars: {
-    Picture: addresses({ isFile: false, isPrivate: false }, 'an address that POST /pictures has answered'),
-    PrivatePicture: addresses({ isFile: false, isPrivate: true }, 'the address of a picture that was sent as private'),
-    File: addresses({ isFile: true, isPrivate: false }, 'an address that POST /files has answered'),
-    PrivateFile: addresses({ isFile: true, isPrivate: true }, 'the address of a file that was sent as private'),
+    Picture: pathScalar({ isFile: false, isPrivate: false }, 'a path that POST /pictures has answered'),
+    PrivatePicture: pathScalar({ isFile: false, isPrivate: true }, 'the path of a picture that was sent as private'),
+    File: pathScalar({ isFile: true, isPrivate: false }, 'a path that POST /files has answered'),
+    PrivateFile: pathScalar({ isFile: true, isPrivate: true }, 'the path of a file that was sent as private'),
   },
-  extendSchema: withPictureDetails,
+  extendSchema: withFileDetails,
   resolvers: {
     ...detailsResolvers,
     Mutation: { takeDownFile: removing('take-down-file'), discardFile: removing('discard-file'), keepFileAddresses },
   },
-  derivedResolvers: pictureResolvers,
-  operations: pictureOperations,
+  derivedResolvers: fileResolvers,
+  operations: fileOperations,
   afterCommand: (draft, before, command) => {
-    followPictures(draft, before, command);
+    followFiles(draft, before, command);
     followCharges(draft);
   },
   functionCalls: {
@@ -43,21 +43,17 @@ export const pictures: Module = {
     },
   },
   leaderTasks: (leader, { config, log }) => {
-    if (!config.pictures) return [pictureExpiry(leader)];
+    if (!config.pictures) return [fileExpiry(leader)];
     const { store } = storageOf(config, log);
-    return [
-      pictureExpiry(leader),
-      objectRemoval(leader, store, config.archive?.keptHours),
-      urgentRemoval(leader, store),
-    ];
+    return [fileExpiry(leader), objectRemoval(leader, store, config.archive?.keptHours), urgentRemoval(leader, store)];
   },
-  open: (host) => new PictureRoutes(host),
+  open: (host) => new FileRoutes(host),
 };
 
-function addresses({ isFile, isPrivate }: Record<'isFile' | 'isPrivate', boolean>, wanted: string): ReferenceScalar {
+function pathScalar({ isFile, isPrivate }: Record<'isFile' | 'isPrivate', boolean>, wanted: string): ReferenceScalar {
   const isValid = (value: unknown): boolean => {
-    const key = pictureKey(value);
-    return key !== null && isFileKey(key) === isFile && isPrivateKey(key) === isPrivate;
+    const key = fileKey(value);
+    return key !== null && isPlainFileKey(key) === isFile && isPrivateKey(key) === isPrivate;
   };
   // A client may send back what it has read, such as a list in another order.
   const stored = (value: unknown): unknown => (typeof value === 'string' ? value.split('?')[0] : value);

@@ -1,5 +1,5 @@
 import { GraphError, type Client } from '#server/client/client.ts';
-import { keptAddressesMax, takenDown } from './stored-pictures.ts';
+import { keptPathsMax, takenDown } from './stored-files.ts';
 
 /** The codes with which a cluster that works refuses a file. Any other failure ends the command. */
 const refusals: ReadonlySet<string> = new Set([
@@ -10,7 +10,7 @@ const refusals: ReadonlySet<string> = new Set([
   'NOT_FOUND',
   'PICTURES_UNAVAILABLE',
 ]);
-/** Only operators may keep addresses. For mixed nodes of 0.6.0: they lack the mutation, or its operation. */
+/** Only operators may keep paths. For mixed nodes of 0.6.0: they lack the mutation, or its operation. */
 const notKept: ReadonlySet<string> = new Set(['FORBIDDEN', 'BAD_INPUT', 'SCHEMA_DIFFERS']);
 
 export interface LeftOutFile {
@@ -20,8 +20,8 @@ export interface LeftOutFile {
 }
 
 /**
- * The pictures and files of the entities that `import` and `undelete` bring. One that is missing or refused is named
- * once, and its entities come with its address alone. Call `send` for each file, then `keep`, then send the entities.
+ * The files of the entities that `import` and `undelete` bring. One that is missing or refused is named
+ * once, and its entities come with its path alone. Call `send` for each file, then `keep`, then send the entities.
  */
 export class RescuedFiles {
   readonly #client: Client;
@@ -36,7 +36,7 @@ export class RescuedFiles {
     this.#onLeftOut = onLeftOut;
   }
 
-  /** `upload` resolves to the address that the cluster gives the file, or to null if there is no file. */
+  /** `upload` resolves to the path that the cluster gives the file, or to null if there is no file. */
   async send(address: string, upload: () => Promise<string | null>, { needsStore = false } = {}): Promise<void> {
     if (needsStore && this.#storeFailure !== null) return void this.#refusals.set(address, this.#storeFailure);
     try {
@@ -50,10 +50,10 @@ export class RescuedFiles {
     }
   }
 
-  /** Lets entities refer to these addresses, and names those whose files the cluster lacks. */
+  /** Lets entities refer to these paths, and names those whose files the cluster lacks. */
   async keep(addresses: Iterable<string>): Promise<void> {
     for (const rest = [...addresses]; rest.length > 0;)
-      for (const address of await this.#missingOf(rest.splice(0, keptAddressesMax))) {
+      for (const address of await this.#missingOf(rest.splice(0, keptPathsMax))) {
         if (!this.#named.has(address)) this.#onLeftOut({ address, refusal: this.#refusals.get(address) ?? null });
         this.#named.add(address);
       }

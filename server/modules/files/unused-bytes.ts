@@ -13,16 +13,8 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { leaseOf, usesOf } from './evaluate-pictures.ts';
-import {
-  contentOf,
-  leasesId,
-  payerType,
-  pictureCharge,
-  pictureLease,
-  pictureType,
-  pictureUse,
-} from './stored-pictures.ts';
+import { leaseOf, usesOf } from './evaluate-files.ts';
+import { contentOf, leasesId, payerType, fileCharge, fileLease, fileEntityType, fileUse } from './stored-files.ts';
 
 /** `payer`: the key of the payer's entity. `counted`: how many of the bytes are in the payer's total, all or none. */
 type Charge = { readonly payer: string; readonly bytes: number; readonly counted: number };
@@ -38,16 +30,16 @@ export function readUnusedBytes(reader: Reader, payer: string): MaybePromise<num
   );
 }
 
-/** Charges a picture to its latest sender, whose entity must be there. `followCharges` then counts it. */
+/** Charges a file to its latest sender, whose entity must be there. `followCharges` then counts it. */
 export function putCharge(draft: GraphDraft, id: EntityId, { payer, bytes }: Omit<Charge, 'counted'>): void {
   draft.need([charges, chargeKey(id)]);
   replaceCharge(draft, id, { payer, bytes, counted: 0 });
 }
 
-/** Brings the totals up to date with the pictures whose uses, leases or content a command has changed. */
+/** Brings the totals up to date with the files whose uses, leases or content a command has changed. */
 export function followCharges(draft: GraphDraft): void {
-  const changed = draft.effects.map(changedPicture).filter((id) => id !== null);
-  if (changed.length === 0 || draft.count(leasesId, pictureCharge.type) === 0) return;
+  const changed = draft.effects.map(changedFile).filter((id) => id !== null);
+  if (changed.length === 0 || draft.count(leasesId, fileCharge.type) === 0) return;
   const ids = [...new Set(changed)];
   draft.need(ids.map(chargeKey));
   const charged = ids.flatMap((id) => {
@@ -59,20 +51,20 @@ export function followCharges(draft: GraphDraft): void {
   const payers = charged.flatMap(({ charge }) => draft.unique(payerType, charge.payer) ?? []);
   draft.need(payers.map((id) => ({ kind: 'entity', id })));
   for (const { id, charge } of charged) {
-    const picture = draft.entity(id);
-    const isUnused = picture !== null && contentOf('', picture) !== null && draft.count(id, pictureUse.type) === 0;
+    const file = draft.entity(id);
+    const isUnused = file !== null && contentOf('', file) !== null && draft.count(id, fileUse.type) === 0;
     const counted = isUnused ? charge.bytes : 0;
-    if (draft.association(leasesId, pictureLease.type, id) === null) replaceCharge(draft, id, null);
+    if (draft.association(leasesId, fileLease.type, id) === null) replaceCharge(draft, id, null);
     else if (counted !== charge.counted) replaceCharge(draft, id, { ...charge, counted });
   }
 }
 
-function changedPicture(effect: Effect): EntityId | null {
-  if (effect.kind === 'entity-put') return effect.entity.type === pictureType ? effect.entity.id : null;
+function changedFile(effect: Effect): EntityId | null {
+  if (effect.kind === 'entity-put') return effect.entity.type === fileEntityType ? effect.entity.id : null;
   if (effect.kind !== 'association-put' && effect.kind !== 'association-removed') return null;
   const { from, type, to } = effect.kind === 'association-put' ? effect.association : effect;
-  if (type === pictureUse.type) return from;
-  return type === pictureLease.type ? to : null;
+  if (type === fileUse.type) return from;
+  return type === fileLease.type ? to : null;
 }
 
 function replaceCharge(draft: GraphDraft, id: EntityId, next: Charge | null): void {
@@ -80,7 +72,7 @@ function replaceCharge(draft: GraphDraft, id: EntityId, next: Charge | null): vo
   // In this order, since a payer's entity goes with its last charge.
   if (next !== null) addToTotals(draft, next, 1);
   if (former !== null) addToTotals(draft, former, -1);
-  const edge = { from: leasesId, declaration: pictureCharge, to: id };
+  const edge = { from: leasesId, declaration: fileCharge, to: id };
   if (next === null) draft.removeEdge(edge);
   else draft.putEdge(edge, { time: draft.now, properties: next, isNew: former === null });
 }
@@ -103,11 +95,11 @@ function totalsOf(payer: Entity | null): Record<'bytes' | 'files', number> {
 }
 
 function chargeOf(draft: GraphDraft, id: EntityId): Charge | null {
-  const { payer, bytes, counted } = draft.association(leasesId, pictureCharge.type, id)?.properties ?? {};
+  const { payer, bytes, counted } = draft.association(leasesId, fileCharge.type, id)?.properties ?? {};
   return typeof payer === 'string' ? { payer, bytes: Number(bytes), counted: Number(counted) } : null;
 }
 
-const charges = { kind: 'count', from: leasesId, type: pictureCharge.type } as const;
+const charges = { kind: 'count', from: leasesId, type: fileCharge.type } as const;
 
 function chargeKey(to: EntityId) {
   return { ...charges, kind: 'association', to } as const;

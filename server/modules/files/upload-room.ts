@@ -1,12 +1,12 @@
 import { GraphError } from '#server/graph/errors.ts';
-import { readAs, type PictureStorage } from './picture-files.ts';
+import { readAs, type FileStorage } from './file-server.ts';
 import type { DiskBytes } from './store/disk-space.ts';
 import { readUnusedBytes } from './unused-bytes.ts';
 
 /** Rejects with GraphError unless a running upload may still write these bytes. */
 export type CheckRoom = (needed: DiskBytes) => Promise<void>;
 
-export interface RoomHost extends Pick<PictureStorage, 'service' | 'space'> {
+export interface RoomHost extends Pick<FileStorage, 'service' | 'space'> {
   /** How many bytes a client may have sent and not used; 0: no limit. */
   readonly unusedBytesMax: number;
 }

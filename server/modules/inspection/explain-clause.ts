@@ -7,7 +7,7 @@ import { nameOf } from '#server/graph/evaluation/refusal.ts';
 import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 import { entityTimes, formsOf } from '#server/graph/query/property-indexes.ts';
-import { foundBackwards } from '#server/graph/query/way-back.ts';
+import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import type { Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { isAboutCaller, namesClient } from '#server/graph/rules/client-conditions.ts';
 import { hasConfirmedEmail } from '#server/graph/rules/callers.ts';
@@ -131,7 +131,7 @@ export class ClauseExplainer {
   *#closestEnds(step: AssociatedCondition, from: readonly Entity[]): Waiting<readonly Entity[]> {
     const path = barePath(step.where);
     const source = { graph: this.#scanned, parameters: undefined };
-    const goBack = () => foundBackwards(this.#conditions.ofStated(path), source, searchedMax);
+    const goBack = () => reverseLookup(this.#conditions.ofStated(path), source, searchedMax);
     const found = step.newest === 1 ? null : yield* waitFor(this.#scanned.decide(goBack, null));
     const edges = from.flatMap(
       ({ id }) => found?.map((to) => this.#reader.association(id, step.association, to)) ?? [],

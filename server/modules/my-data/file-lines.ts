@@ -1,28 +1,28 @@
 import { Readable } from 'node:stream';
 import { GraphError } from '#server/graph/errors.ts';
 import { inParts } from '../files/in-parts.ts';
-import { readPicture, type PictureFiles } from '../files/picture-files.ts';
-import { contentOf, isFileKey, isTakenDown, pictureAddress } from '../files/stored-pictures.ts';
+import { readFileEntity, type FileServer } from '../files/file-server.ts';
+import { contentOf, isPlainFileKey, isTakenDown, filePath } from '../files/stored-files.ts';
 import type { DataLine } from './lines.ts';
 import type { ReadAsPerson } from './person-walk.ts';
 
 interface Reading {
   readonly read: ReadAsPerson;
-  readonly files: PictureFiles;
+  readonly files: FileServer;
   readonly client: string;
   /** A strict app gives nobody but operators the metadata of a picture, which another person may have sent. */
   readonly isStrict: boolean;
 }
 
-/** The bytes of a picture or a file, since its address ends with its entity. One that cannot be read is named. */
+/** The bytes of a picture or a file, since its path ends with its entity. One that cannot be read is named. */
 export async function* fileLines(key: string, { read, files, client, isStrict }: Reading): AsyncGenerator<DataLine> {
-  const address = pictureAddress(key);
-  const entity = await read(async ({ unfiltered }) => readPicture(unfiltered, key));
+  const address = filePath(key);
+  const entity = await read(async ({ unfiltered }) => readFileEntity(unfiltered, key));
   try {
     const content = entity && contentOf(key, entity);
     if (content === null)
       throw new GraphError('NOT_FOUND', `the file ${isTakenDown(entity) ? 'was taken down' : 'is gone'}`);
-    const file = await files.open(content, isStrict && !isFileKey(key) ? 'full' : null, client);
+    const file = await files.open(content, isStrict && !isPlainFileKey(key) ? 'full' : null, client);
     const label = { ...(content.kind === 'large' && content.file && { name: content.file.name }), type: file.type };
     const body = await file.read();
     let part = 0;

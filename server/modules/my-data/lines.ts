@@ -8,8 +8,8 @@ import type { Association, Entity, JsonValue, Properties } from '#server/graph/e
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { associationTypeName, entityTypeName, shownProperties } from '#server/graph/schema-names.ts';
 import { toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
-import { HeldPicture } from '../files/held-picture.ts';
-import { pictureKey } from '../files/stored-pictures.ts';
+import { HeldFile } from '../files/held-file.ts';
+import { fileKey } from '../files/stored-files.ts';
 
 export type DataLine =
   | (EntityLine & { readonly updatedAt: string })
@@ -37,10 +37,10 @@ export async function entityLine(
   const shown = await readTexts(toSchemaNames(context.readable(entity.properties, declared), declared), context);
   const urlOf = (value: JsonValue): MaybePromise<JsonValue> => {
     if (Array.isArray(value)) return allOf(value.map(urlOf));
-    const key = pictureKey(value);
+    const key = fileKey(value);
     if (key === null) return value;
     files.add(key);
-    return andThen(new HeldPicture(key, entity.id).address(context), (to) => `${site}/${to}`);
+    return andThen(new HeldFile(key, entity.id).url(context), (to) => `${site}/${to}`);
   };
   const properties: Record<string, Properties[string]> = { ...shown };
   // Only a declared file is signed. Anybody can write the address of a private one into a text.

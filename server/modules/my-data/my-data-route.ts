@@ -19,8 +19,8 @@ import { accountOf, nameOfPerson } from '../accounts/account.ts';
 import { emailsOf } from '../accounts/emails.ts';
 import { identitiesOf } from '../accounts/identities.ts';
 import { listsAlong } from '../accounts/lists-along.ts';
-import { PictureFiles } from '../files/picture-files.ts';
-import { storageOf } from '../files/picture-storage.ts';
+import { FileServer } from '../files/file-server.ts';
+import { storageOf } from '../files/file-storage.ts';
 import { TransferSlots } from '../files/transfer-slots.ts';
 import { fileLines } from './file-lines.ts';
 import type { DataLine } from './lines.ts';
@@ -49,12 +49,12 @@ export class MyDataRoute {
   readonly #actors: Actors;
   readonly #rules: RulesInForce;
   readonly #rate: RateLimit;
-  readonly #files: PictureFiles;
+  readonly #files: FileServer;
   readonly #slots = new TransferSlots(atOnceMax);
 
   constructor(host: ModuleHost) {
     this.#host = host;
-    this.#files = new PictureFiles({ service: host.service, ...storageOf(host.config, host.log) });
+    this.#files = new FileServer({ service: host.service, ...storageOf(host.config, host.log) });
     this.#actors = new Actors(host.declarations);
     this.#rules = new RulesInForce({ ...host, onChange: () => undefined });
     this.#rate = host.rateLimit(perHourMax, 3_600);

@@ -95,7 +95,8 @@ export function findPath(
             ? goFurther(reader, { side: fromSide, counts: fromCounts, other: toSide })
             : goFurther(reader, { side: toSide, counts: toCounts, other: fromSide });
         return andThen(met, (meeting) => {
-          if (meeting !== null) return [...wayBack(fromSide, meeting).reverse(), meeting, ...wayBack(toSide, meeting)];
+          if (meeting !== null)
+            return [...pathToStart(fromSide, meeting).reverse(), meeting, ...pathToStart(toSide, meeting)];
           if (fromSide.metThrough.size + toSide.metThrough.size > bounds.peopleMax) throw tooFar(bounds);
           return goOn();
         });
@@ -146,7 +147,7 @@ function goFurther(
 }
 
 /** The way from the person's predecessor back to the end of this side. */
-function wayBack({ metThrough }: Side, person: EntityId): EntityId[] {
+function pathToStart({ metThrough }: Side, person: EntityId): EntityId[] {
   const way: EntityId[] = [];
   for (let next = metThrough.get(person); next !== null && next !== undefined; next = metThrough.get(next))
     way.push(next);

@@ -67,7 +67,7 @@ interface Friendship {
  * Asks for a friendship, or accepts it if the other one has asked. Operators make friends at once. The request keeps its properties, and the friendship
  * gets those of both people. Those of the one who accepts come last.
  */
-function befriend({ actor, carryOut, draft }: FunctionContext, { user, friend, properties }: Friendship): void {
+function befriend({ actor, execute, draft }: FunctionContext, { user, friend, properties }: Friendship): void {
   const subject = draft.declarations.rules?.subject ?? null;
   const isOperator = actor === undefined;
   if (!isOperator && (subject === null || subjectEntity(draft, subject, actor) !== user))
@@ -87,7 +87,7 @@ function befriend({ actor, carryOut, draft }: FunctionContext, { user, friend, p
   const agreed = { ...requests[0]?.properties, ...requests[1]?.properties, ...properties };
   const added = { time: null, ifPresent: 'keep' } as const;
   const asked = (from: EntityId, to: EntityId): Operation => ({ kind: 'remove-association', from, type: 'asks', to });
-  carryOut(
+  execute(
     isAccepted
       ? [
           { kind: 'add-association', from: user, type: 'friend', to: friend, properties: agreed, ...added },

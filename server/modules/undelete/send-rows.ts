@@ -16,7 +16,7 @@ interface Sending {
   readonly client: ReturnType<typeof connect>;
   readonly backup: BackupRows;
   /** Sends the files that the properties of the entities refer to. */
-  readonly sendPictures: (entities: Iterable<Properties>) => Promise<void>;
+  readonly sendFiles: (entities: Iterable<Properties>) => Promise<void>;
   readonly onLeftOut: (line: string) => void;
 }
 
@@ -45,7 +45,7 @@ const noRows = { entities: [], associations: [], needs: [], needed: [] };
 
 /** Sends the entities, then their associations. Returns how many of the entities are in the graph afterwards. */
 export async function sendRows(ids: readonly string[], sending: Sending): Promise<number> {
-  const { backup, onLeftOut, sendPictures } = sending;
+  const { backup, onLeftOut, sendFiles } = sending;
   const paths = await askForNeededPaths(sending.client);
   const chosen = new Map<EntityId, string>();
   for (const text of ids) {
@@ -53,7 +53,7 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
     if (entity === null) onLeftOut(`${text}: it did not exist at that commit, or its deletion had begun`);
     else chosen.set(entity.id, text);
   }
-  await sendPictures(chosen.keys().map((id) => backup.entity(id)?.properties ?? {}));
+  await sendFiles(chosen.keys().map((id) => backup.entity(id)?.properties ?? {}));
   const needs = new BackupNeeds(backup, paths, new Set(chosen.keys()));
   const sender = new GroupSender(sending, needs, new SentLists(chosen.keys()));
   const ordered = needs.inOrder();

@@ -44,7 +44,7 @@ const tablesChanged = new Set<number>([1054, errorNumbers.noSuchTable]);
  * (3101); a statement that took too long (1969, 3024); a server in offline mode (3032); a connection that the server closed
  * because it was idle (4031); a member of a replication group that cannot wait for earlier commits (3781 to 3783, 3796 to 3799).
  */
-const passing = new Set([
+const transientCodes = new Set([
   1, 3, 20, 1021, 1026, 1040, 1041, 1047, 1053, 1077, 1114, 1129, 1152, 1158, 1159, 1160, 1161, 1184, 1203, 1226, 1317,
   1927, 1969, 3024, 3032, 3101, 3169, 3781, 3782, 3783, 3796, 3797, 3798, 3799, 4031,
 ]);
@@ -81,7 +81,7 @@ export function storeErrorOf(error: unknown, address: MysqlAddress): Error {
   if (lockWaits.has(number)) return new LockWait(message, options);
   if (tooLarge.has(number) || (number === unknownError && /writeset size/i.test(message)))
     return new TooLarge(`${where}: ${message}`, options);
-  if (passing.has(number) || passingOfTidb.has(number)) return unavailable(`: ${message}`);
+  if (transientCodes.has(number) || passingOfTidb.has(number)) return unavailable(`: ${message}`);
   if (readOnly.has(number))
     return unavailable(` is read-only (${message}): point DATABASE_URL at the primary, or promote this replica`);
   const closed = lockedOut[number];

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert/strict';
-import { isPassing, type GraphResult } from '#server/client/client.ts';
+import { isTransient, type GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { Kind } from '../kinds.ts';
 import { idOf } from '../model/reads.ts';
@@ -79,7 +79,7 @@ export class Outsiders {
       results.splice(0).filter(({ errors }) => {
         // A node that has started again may lack the commits from which a stream would go on.
         deepStrictEqual(
-          errors?.filter((error) => !isPassing(error) && error.extensions.code !== 'HISTORY_GONE') ?? [],
+          errors?.filter((error) => !isTransient(error) && error.extensions.code !== 'HISTORY_GONE') ?? [],
           [],
         );
         hasEnded ||= errors !== undefined;

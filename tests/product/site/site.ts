@@ -2,7 +2,7 @@ import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { v7 as newKey } from 'uuid';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { isPassing, type GraphResult } from '#server/client/client.ts';
+import { isTransient, type GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
@@ -215,7 +215,7 @@ export class Site {
         way === 'start()' ? await this.#execute(sender, sending.request) : await transports[way]({ ...sending, url });
       // Only one answer is lost. Otherwise a rate limit might never let two requests in a row through.
       if (way === 'a lost answer') way = 'POST';
-      if (result.errors?.some((error) => isPassing(error) || (!mayTimeOut && isOutOfTime(error.message))))
+      if (result.errors?.some((error) => isTransient(error) || (!mayTimeOut && isOutOfTime(error.message))))
         throw new Error(JSON.stringify(result.errors));
       return result;
     };

@@ -7,13 +7,13 @@ export const simulatedFunctions: AppFunctions = {
   has: (name) => name === 'rename',
   triggerOf: () => undefined,
   runTriggers: () => undefined,
-  call: ({ input }, { carryOut, draft }) => {
+  call: ({ input }, { execute, draft }) => {
     const id = Number(input['user']) as EntityId;
     const { name = '', version } = input;
     // A value that is not in memory ends the call, which is then repeated.
     if (draft.entity(id) === null) return [];
     const ifVersion = typeof version === 'number' ? (version as LogIndex) : null;
-    carryOut([{ kind: 'update-entity', id, expectedType: null, properties: { name }, ifVersion }]);
+    execute([{ kind: 'update-entity', id, expectedType: null, properties: { name }, ifVersion }]);
     return [];
   },
 };

@@ -41,7 +41,7 @@ export function NodeDetail({ reading, isChosen, links, loads }: NodeDetailProps)
         </Fact>
         <Fact name="cache">{cacheOf(node)}</Fact>
         <Fact name="uptime">{formatDuration(node.uptimeSeconds * 1_000)}</Fact>
-        <Fact name="address">{node.publicUrl.replace(/^https?:\/\//, '')}</Fact>
+        <Fact name="URL">{node.publicUrl.replace(/^https?:\/\//, '')}</Fact>
       </dl>
       <table className="node-links">
         <thead>

@@ -30,7 +30,7 @@ interface TaskForm {
 const forms: Readonly<Record<Task, TaskForm>> = {
   create: {
     title: (name) => `Create an account for ${name}`,
-    note: 'Give a password, an address, or both. The address counts as confirmed, so the person can choose a password by a reset.',
+    note: 'Give a password, an email address, or both. The address counts as confirmed, so the person can choose a password by a reset.',
     does: 'Create',
     done: 'Account created',
     hasPassword: true,
@@ -38,16 +38,16 @@ const forms: Readonly<Record<Task, TaskForm>> = {
   },
   password: {
     title: (name) => `Set a password for ${name}`,
-    note: 'The address, the passkeys and the providers are removed, in case somebody else has added them.',
+    note: 'The email address, the passkeys and the providers are removed, in case somebody else has added them.',
     does: 'Set the password',
     done: 'Password set',
     hasPassword: true,
   },
   address: {
-    title: (name) => `Set the address of ${name}`,
+    title: (name) => `Set the email address of ${name}`,
     note: 'It counts as confirmed, so whoever reads its mail can reset the password. Leave it empty to remove it.',
     does: 'Save',
-    done: 'Address saved',
+    done: 'Email address saved',
     hasAddress: true,
   },
   promote: {
@@ -120,7 +120,7 @@ export function AccountDialog({ task, id, name, account, onChange, onClose }: Ac
             )}
             {hasAddress && (
               <Field
-                label="Address"
+                label="Email address"
                 inputMode="email"
                 autoComplete="off"
                 required={false}

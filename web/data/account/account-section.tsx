@@ -54,7 +54,7 @@ function Account({ id, name, onChange }: AccountProps): ReactNode {
       <div className="tools">
         {/* One button for both, so that it keeps the focus when the account is created. */}
         {account === null ? button('Create an account', 'create') : button('Set a password', 'password')}
-        {account && button('Set the address', 'address')}
+        {account && button('Set the email address', 'address')}
         {account &&
           (account.role === 'operate' ? button('Remove as operator', 'demote') : button('Make an operator', 'promote'))}
       </div>
@@ -73,8 +73,8 @@ function State({ account }: { readonly account: AccountState }): ReactNode {
   const { email, passkeys, pendingEmail, providers, role } = account;
   const rows = {
     operator: role === 'operate' ? 'yes' : 'no',
-    address: email,
-    ...(pendingEmail !== null && { 'pending address': pendingEmail }),
+    email,
+    ...(pendingEmail !== null && { 'pending email': pendingEmail }),
     providers: providers.join(', '),
     passkeys,
   };

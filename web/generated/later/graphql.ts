@@ -29,7 +29,7 @@ export type AssociationListChanges = {
   disconnect?: Array<string> | null | undefined;
 };
 
-/** Operations that are carried out together. */
+/** Operations that are executed together. */
 export type BatchInput = {
   /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   allowIncomplete?: boolean | null | undefined;

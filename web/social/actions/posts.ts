@@ -6,6 +6,7 @@ import type { Outcome } from './perform.ts';
 
 /** A picture that the nodes have already, and what it shows. */
 export interface DraftPicture {
+  /** The path of the picture. Drafts in the browser's storage have this name. */
   readonly address: string;
   readonly text: string;
 }

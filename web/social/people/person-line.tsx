@@ -20,7 +20,7 @@ export function Avatar({ of, size = 'small' }: AvatarProps): ReactNode {
   return (
     <span className={className} style={{ background: colourOf(hueOf(of.id)) }} aria-hidden>
       {initialsOf(of.name)}
-      {isPicture(picture) ? <Picture address={picture} text="" /> : null}
+      {isPicture(picture) ? <Picture path={picture} text="" /> : null}
     </span>
   );
 }

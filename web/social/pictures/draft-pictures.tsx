@@ -55,9 +55,9 @@ function Pictures({ slot }: { readonly slot: DraftSlot }): ReactNode {
       />
       {pictures.length + picturesOnTheWay === 0 ? null : (
         <ul className="draft-pictures" aria-label="Pictures">
-          {pictures.map(({ address, text }, nth) => (
-            <li key={address}>
-              <Picture address={address} text="" />
+          {pictures.map(({ address: path, text }, nth) => (
+            <li key={path}>
+              <Picture path={path} text="" />
               <input
                 aria-label={`What picture ${nth + 1} shows`}
                 placeholder="What it shows"
@@ -89,10 +89,10 @@ async function addPictures(slot: DraftSlot, files: readonly File[]): Promise<voi
   for (const file of taken) {
     const sent = await sendPicture(file, PICTURE_SIDE_MAX);
     const { pictures: present = [], picturesOnTheWay: left = 1, problem } = posts.get(slot);
-    const isNew = 'address' in sent && present.every(({ address }) => address !== sent.address);
+    const isNew = 'path' in sent && present.every(({ address }) => address !== sent.path);
     posts.attach(slot, {
       picturesOnTheWay: left - 1,
-      pictures: isNew ? [...present, { address: sent.address, text: '' }] : present,
+      pictures: isNew ? [...present, { address: sent.path, text: '' }] : present,
       problem: 'problem' in sent ? sent.problem : problem,
     });
   }

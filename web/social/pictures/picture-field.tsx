@@ -12,7 +12,7 @@ const SIDE_MAX = 480;
 interface PictureFieldProps {
   /** With the picture that the form has. */
   readonly person: PersonLineFragment;
-  /** Called with the address of the chosen picture, or an empty text. */
+  /** Called with the path of the chosen picture, or an empty text. */
   readonly onChange: (picture: string) => void;
 }
 

@@ -12,7 +12,7 @@ export const PICTURE_SIDE_MAX = 1_600;
 interface PictureInputProps {
   readonly id?: string;
   readonly describedBy?: string | undefined;
-  /** The addresses of the pictures that the field has. */
+  /** The paths of the pictures that the field has. */
   readonly pictures: readonly string[];
   /** Whether it may have several. */
   readonly isList?: boolean;
@@ -23,12 +23,12 @@ interface PictureInputProps {
   readonly onChange: (pictures: readonly string[]) => void;
 }
 
-/** A field for pictures: each is sent when it is chosen, so that the form only has its address. */
+/** A field for pictures: each is sent when it is chosen, so that the form only has its path. */
 export function PictureInput(props: PictureInputProps): ReactNode {
   const { pictures, isList = false, sideMax, isAvatar = false, onChange } = props;
   const input = useRef<HTMLInputElement>(null);
-  const { isSending, problem, progress, upload } = useUpload(input, (address) =>
-    onChange(isList ? [...pictures, address] : [address]),
+  const { isSending, problem, progress, upload } = useUpload(input, (path) =>
+    onChange(isList ? [...pictures, path] : [path]),
   );
   const [uncropped, setUncropped] = useState<ImageBitmap | null>(null);
   const choose = (file: File | null): Promise<void> =>

@@ -5,7 +5,7 @@ import { graph } from '../../connection/page-client.ts';
 import { PictureProblem, smallerPicture } from './smaller-picture.ts';
 
 /** A picture that was sent, or why it was not. */
-export type SentPicture = { readonly address: string } | { readonly problem: string };
+export type SentPicture = { readonly path: string } | { readonly problem: string };
 
 /** Makes a picture small and sends it. `sideMax`: in pixels. */
 export async function sendPicture(
@@ -14,7 +14,7 @@ export async function sendPicture(
   onProgress?: FileOptions['onProgress'],
 ): Promise<SentPicture> {
   try {
-    return { address: await graph.sendPicture(await smallerPicture(file, sideMax), { onProgress }) };
+    return { path: await graph.sendPicture(await smallerPicture(file, sideMax), { onProgress }) };
   } catch (error) {
     if (error instanceof PictureProblem) return { problem: error.message };
     if (!(error instanceof GraphError)) throw error;

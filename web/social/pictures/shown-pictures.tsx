@@ -10,7 +10,7 @@ import { Avatar } from '../people/person-line.tsx';
 import '../../styles/pictures.css';
 
 interface ShownPicture {
-  readonly address: string;
+  readonly path: string;
   /** What it shows; empty if nobody has written that. */
   readonly text: string;
 }
@@ -22,9 +22,9 @@ export function StatusPictures({ of }: { readonly of: Pick<StatusCardFragment, '
   if (pictures.length === 0) return null;
   return (
     <div className={`pictures pictures-${pictures.length}`}>
-      {pictures.map(({ address, text }, index) => (
-        <button key={address} type="button" onClick={() => setOpen(index)}>
-          <Picture address={address} text={text || nameOf(index, pictures)} />
+      {pictures.map(({ path, text }, index) => (
+        <button key={path} type="button" onClick={() => setOpen(index)}>
+          <Picture path={path} text={text || nameOf(index, pictures)} />
         </button>
       ))}
       {open === null ? null : <LargeView pictures={pictures} first={open} onClose={() => setOpen(null)} />}
@@ -42,7 +42,7 @@ export function PersonPicture({ of }: { readonly of: PersonLineFragment }): Reac
       <Avatar of={of} size="large" />
       <button type="button" aria-label={`Picture of ${of.name}`} onClick={() => setOpen(0)} />
       {open !== null ? (
-        <LargeView pictures={[{ address: picture, text: of.name }]} first={0} onClose={() => setOpen(null)} />
+        <LargeView pictures={[{ path: picture, text: of.name }]} first={0} onClose={() => setOpen(null)} />
       ) : null}
     </span>
   );
@@ -74,13 +74,13 @@ interface PicturesInValueProps {
 /** The value of a property that is a picture, or a list of pictures. They are shown small, and open in a new tab. */
 export function PicturesInValue({ value, children }: PicturesInValueProps): ReactNode {
   const all = [value].flat();
-  const addresses = all.filter(isPicture);
-  if (addresses.length === 0 || addresses.length < all.length) return children;
+  const paths = all.filter(isPicture);
+  if (paths.length === 0 || paths.length < all.length) return children;
   return (
     <span className="pictures-in-value">
-      {addresses.map((address, index) => (
-        <a key={index} href={`${nodeRoot}/${address}`} target="_blank" rel="noopener">
-          <Picture address={address} text={nameOf(index, addresses)} />
+      {paths.map((path, index) => (
+        <a key={index} href={`${nodeRoot}/${path}`} target="_blank" rel="noopener">
+          <Picture path={path} text={nameOf(index, paths)} />
         </a>
       ))}
     </span>
@@ -105,7 +105,7 @@ function LargeView({ pictures, first, onClose }: LargeViewProps): ReactNode {
   return (
     <Modal title={nameOf(index, pictures)} onClose={onClose}>
       <figure className="large-picture" onKeyDown={onKey}>
-        <Picture key={shown.address} address={shown.address} text={shown.text} />
+        <Picture key={shown.path} path={shown.path} text={shown.text} />
         {shown.text === '' ? null : (
           <figcaption className="written" dir="auto">
             {shown.text}
@@ -124,9 +124,9 @@ function LargeView({ pictures, first, onClose }: LargeViewProps): ReactNode {
 
 function picturesOf({ pictures, pictureTexts }: StatusCardFragment['properties']): readonly ShownPicture[] {
   const texts = [pictureTexts].flat();
-  return [pictures].flat().flatMap((address, index) => {
+  return [pictures].flat().flatMap((path, index) => {
     const text = texts[index];
-    return isPicture(address) ? [{ address, text: typeof text === 'string' ? text : '' }] : [];
+    return isPicture(path) ? [{ path, text: typeof text === 'string' ? text : '' }] : [];
   });
 }
 

@@ -24,7 +24,7 @@ export interface StoredObject {
   readonly body: Readable;
 }
 
-/** Files by their names. A name always stands for the same picture, so writing it again is harmless. */
+/** Files by their names. A name always stands for the same file, so writing it again is harmless. */
 export interface ObjectStore {
   /** Resolves once the object is durable. Nobody sees a part of it. */
   put(name: string, content: Content): Promise<void>;

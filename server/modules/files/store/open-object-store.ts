@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { growingPauseMs } from '#consensus/collections/retry.ts';
-import type { PictureStoreAddress } from '#server/config/config.ts';
+import type { PictureStoreLocation } from '#server/config/config.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { FolderStore } from './folder-store.ts';
 import type { ByteRange, ObjectStore, StoredObject } from './object-store.ts';
@@ -15,7 +15,7 @@ const pauses = { firstMs: 100, maxMs: 200 };
  * PICTURES_UNAVAILABLE. Only `onFailure` gets the cause, since that may name paths and hosts.
  */
 export function openObjectStore(
-  address: PictureStoreAddress | undefined,
+  location: PictureStoreLocation | undefined,
   onFailure: (cause: unknown) => void,
 ): ObjectStore {
   let opened: Promise<ObjectStore> | undefined;
@@ -27,7 +27,7 @@ export function openObjectStore(
   const use = async <Result>(act: (store: ObjectStore) => Promise<Result>): Promise<Result> => {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await act(await (opened ??= open(address)));
+        return await act(await (opened ??= open(location)));
       } catch (cause) {
         // The content itself has refused to go on.
         if (cause instanceof GraphError) throw cause;
@@ -84,9 +84,9 @@ async function getResuming(
   return { bytes: first.bytes, body: resumed.once('close', () => first.body.destroy()) };
 }
 
-async function open(address: PictureStoreAddress | undefined): Promise<ObjectStore> {
-  if (address === undefined) throw new Error('INSTAFACE_PICTURE_STORE is not set');
-  if (address.kind === 'folder') return new FolderStore(address.path);
+async function open(location: PictureStoreLocation | undefined): Promise<ObjectStore> {
+  if (location === undefined) throw new Error('INSTAFACE_PICTURE_STORE is not set');
+  if (location.kind === 'folder') return new FolderStore(location.path);
   const { S3Store } = await import('./s3-store.ts');
-  return new S3Store(address);
+  return new S3Store(location);
 }

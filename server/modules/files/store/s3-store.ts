@@ -7,10 +7,10 @@ import {
   S3Client,
   S3ServiceException,
 } from '@aws-sdk/client-s3';
-import type { PictureStoreAddress } from '#server/config/config.ts';
+import type { PictureStoreLocation } from '#server/config/config.ts';
 import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredObject } from './object-store.ts';
 
-type Bucket = Extract<PictureStoreAddress, { kind: 's3' }>;
+type Bucket = Extract<PictureStoreLocation, { kind: 's3' }>;
 
 /** A download holds its socket while its client reads, so no request may wait for one. `TransferSlots` bounds them. */
 const agent = { maxSockets: Infinity };
@@ -19,11 +19,11 @@ const timeouts = { connectionTimeout: 10_000, socketTimeout: 30_000 };
 
 export class S3Store implements ObjectStore {
   readonly #client: S3Client;
-  readonly #address: Bucket;
+  readonly #location: Bucket;
 
-  constructor(address: Bucket) {
-    const { credentials, endpoint, region } = address;
-    this.#address = address;
+  constructor(location: Bucket) {
+    const { credentials, endpoint, region } = location;
+    this.#location = location;
     this.#client = new S3Client({
       region,
       credentials: { ...credentials },
@@ -73,7 +73,7 @@ export class S3Store implements ObjectStore {
   }
 
   #locate(name: string) {
-    return { Bucket: this.#address.bucket, Key: `${this.#address.prefix}${name}` };
+    return { Bucket: this.#location.bucket, Key: `${this.#location.prefix}${name}` };
   }
 }
 

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { BackgroundWork } from '#server/cluster/leader/background-work.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
-import { unusedPictureMs } from './stored-pictures.ts';
+import { unusedFileMs } from './stored-files.ts';
 import { RaftStatusWatch } from '#server/cluster/raft-status.ts';
 import { ManualClock } from '#server/cluster/testing/manual-clock.ts';
 import { RaftDouble } from '#server/cluster/testing/raft-double.ts';
-import { objectRemoval, pictureExpiry } from './picture-expiry.ts';
+import { objectRemoval, fileExpiry } from './file-expiry.ts';
 
 const hourMs = 3_600_000;
 
@@ -17,7 +17,7 @@ function bench(ended: number) {
   const raftStatus = new RaftStatusWatch(clock, { ...raft.status(), role: 'follower', leader: null });
   const state = { ended, isUnavailable: false };
   const expired: { readonly hashes: readonly string[]; readonly before: number }[] = [];
-  const task = pictureExpiry({
+  const task = fileExpiry({
     clock,
     declarations: socialDeclarations,
     read: async () => [],
@@ -49,7 +49,7 @@ test('the leader ends all leases of a day ago, in bounded parts, and looks again
   lead(true);
   await clock.advance(hourMs / 2);
   expect(expired.map(({ hashes }) => hashes.length)).toEqual([100, 100, 50]);
-  expect(clock.nowMs() - (expired[0]?.before ?? 0)).toBeGreaterThan(unusedPictureMs);
+  expect(clock.nowMs() - (expired[0]?.before ?? 0)).toBeGreaterThan(unusedFileMs);
   state.ended = 1;
   await clock.advance(hourMs / 4);
   expect(expired).toHaveLength(3);

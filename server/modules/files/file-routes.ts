@@ -11,37 +11,30 @@ import { Actors } from '#server/gateway/rules/actors.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import { exportHeaders, fileHeaders, sandbox } from './file-headers.ts';
 import { labelOf } from './file-limits.ts';
-import { PictureFiles, type PictureFile } from './picture-files.ts';
+import { FileServer, type ServedFile } from './file-server.ts';
 import { isPictureSize, pictureSizes } from './picture-sizes.ts';
-import { storageOf } from './picture-storage.ts';
-import { PictureUploads, type Upload } from './picture-uploads.ts';
-import { grantIn } from './private-pictures.ts';
-import {
-  isFileKey,
-  isPrivateKey,
-  pictureKey,
-  takenDown,
-  type FileLabel,
-  type PictureContent,
-} from './stored-pictures.ts';
+import { storageOf } from './file-storage.ts';
+import { FileUploads, type Upload } from './file-uploads.ts';
+import { grantIn } from './signed-urls.ts';
+import { isPlainFileKey, isPrivateKey, fileKey, takenDown, type FileLabel, type FileContent } from './stored-files.ts';
 import { TransferSlots } from './transfer-slots.ts';
 
 /** A download from the store holds a file or a socket while its client reads. */
 const downloadsMax = { all: 2_048, ofClient: 256 };
 /** A picture costs its client as much of its rate as this many operations, each of which may write an entity of 16 KiB. */
-const operationsPerPicture = 20;
+const operationsPerUpload = 20;
 
 /** Types that a page of another site cannot send without asking first (CSRF). */
 const pictureTypes = /^(image\/[\w.+-]+|application\/octet-stream) *(;|$)/i;
 const fileTypes = /^(?!text\/plain|multipart\/form-data|application\/x-www-form-urlencoded)[\w.+-]+\/[^,]+$/i;
 
-/** An address names its content. Shared caches still ask again after an hour, since it may have been taken down. */
+/** A URL names its content. Shared caches still ask again after an hour, since it may have been taken down. */
 const publicCaching = 'public, max-age=31536000, s-maxage=3600, immutable';
 
-const pictureHeaders = {
+const sharedHeaders = {
   'accept-ranges': 'bytes',
   'content-security-policy': sandbox,
-  // Pages of other nodes and of other sites may show it: they know its address from the graph.
+  // Pages of other nodes and of other sites may show it: they know its URL from the graph.
   'cross-origin-resource-policy': 'cross-origin',
 };
 
@@ -59,59 +52,59 @@ type Kind = 'picture' | 'file';
 type Asked = { readonly kind: Kind; readonly requestId: string };
 
 /** Takes and serves the bytes of pictures and files. Everything else about them is in the graph. */
-export class PictureRoutes implements ModuleService {
+export class FileRoutes implements ModuleService {
   readonly routes: readonly Route[] = [
-    { method: 'POST', path: '/pictures', operations: operationsPerPicture, serve: this.#adding('picture') },
-    { method: 'POST', path: '/files', operations: operationsPerPicture, serve: this.#adding('file') },
+    { method: 'POST', path: '/pictures', operations: operationsPerUpload, serve: this.#adding('picture') },
+    { method: 'POST', path: '/files', operations: operationsPerUpload, serve: this.#adding('file') },
     { method: 'POST', path: '/pictures/check', operations: 1, serve: this.#checking('picture') },
     { method: 'POST', path: '/files/check', operations: 1, serve: this.#checking('file') },
     { method: 'POST', path: '/pictures/export', operations: 1, serve: refusing(this.#export.bind(this)) },
-    // No token is needed, since a page cannot send one for an image: nobody can guess the address.
+    // No token is needed, since a page cannot send one for an image: nobody can guess the URL.
     { method: 'GET', prefix: '/pictures/', isForAllPages: true, serve: refusing(this.#serve.bind(this)) },
     { method: 'GET', prefix: '/files/', isForAllPages: true, serve: refusing(this.#serve.bind(this)) },
   ];
-  readonly #files: PictureFiles;
-  readonly #uploads: PictureUploads;
+  readonly #files: FileServer;
+  readonly #uploads: FileUploads;
   readonly #downloads = new TransferSlots(downloadsMax);
   readonly #actors: Actors;
   readonly #ofPerson: RateLimit;
-  /** What an address without a size gives. Null: the original, which may have the camera's location. */
+  /** What a URL without a size gives. Null: the original, which may have the camera's location. */
   readonly #defaultSize: 'full' | null;
 
   constructor({ config, declarations, log, rateLimit, service }: ModuleHost) {
     const storage = { service, declarations, ...storageOf(config, log) };
-    this.#files = new PictureFiles(storage);
-    this.#uploads = new PictureUploads({ ...storage, unusedBytesMax: config.limits.unusedUploadBytesMax });
+    this.#files = new FileServer(storage);
+    this.#uploads = new FileUploads({ ...storage, unusedBytesMax: config.limits.unusedUploadBytesMax });
     this.#actors = new Actors(declarations);
     this.#ofPerson = rateLimit(config.limits.picturesPerHourMax, 3_600);
     this.#defaultSize = declarations.rules?.isStrict === true ? 'full' : null;
   }
 
   async #serve(exchange: Exchange, path: string, client: string): Promise<void> {
-    const key = pictureKey(path.slice(1)) ?? missing();
+    const key = fileKey(path.slice(1)) ?? missing();
     const query = queryOf(exchange);
     const asked = query.get('size');
     if (asked !== null && !isPictureSize(asked)) {
       const message = `size must be one of ${Object.keys(pictureSizes).join(', ')}`;
       return refuse(exchange, { status: 400, code: 'BAD_INPUT', message });
     }
-    if (asked !== null && isFileKey(key))
+    if (asked !== null && isPlainFileKey(key))
       return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'only pictures have sizes' });
-    const size = isFileKey(key) ? null : (asked ?? this.#defaultSize);
+    const size = isPlainFileKey(key) ? null : (asked ?? this.#defaultSize);
     const grant = isPrivateKey(key) ? (grantIn(key, query) ?? missing()) : null;
-    const picture = (await this.#files.find(key, grant, client)) ?? missing();
+    const content = (await this.#files.find(key, grant, client)) ?? missing();
     const seconds = grant && Math.max(0, Math.floor((grant.untilMs - Date.now()) / 1_000));
     const caching = seconds === null ? publicCaching : `private, max-age=${seconds}`;
     const headers = {
       etag: size === null ? `"${key}"` : `"${key}.${size}"`,
       // Ranges count the bytes as they are stored, so no proxy may compress them.
-      'cache-control': isFileKey(key) ? `${caching}, no-transform` : caching,
+      'cache-control': isPlainFileKey(key) ? `${caching}, no-transform` : caching,
     };
     if (hasEntityTag(exchange.request, headers.etag)) return reply(exchange, { status: 304, headers });
-    const label = storedLabel(picture);
+    const label = storedLabel(content);
     const ofFile = label && fileHeaders(label, query.has('download'));
     return this.#downloads.hold(client, async () =>
-      replyAndClose(exchange, await this.#files.open(picture, size, client), { ...headers, ...ofFile }),
+      replyAndClose(exchange, await this.#files.open(content, size, client), { ...headers, ...ofFile }),
     );
   }
 
@@ -119,15 +112,15 @@ export class PictureRoutes implements ModuleService {
   async #export(exchange: Exchange, { name, role }: KnownClient): Promise<void> {
     if (role !== 'operate')
       throw new GraphError('FORBIDDEN', 'only operators may export private pictures and originals');
-    const key = pictureKey(queryOf(exchange).get('address')) ?? missing();
-    const picture = await this.#files.find(key, null);
-    if (picture === null) {
+    const key = fileKey(queryOf(exchange).get('address')) ?? missing();
+    const content = await this.#files.find(key, null);
+    if (content === null) {
       if (!(await this.#files.isTakenDown(key))) missing();
       throw new GraphError('NOT_FOUND', 'the file was taken down', { reason: takenDown });
     }
-    const label = storedLabel(picture);
+    const label = storedLabel(content);
     const headers = { etag: `"${key}"`, 'cache-control': 'no-store', ...(label && exportHeaders(label)) };
-    return replyAndClose(exchange, await this.#files.open(picture, null, name), headers);
+    return replyAndClose(exchange, await this.#files.open(content, null, name), headers);
   }
 
   /** Says whether an upload of `bytes` would be taken. A browser shows a page no answer before it has sent the whole body. */
@@ -201,7 +194,7 @@ function labelIn(exchange: Exchange, kind: Kind): FileLabel | null {
   if (!(kind === 'file' ? fileTypes : pictureTypes).test(sentType)) {
     const example =
       kind === 'file'
-        ? 'application/pdf. For text/plain, send application/octet-stream and add type=text/plain to the address'
+        ? 'application/pdf. For text/plain, send application/octet-stream and add type=text/plain to the URL'
         : 'image/jpeg';
     throw new GraphError(
       'BAD_INPUT',
@@ -217,22 +210,22 @@ function queryOf({ request }: Exchange): URLSearchParams {
 }
 
 function missing(): never {
-  throw new GraphError('NOT_FOUND', 'there is no such picture or file, or its address has expired');
+  throw new GraphError('NOT_FOUND', 'there is no such picture or file, or its URL has expired');
 }
 
-function storedLabel(picture: PictureContent): FileLabel | null {
-  return picture.kind === 'large' ? picture.file : null;
+function storedLabel(content: FileContent): FileLabel | null {
+  return content.kind === 'large' ? content.file : null;
 }
 
 type Headers = Readonly<Record<string, string>>;
 
 async function replyAndClose(
   exchange: Exchange,
-  file: PictureFile,
+  file: ServedFile,
   own: Headers & { readonly etag: string },
 ): Promise<void> {
   try {
-    await replyFile(exchange, file, { ...pictureHeaders, 'content-type': file.type, ...own });
+    await replyFile(exchange, file, { ...sharedHeaders, 'content-type': file.type, ...own });
   } finally {
     file.close();
   }

@@ -10,17 +10,17 @@ import { isCreation, type Command } from '#server/graph/evaluation/command.ts';
 import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import { shownProperties, valueIn } from '#server/graph/schema-names.ts';
-import { hashLength, picturesIn } from './stored-pictures.ts';
+import { hashLength, filesIn } from './stored-files.ts';
 
-/** A picture in a property of an entity. `name` is the stored one. */
-export interface HeldPicture {
+/** A file in a property of an entity. `name` is the stored one. */
+export interface FileReference {
   readonly entity: Entity;
   readonly name: string;
   readonly key: string;
 }
 
 /**
- * Returns the test for one command. A picture is copied if a function has read it from a property that had it before the
+ * Returns the test for one command. A file is copied if a function has read it from a property that had it before the
  * command. If the command mentions it too, as a form does that sends all of its fields, the function may have taken it
  * from there. The client must then be able to read that property. The test throws KeysMissing.
  */
@@ -28,14 +28,14 @@ export function copiesOf(
   draft: GraphDraft,
   view: GraphView,
   command: Command | null,
-): (written: HeldPicture) => boolean {
+): (written: FileReference) => boolean {
   if (command?.actor === undefined || draft.readFiles.size === 0) return () => false;
   const { declarations, index, now } = draft;
   const before = new GraphDraft({ view, declarations, index, now });
   const caller = new CallerGraph(new RemainingGraph({ draft: before, progress: new CheckProgress() }), command.actor);
-  const mayRead = ({ entity, name }: HeldPicture): boolean =>
+  const mayRead = ({ entity, name }: FileReference): boolean =>
     caller.sees(entity) && !caller.hiddenOf(entity).some((hidden) => hidden.name === name);
-  const sources = Map.groupBy(readPictures(draft, before), ({ key }) => key);
+  const sources = Map.groupBy(filesRead(draft, before), ({ key }) => key);
   const sent = JSON.stringify(command.operations);
   return (written) => {
     const own = sources.get(written.key);
@@ -46,7 +46,7 @@ export function copiesOf(
 }
 
 /** What the properties that functions have read held before the command. */
-function readPictures(draft: GraphDraft, before: GraphDraft): readonly HeldPicture[] {
+function filesRead(draft: GraphDraft, before: GraphDraft): readonly FileReference[] {
   return [...draft.readFiles.values()].flatMap(({ address, id, name }) => {
     const entity = draft.isNew(id) ? null : before.entity(id);
     const declared = entity && draft.declarations.entities.get(entity.type)?.properties;
@@ -57,8 +57,8 @@ function readPictures(draft: GraphDraft, before: GraphDraft): readonly HeldPictu
   });
 }
 
-/** Whether an operation of the client itself may have put the picture there. */
-function isWrittenBy({ operations }: Command, { entity, key, name }: HeldPicture, draft: GraphDraft): boolean {
+/** Whether an operation of the client itself may have put the file there. */
+function isWrittenBy({ operations }: Command, { entity, key, name }: FileReference, draft: GraphDraft): boolean {
   return operations.some((operation) => {
     if (!isCreation(operation) && operation.kind !== 'update-entity') return false;
     const id = operation.kind === 'update-entity' ? operation.id : null;
@@ -68,5 +68,5 @@ function isWrittenBy({ operations }: Command, { entity, key, name }: HeldPicture
 }
 
 function keysIn(value: JsonValue | undefined): ReadonlySet<string> {
-  return picturesIn({ value: value ?? null });
+  return filesIn({ value: value ?? null });
 }

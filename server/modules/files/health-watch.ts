@@ -1,5 +1,5 @@
 import type { Log } from '#server/observability/logger.ts';
-import type { PictureCheck } from './picture-checks.ts';
+import type { HealthCheck } from './health-checks.ts';
 
 /** A node that starts has more urgent work. */
 const firstPauseMs = 5_000;
@@ -10,13 +10,13 @@ const pausesMs = {
   disk: { passed: 2_000, failed: 2_000 },
 };
 
-/** Repeats the checks of pictures while a node runs, so that operators learn of a failure before an upload fails. */
-export class PictureWatch {
+/** Repeats the health checks while a node runs, so that operators learn of a failure before an upload fails. */
+export class HealthWatch {
   readonly #log: Pick<Log, 'info' | 'warn'>;
-  readonly #timers = new Map<PictureCheck, NodeJS.Timeout>();
-  readonly #passed = new Map<PictureCheck, boolean>();
+  readonly #timers = new Map<HealthCheck, NodeJS.Timeout>();
+  readonly #passed = new Map<HealthCheck, boolean>();
 
-  constructor(checks: readonly PictureCheck[], log: Pick<Log, 'info' | 'warn'>) {
+  constructor(checks: readonly HealthCheck[], log: Pick<Log, 'info' | 'warn'>) {
     this.#log = log;
     for (const check of checks) this.#runAfter(check, firstPauseMs);
   }
@@ -26,7 +26,7 @@ export class PictureWatch {
   }
 
   /** Whether each part works. Null: the app does not need it, or it has not been checked yet. */
-  stats(): Record<PictureCheck['part'], boolean | null> {
+  stats(): Record<HealthCheck['part'], boolean | null> {
     const byPart = new Map([...this.#passed].map(([{ part }, passed]) => [part, passed]));
     return {
       decoder: byPart.get('decoder') ?? null,
@@ -40,11 +40,11 @@ export class PictureWatch {
     this.#timers.clear();
   }
 
-  #runAfter(check: PictureCheck, ms: number): void {
+  #runAfter(check: HealthCheck, ms: number): void {
     this.#timers.set(check, setTimeout(() => void this.#run(check), ms).unref());
   }
 
-  async #run(check: PictureCheck): Promise<void> {
+  async #run(check: HealthCheck): Promise<void> {
     const reason = await check.run();
     if (!this.#timers.has(check)) return;
     const passed = reason === null;

@@ -13,7 +13,7 @@ import { refuse, refuseLarge, reply, type Exchange } from '#server/gateway/http/
 import { wholeBody } from '#server/gateway/http/request-body.ts';
 
 const formBytesMax = 8_192;
-/** Other fields may hold personal data, which does not belong in an address. */
+/** Other fields may hold personal data, which does not belong in a URL. */
 const passedOn: ReadonlySet<string> = new Set(['code', 'state', 'iss', 'error']);
 
 /** The origin of a page. `URL.origin` has none for the scheme of a web view, such as `capacitor:`. */
@@ -30,7 +30,7 @@ export function isAnswerOf({ name }: OpenIdProvider, answer: string): boolean {
   return new URLSearchParams(answer).get('provider') === (name ?? null);
 }
 
-export function routesBack(
+export function callbackRoutes(
   providers: readonly OpenIdProvider[],
   isAllowedOrigin: (origin: string) => boolean,
 ): Route[] {
@@ -55,7 +55,7 @@ function routeBack(provider: OpenIdProvider, isAllowedOrigin: (origin: string) =
   const serve = async (exchange: Exchange, path: string): Promise<void> => {
     const page = URL.parse(path.slice(prefix.length).replace('/', '://'));
     if (page === null || !isAllowedOrigin(originOf(page)))
-      return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'the address names no allowed page' });
+      return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'the URL names no allowed page' });
     const body = postsForm
       ? await wholeBody(exchange, formBytesMax)
       : (/\?.*/.exec(exchange.request.url ?? '')?.[0] ?? '');

@@ -1,11 +1,14 @@
 /**
- * Pictures. An entity refers to one by its address, `pictures/HASH`, as the value of a property. The hash is that of the bytes, so the same picture
- * is stored once, and an address always leads to the same bytes.
+ * The stored form of files. A file is a picture, which nodes decode and resize, or a plain file, which they only store.
  *
- * A picture is itself an entity that no schema declares, with its hash as the key. So the log, the caches, the database and backups hold it like any
- * other. The bytes of a large picture are in an object store instead.
+ * An entity refers to a file by its path, `pictures/HASH` or `files/HASH`, as the value of a property. The hash is that of
+ * the bytes, so a path always leads to the same bytes. The hash of a plain file also covers its name and type.
  *
- * Any other file is kept like a large picture. Its address is `files/HASH`, its key begins with `file-`, and its hash also covers its name and type.
+ * A file is itself an entity that no schema declares. Its key is the hash, for a plain file with the prefix `file-`. So the
+ * log, the caches, the database and backups hold it like any other. Only a small picture has its bytes in the entity. Those
+ * of all other files are in an object store.
+ *
+ * Pictures came first, so the stored names of all files have `Picture` in them.
  */
 import { hash } from 'node:crypto';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
@@ -16,58 +19,58 @@ import { GraphError } from '#server/graph/errors.ts';
 export const largePictureBytesMax = 25 * 2 ** 20;
 /** The largest picture that passes through the log, where other changes wait behind it. */
 export const pictureBytesMax = 300_000;
-/** How long a picture is kept to which nothing refers yet, or any more. */
-export const unusedPictureMs = 24 * 3_600_000;
-/** How many addresses `keepFileAddresses` takes at once. */
-export const keptAddressesMax = 200;
+/** How long a file is kept to which nothing refers yet, or any more. */
+export const unusedFileMs = 24 * 3_600_000;
+/** How many paths `keepFileAddresses` takes at once. */
+export const keptPathsMax = 200;
 
-/** The `reason` of PICTURES_UNAVAILABLE if the store works, but lacks the file of a picture. */
+/** The `reason` of PICTURES_UNAVAILABLE if the store works, but lacks the bytes of a file. */
 export const fileMissing = 'FILE_MISSING';
-/** The `reason` of an error about a picture that was taken down. */
+/** The `reason` of an error about a file that was taken down. */
 export const takenDown = 'TAKEN_DOWN';
 
 /** No type that begins with `__` can be declared. `contentOf` reads its properties. */
-export const pictureType: EntityType = '__Picture';
-/** From a picture to each entity that refers to it. It repeats `width` and `height`, so that queries need not load the bytes. */
-export const pictureUse = hidden('__PictureUse');
+export const fileEntityType: EntityType = '__Picture';
+/** From a file to each entity that refers to it. It repeats `width` and `height`, so that queries need not load the bytes. */
+export const fileUse = hidden('__PictureUse');
 /**
- * From `leasesId` to each picture that was sent lately, or to which nothing refers any more, at the time when that happened. Its property `hash` is
- * the key of the picture, and `senders` says who has sent a private one. With `isDiscarded`, the picture is removed once nothing refers to it.
+ * From `leasesId` to each file that was sent lately, or to which nothing refers any more, at the time when that happened. Its property `hash` is
+ * the key of the file, and `senders` says who has sent a private one. With `isDiscarded`, the file is removed once nothing refers to it.
  * With `isKept`, an import or `undelete` may refer to it unchecked.
  */
-export const pictureLease = hidden('__PictureLease');
-/** From `leasesId` to each removed picture whose objects are still in the store. Its property `name` is that of the original. */
-export const pictureTombstone = hidden('__PictureTombstone');
+export const fileLease = hidden('__PictureLease');
+/** From `leasesId` to each removed file whose objects are still in the store. Its property `name` is that of the original. */
+export const fileTombstone = hidden('__PictureTombstone');
 /** Like a tombstone, for objects that must leave the store now. */
 export const urgentTombstone = hidden('__PictureUrgentTombstone');
-/** From `leasesId` to each leased picture that counts for its sender. See `unused-bytes.ts`. */
-export const pictureCharge = hidden('__PictureCharge');
+/** From `leasesId` to each leased file that counts for its sender. See `unused-bytes.ts`. */
+export const fileCharge = hidden('__PictureCharge');
 /** The totals of one client's charges: `bytes` that are unused, and the number of `files`. */
 export const payerType: EntityType = '__PicturePayer';
-/** The entity whose property `secret` signs the addresses of private pictures. In the graph, all nodes have it without a setting. */
+/** The entity whose property `secret` signs the URLs of private files. In the graph, all nodes have it without a setting. */
 export const signingKey = { type: '__PictureSecret', key: 'addresses' } as const;
-export const fileKinds: ReadonlySet<string> = new Set(['File', 'PrivateFile']);
+export const plainFileKinds: ReadonlySet<string> = new Set(['File', 'PrivateFile']);
 /** The scalars of this module. */
-export const storedKinds: ReadonlySet<string> = new Set(['Picture', 'PrivatePicture', ...fileKinds]);
+export const storedKinds: ReadonlySet<string> = new Set(['Picture', 'PrivatePicture', ...plainFileKinds]);
 /** No entity has this id: the first entry creates larger ones. */
 export const leasesId = 1 as EntityId;
 
 function hidden(type: string): AssociationDeclaration {
-  return { type, inverse: null, fromType: pictureType, toType: '', single: false };
+  return { type, inverse: null, fromType: fileEntityType, toType: '', single: false };
 }
 
-const addressForm = /^(pictures|files)\/((?:private-)?[\w-]{43})$/;
+const pathForm = /^(pictures|files)\/((?:private-)?[\w-]{43})$/;
 export const hashLength = 43;
 const filePrefix = 'file-';
 
-export function pictureAddress(key: string): string {
-  return isFileKey(key) ? `files/${key.slice(filePrefix.length)}` : `pictures/${key}`;
+export function filePath(key: string): string {
+  return isPlainFileKey(key) ? `files/${key.slice(filePrefix.length)}` : `pictures/${key}`;
 }
 
-/** The key in the address of a picture or a file. Null: the value is no such address. */
-export function pictureKey(value: unknown): string | null {
+/** The key in the path of a file, or null if the value is not such a path. */
+export function fileKey(value: unknown): string | null {
   if (typeof value !== 'string' || !(value.startsWith('pictures/') || value.startsWith('files/'))) return null;
-  const [, folder, name] = addressForm.exec(value) ?? [];
+  const [, folder, name] = pathForm.exec(value) ?? [];
   return name === undefined ? null : folder === 'files' ? filePrefix + name : name;
 }
 
@@ -75,13 +78,13 @@ export function pictureKey(value: unknown): string | null {
 export type FileLabel = { readonly name: string; readonly type: string };
 export type FileFacts = FileLabel & { readonly size: number };
 
-/** The same bytes under another name are another file, so no sender sees the name that another has given. No file has the key of a picture. */
-export function keyOfFile(hashOfBytes: string, { name, type }: FileLabel, isPrivate: boolean): string {
+/** The same bytes under another name are another file, so no sender sees the name that another has given. No plain file has the key of a picture. */
+export function keyOfPlainFile(hashOfBytes: string, { name, type }: FileLabel, isPrivate: boolean): string {
   const whole = hash('sha256', JSON.stringify([hashOfBytes, name, type]), 'base64url');
   return filePrefix + (isPrivate ? privateKeyOf(whole) : whole);
 }
 
-export function isFileKey(key: string): boolean {
+export function isPlainFileKey(key: string): boolean {
   return key.length > hashLength && key.startsWith(filePrefix);
 }
 
@@ -89,7 +92,7 @@ export function keyOfPicture(bytes: Uint8Array): string {
   return hash('sha256', bytes, 'base64url');
 }
 
-/** A private picture is another one than the public picture with the same bytes, and does not reveal its address. */
+/** A private file has another key than the public one with the same bytes, and does not reveal its path. */
 export function privateKeyOf(hashOfBytes: string): string {
   return `private-${hash('sha256', `private ${hashOfBytes}`, 'base64url')}`;
 }
@@ -98,7 +101,7 @@ export function isPrivateKey(key: string): boolean {
   return key.slice(0, -hashLength).endsWith('private-');
 }
 
-/** A picture that is sent again after its removal has a new id. So removing the old object, however late, never hits the new one. */
+/** A file that is sent again after its removal has a new id. So removing the old object, however late, never hits the new one. */
 export function objectName(key: string, id: EntityId): string {
   return `${id}-${key}`;
 }
@@ -108,37 +111,37 @@ export function sizedName(name: string, size: string): string {
 }
 
 /** `data`: the bytes in base64. `type`: the media type of the object with this name. `file` null: it is a picture. */
-export type PictureContent =
+export type FileContent =
   | { readonly kind: 'small'; readonly name: string; readonly data: string }
   | { readonly kind: 'large'; readonly name: string; readonly type: string; readonly file: FileFacts | null };
 
-/** Where the bytes of a picture or a file are. Null if it was taken down, or its upload has begun and the store may not have the bytes. */
-export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | 'properties'>): PictureContent | null {
+/** Where the bytes of a file are. Null if it was taken down, or its upload has begun and the store may not have the bytes. */
+export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | 'properties'>): FileContent | null {
   const { data, type } = properties;
   const name = objectName(key, id);
   if (typeof data === 'string') return { kind: 'small', name, data };
   return typeof type === 'string' ? { kind: 'large', name, type, file: factsOf(properties) } : null;
 }
 
-/** The name, type and size of a file. Null if these are not the properties of a usable file. */
+/** The name, type and size of a plain file. Null if these are not the properties of a usable one. */
 export function factsOf({ name, type, size }: Properties): FileFacts | null {
   return typeof name === 'string' && typeof type === 'string' && typeof size === 'number' ? { name, type, size } : null;
 }
 
-/** The entity of such a picture has no content. It stays while others refer to it, so that no upload makes their address work again. */
-export function isTakenDown(picture: Pick<Entity, 'properties'> | null): boolean {
-  return picture?.properties['isTakenDown'] === true;
+/** The entity of such a file has no content. It stays while others refer to it, so that no upload makes their path work again. */
+export function isTakenDown(file: Pick<Entity, 'properties'> | null): boolean {
+  return file?.properties['isTakenDown'] === true;
 }
 
 /**
- * The hashes of all pictures that the properties refer to, whatever the schema declares them as: it may change, and be missing on some
+ * The keys of all files that the properties refer to, whatever the schema declares them as: it may change, and be missing on some
  * nodes.
  */
-export function picturesIn(properties: Properties): ReadonlySet<string> {
+export function filesIn(properties: Properties): ReadonlySet<string> {
   let found = none;
   const look = (value: JsonValue): void => {
     if (typeof value === 'object' && value !== null) return Object.values(value).forEach(look);
-    const key = pictureKey(value);
+    const key = fileKey(value);
     if (key !== null) found = new Set([...found, key]);
   };
   for (const name in properties) look(properties[name] ?? null);

@@ -11,28 +11,28 @@ interface Lists {
 }
 
 /** Whether inverses lead from named entities to all that meet the condition. */
-export function hasWayBack(condition: Condition): boolean {
-  if (condition.kind === 'any') return condition.of.every((where) => where.some(hasWayBack));
+export function hasReverseLookup(condition: Condition): boolean {
+  if (condition.kind === 'any') return condition.of.every((where) => where.some(hasReverseLookup));
   if (condition.kind !== 'associated') return condition.kind === 'ids';
-  return condition.inverse !== null && condition.where.some(hasWayBack);
+  return condition.inverse !== null && condition.where.some(hasReverseLookup);
 }
 
 /** At least the entities that meet the conditions. Null: a step has more than `lengthMax` entities. Undefined: a list is not known yet. */
-export function foundBackwards(
+export function reverseLookup(
   where: Conditions,
   source: { readonly graph: Lists; readonly parameters: IdParameters | undefined },
   lengthMax: number,
 ): readonly EntityId[] | null | undefined {
-  const start = where.find(({ kind }) => kind === 'ids') ?? where.find(hasWayBack);
+  const start = where.find(({ kind }) => kind === 'ids') ?? where.find(hasReverseLookup);
   if (start?.kind === 'ids') return united([start.ids], (ids) => boundIds(ids, source.parameters), lengthMax);
-  if (start?.kind === 'any') return united(start.of, (each) => foundBackwards(each, source, lengthMax), lengthMax);
+  if (start?.kind === 'any') return united(start.of, (each) => reverseLookup(each, source, lengthMax), lengthMax);
   if (start?.kind !== 'associated' || start.inverse === null) return null;
   const { inverse } = start;
   const leadingTo = (from: EntityId) => {
     const count = source.graph.cachedCount?.({ from, association: inverse }) ?? lengthMax;
     return count > lengthMax ? null : source.graph.list(from, inverse, count + 1)?.edges.map(({ to }) => to);
   };
-  const ends = foundBackwards(start.where, source, lengthMax);
+  const ends = reverseLookup(start.where, source, lengthMax);
   return ends && united(ends, leadingTo, lengthMax);
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { pictureBytesMax } from './stored-pictures.ts';
+import { pictureBytesMax } from './stored-files.ts';
 import {
   gatewayConfig,
   serveGateway,
@@ -65,7 +65,7 @@ test('an entity shows the address that the picture was answered with', async () 
   const five = { ...input, pictures: Array.from({ length: 5 }, () => picture) };
   expect(problemOf(await gateway.post(post, { variables: { input: five } }))).toEqual([200, 'BAD_INPUT']);
   const page = await gateway.post(create, { variables: { picture: 'https://example.org/ann.png' } });
-  expect(page.json().errors?.[0]?.message).toContain('Picture must be an address that POST /pictures has answered');
+  expect(page.json().errors?.[0]?.message).toContain('Picture must be a path that POST /pictures has answered');
 });
 
 test('the file itself is no entity that a client could ask for', async () => {

@@ -2,14 +2,7 @@ import type { KeyWatch, LeaderTask, LeaderTools } from '#server/cluster/leader/b
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { pictureSizes } from './picture-sizes.ts';
 import type { ObjectStore } from './store/object-store.ts';
-import {
-  leasesId,
-  pictureLease,
-  pictureTombstone,
-  sizedName,
-  unusedPictureMs,
-  urgentTombstone,
-} from './stored-pictures.ts';
+import { leasesId, fileLease, fileTombstone, sizedName, unusedFileMs, urgentTombstone } from './stored-files.ts';
 
 /** How often the leader looks for leases that have ended. */
 const lookMs = 3_600_000;
@@ -17,37 +10,37 @@ const lookMs = 3_600_000;
 const pauseMs = 10_000;
 /** Files that are taken down one after the other are removed together. */
 const urgentPauseMs = 1_000;
-const picturesMax = 100;
+const filesMax = 100;
 /** An object that the store refuses to remove must not keep the others. After so many, the store itself has failed. */
 const failuresMax = 10;
 
 /**
- * Removes pictures to which nothing has referred for a day: the leader ends their leases, and the same commit removes those that are still unused
- * (`picture-operations.ts`). So none is lost to which another commit refers in the meantime.
+ * Removes files to which nothing has referred for a day: the leader ends their leases, and the same commit removes those that are still unused
+ * (`file-operations.ts`). So none is lost to which another commit refers in the meantime.
  */
-export function pictureExpiry(leader: LeaderTools): LeaderTask {
+export function fileExpiry(leader: LeaderTools): LeaderTask {
   const run = async (): Promise<number> => {
-    const before = leader.clock.nowMs() - unusedPictureMs;
-    const edges = await edgesBefore(leader, pictureLease.type, before);
+    const before = leader.clock.nowMs() - unusedFileMs;
+    const edges = await edgesBefore(leader, fileLease.type, before);
     const hashes = edges.map(({ properties }) => properties['hash']).filter((hash) => typeof hash === 'string');
     if (hashes.length > 0) await leader.commit('expire-pictures', { hashes, before });
-    return hashes.length === picturesMax ? pauseMs : lookMs;
+    return hashes.length === filesMax ? pauseMs : lookMs;
   };
   return { name: 'unused pictures', firstMs: pauseMs, retryMs: pauseMs, run };
 }
 
-/** Removes the objects of removed pictures. They stay for a day, since a backup may be copying them, and for as long as the archive can bring them back. */
+/** Removes the objects of removed files. They stay for a day, since a backup may be copying them, and for as long as the archive can bring them back. */
 export function objectRemoval(leader: LeaderTools, store: Pick<ObjectStore, 'remove'>, archiveHours = 0): LeaderTask {
   const run = async (): Promise<number> => {
-    const before = leader.clock.nowMs() - Math.max(unusedPictureMs, archiveHours * 3_600_000);
-    const edges = await edgesBefore(leader, pictureTombstone.type, before);
+    const before = leader.clock.nowMs() - Math.max(unusedFileMs, archiveHours * 3_600_000);
+    const edges = await edgesBefore(leader, fileTombstone.type, before);
     await removeAll(edges, store, (ids) => leader.commit('forget-pictures', { ids }));
-    return edges.length === picturesMax ? pauseMs : lookMs;
+    return edges.length === filesMax ? pauseMs : lookMs;
   };
   return { name: 'files of removed pictures', firstMs: lookMs / 12, retryMs: lookMs / 12, run };
 }
 
-/** Removes the objects of pictures that were taken down or discarded. The list is in the graph, so the next leader goes on with it. */
+/** Removes the objects of files that were taken down or discarded. The list is in the graph, so the next leader goes on with it. */
 export function urgentRemoval(leader: LeaderTools & KeyWatch, store: Pick<ObjectStore, 'remove'>): LeaderTask {
   const { type } = urgentTombstone;
   const run = async (signal: AbortSignal): Promise<number> => {
@@ -95,6 +88,6 @@ async function removeObjects(store: Pick<ObjectStore, 'remove'>, name: unknown):
 
 async function edgesBefore(leader: LeaderTools, type: string, until: number | null) {
   const list = { from: leasesId, type, after: null, since: null, until };
-  const page = await leader.query({ kind: 'page', ...list, length: picturesMax });
+  const page = await leader.query({ kind: 'page', ...list, length: filesMax });
   return page?.kind === 'page' ? page.edges : [];
 }

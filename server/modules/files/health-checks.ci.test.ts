@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { readConfig } from '#server/config/read-config.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
-import { pictureChecks } from './picture-checks.ts';
+import { healthChecks } from './health-checks.ts';
 
 const flags = { id: 'n1' };
 
@@ -17,7 +17,7 @@ test.each([
 ])('without a store, $property needs $parts (social: $social)', async ({ property, parts, social, accounts }) => {
   const schema = { ...readConfig({ flags, env: {} }).schema, social, ...(accounts && { accounts }) };
   const types = `type Note @entity(key: "name") ${accounts ? '@subject' : ''} { name: String! ${property} }`;
-  const checks = pictureChecks({ schema }, readNodeSchema(schema, types).declarations);
+  const checks = healthChecks({ schema }, readNodeSchema(schema, types).declarations);
   expect(checks.map(({ part }) => part)).toEqual(parts);
   for (const { run } of checks.slice(1)) expect(await run()).toContain('Note.photo');
 });
@@ -48,7 +48,7 @@ test.each([
     AWS_ACCESS_KEY_ID: 'id',
     AWS_SECRET_ACCESS_KEY: 'key',
   };
-  const [, check] = pictureChecks(readConfig({ flags, env }), readNodeSchema().declarations);
+  const [, check] = healthChecks(readConfig({ flags, env }), readNodeSchema().declarations);
   expect(await check?.run()).toBe(cause);
   isDenied = false;
   expect(await check?.run()).toBeNull();

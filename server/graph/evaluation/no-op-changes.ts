@@ -25,7 +25,7 @@ interface Graphs {
 }
 
 /** `positions`: those of the operations of upserts that have found their entity. All operations keep their positions. Throws KeysMissing. */
-export function withoutVainChanges(
+export function withoutNoOpChanges(
   operations: readonly Operation[],
   positions: ReadonlySet<number>,
   graphs: Graphs,
@@ -35,13 +35,13 @@ export function withoutVainChanges(
   return readEach([...operations.entries()], ([position, operation]): Operation => {
     if (positions.has(position) && isChange(operation)) {
       const id = operation.kind === 'update-entity' ? operation.id : operation.from;
-      const isVain =
+      const isNoOp =
         typeof id === 'number' &&
         isReadable(operation, id, graphs) &&
         changesNothing(operation, graphs.whole) &&
         !kept.some((earlier) => mayChangeSame(earlier, operation, declarations));
       // An update without properties only names the entity.
-      if (isVain) return { kind: 'update-entity', id, expectedType: null, properties: {}, ifVersion: null };
+      if (isNoOp) return { kind: 'update-entity', id, expectedType: null, properties: {}, ifVersion: null };
     }
     kept.push(operation);
     return operation;
@@ -96,7 +96,7 @@ function changesNothing(change: Change, { draft, progress }: RemainingGraph): bo
   }
 }
 
-/** After such an operation, the change may no longer be in vain. */
+/** After such an operation, the change may no longer be a no-op. */
 function mayChangeSame(earlier: Operation, change: Change, { associations }: Declarations): boolean {
   if (change.kind === 'update-entity')
     return (

@@ -10,7 +10,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decoder } from './decoder.ts';
 import type { CopySize } from './picture-sizes.ts';
-import { isGranted, type SignedGrant } from './private-pictures.ts';
+import { isGranted, type SignedGrant } from './signed-urls.ts';
 import type { DiskSpace } from './store/disk-space.ts';
 import type { ByteRange, ObjectStore, StoredObject } from './store/object-store.ts';
 import type { ScratchFolder } from './store/scratch-folder.ts';
@@ -20,14 +20,14 @@ import {
   fileMissing,
   isTakenDown,
   pictureMediaType,
-  pictureType,
+  fileEntityType,
   sizedName,
-  type PictureContent,
-} from './stored-pictures.ts';
+  type FileContent,
+} from './stored-files.ts';
 
 const resizedBytesMax = 4_000_000;
 
-export interface PictureStorage {
+export interface FileStorage {
   readonly service: Pick<NodeService, 'mutate' | 'openRead'>;
   readonly store: ObjectStore;
   /** The folder for files on their way to or from the store. Null: this node has no store. */
@@ -35,12 +35,12 @@ export interface PictureStorage {
   readonly space: DiskSpace;
 }
 
-export function readPicture(reader: Reader, key: string): MaybePromise<Entity | null> {
-  return andThen(reader.unique(pictureType, key), (id) => (id === null ? null : reader.entity(id)));
+export function readFileEntity(reader: Reader, key: string): MaybePromise<Entity | null> {
+  return andThen(reader.unique(fileEntityType, key), (id) => (id === null ? null : reader.entity(id)));
 }
 
 export async function readAs<Value>(
-  service: PictureStorage['service'],
+  service: FileStorage['service'],
   options: Pick<ReadOptions, 'client' | 'consistency'>,
   read: (reader: Reader) => MaybePromise<Value>,
 ): Promise<Value> {
@@ -48,7 +48,7 @@ export async function readAs<Value>(
   return readAtOneIndex(await service.openRead({ ...options, atLeast }), read);
 }
 
-export interface PictureFile {
+export interface ServedFile {
   readonly type: string;
   readonly bytes: number;
   /** Call it at most once. The caller must read or destroy a stream. */
@@ -56,9 +56,9 @@ export interface PictureFile {
   close(): void;
 }
 
-/** Finds the files of pictures, and makes their copies. The methods reject with GraphError. */
-export class PictureFiles {
-  readonly #storage: PictureStorage;
+/** Finds the bytes of files, and makes the copies of pictures. The methods reject with GraphError. */
+export class FileServer {
+  readonly #storage: FileStorage;
   readonly #downloads = new WorkQueue();
   /** Those who ask for the same size at the same time share the work. */
   readonly #resized = new LRUCache<string, Buffer, () => Promise<Buffer>>({
@@ -68,18 +68,18 @@ export class PictureFiles {
     fetchMethod: (_name, _stale, { context: resize }) => resize(),
   });
 
-  constructor(storage: PictureStorage) {
+  constructor(storage: FileStorage) {
     this.#storage = storage;
   }
 
   /**
-   * What a picture or a file holds. Null if there is no such picture, or the grant does not hold. A node that is behind may not have it yet, so it
+   * What a file holds. Null if there is no such file, or the grant does not hold. A node that is behind may not have it yet, so it
    * asks the leader before it says so.
    */
-  async find(key: string, grant: SignedGrant | null, client?: string): Promise<PictureContent | null> {
-    const read = (reader: Reader): MaybePromise<PictureContent | null> =>
+  async find(key: string, grant: SignedGrant | null, client?: string): Promise<FileContent | null> {
+    const read = (reader: Reader): MaybePromise<FileContent | null> =>
       andThen(grant === null || isGranted(reader, grant), (isAllowed) =>
-        isAllowed ? andThen(readPicture(reader, key), (entity) => entity && contentOf(key, entity)) : null,
+        isAllowed ? andThen(readFileEntity(reader, key), (entity) => entity && contentOf(key, entity)) : null,
       );
     const { service } = this.#storage;
     return (
@@ -90,25 +90,25 @@ export class PictureFiles {
 
   async isTakenDown(key: string): Promise<boolean> {
     return isTakenDown(
-      await readAs(this.#storage.service, { consistency: 'SESSION' }, (reader) => readPicture(reader, key)),
+      await readAs(this.#storage.service, { consistency: 'SESSION' }, (reader) => readFileEntity(reader, key)),
     );
   }
 
   /** Opens a copy, or with `size` null the original with its metadata. A missing copy is made in the client's turn. */
-  async open(picture: PictureContent, size: CopySize | null, client: string): Promise<PictureFile> {
-    const type = mediaTypeOf(picture, size);
-    if (size !== null) return { type, ...(await this.#copy(picture, size, client)) };
-    if (picture.kind === 'small') return { type, ...inMemory(Buffer.from(picture.data, 'base64')) };
+  async open(content: FileContent, size: CopySize | null, client: string): Promise<ServedFile> {
+    const type = mediaTypeOf(content, size);
+    if (size !== null) return { type, ...(await this.#copy(content, size, client)) };
+    if (content.kind === 'small') return { type, ...inMemory(Buffer.from(content.data, 'base64')) };
     // The graph has the size of a file, so a range takes only one request to the store.
-    const whole = picture.file ? { bytes: picture.file.size } : await this.#original(picture.name);
-    return { type, ...this.#inStore(picture.name, whole) };
+    const whole = content.file ? { bytes: content.file.size } : await this.#original(content.name);
+    return { type, ...this.#inStore(content.name, whole) };
   }
 
-  async #copy(picture: PictureContent, size: CopySize, client: string): Promise<Omit<PictureFile, 'type'>> {
-    const name = sizedName(picture.name, size);
-    const stored = picture.kind === 'large' ? await this.#storage.store.get(name) : null;
+  async #copy(content: FileContent, size: CopySize, client: string): Promise<Omit<ServedFile, 'type'>> {
+    const name = sizedName(content.name, size);
+    const stored = content.kind === 'large' ? await this.#storage.store.get(name) : null;
     if (stored !== null) return this.#inStore(name, stored);
-    return inMemory(await this.#resized.forceFetch(name, { context: () => this.#resize(picture, size, client) }));
+    return inMemory(await this.#resized.forceFetch(name, { context: () => this.#resize(content, size, client) }));
   }
 
   /** `body`: that of the whole object, if it is open already. */
@@ -124,21 +124,21 @@ export class PictureFiles {
     return { bytes, read, close: () => void body?.destroy() };
   }
 
-  async #resize(picture: PictureContent, size: CopySize, client: string): Promise<Buffer> {
-    if (picture.kind === 'small')
-      return (await decoder.decode(client, { input: Buffer.from(picture.data, 'base64'), size })).copy;
+  async #resize(content: FileContent, size: CopySize, client: string): Promise<Buffer> {
+    if (content.kind === 'small')
+      return (await decoder.decode(client, { input: Buffer.from(content.data, 'base64'), size })).copy;
     const { scratch, space, store } = this.#storage;
     if (scratch === null) throw missingFile();
     const { copy } = await this.#downloads.run(client, () =>
       scratch.withFile(async (input) => {
-        const { body } = await this.#original(picture.name);
+        const { body } = await this.#original(content.name);
         await pipeline(body, createWriteStream(input));
         return decoder.decode(client, { input, size });
       }),
     );
     // A store that is full can still be read. The failure is logged.
     const room = await space.roomAfter({ local: 0, store: copy.length });
-    if (room.store >= 0) await store.put(sizedName(picture.name, size), copy).catch(() => undefined);
+    if (room.store >= 0) await store.put(sizedName(content.name, size), copy).catch(() => undefined);
     return copy;
   }
 
@@ -149,15 +149,15 @@ export class PictureFiles {
   }
 }
 
-function inMemory(whole: Buffer): Omit<PictureFile, 'type'> {
+function inMemory(whole: Buffer): Omit<ServedFile, 'type'> {
   const read = async (range?: ByteRange) => (range ? whole.subarray(range.start, range.end + 1) : whole);
   return { bytes: whole.length, read, close: () => undefined };
 }
 
-function mediaTypeOf(picture: PictureContent, size: CopySize | null): string {
+function mediaTypeOf(content: FileContent, size: CopySize | null): string {
   if (size !== null && size !== 'full') return 'image/webp';
   const type =
-    picture.kind === 'large' ? picture.type : pictureMediaType(Buffer.from(picture.data.slice(0, 64), 'base64'));
+    content.kind === 'large' ? content.type : pictureMediaType(Buffer.from(content.data.slice(0, 64), 'base64'));
   return size === 'full' && type === 'image/avif' ? 'image/webp' : (type ?? 'application/octet-stream');
 }
 

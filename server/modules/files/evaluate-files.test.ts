@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { pictures as pictureModule } from './module.ts';
+import { files as fileModule } from './module.ts';
 import {
   keyOfPicture,
   payerType,
-  pictureAddress,
+  filePath,
   pictureBytesMax,
   pictureMediaType,
-  pictureType,
-} from './stored-pictures.ts';
+  fileEntityType,
+} from './stored-files.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { change, join, remove, SocialGraph } from '#server/graph/testing/social-graph.ts';
 
-const reference = pictureModule.scalars?.['Picture'];
+const reference = fileModule.scalars?.['Picture'];
 const properties = {
   kind: 'Picture',
   ...(reference && { reference }),
@@ -23,7 +23,7 @@ const properties = {
 const user = socialDeclarations.entities.get('User');
 const withPictures: Declarations = {
   ...socialDeclarations,
-  modules: [pictureModule],
+  modules: [fileModule],
   entities: new Map([
     ...socialDeclarations.entities,
     ...(user === undefined
@@ -50,7 +50,7 @@ function picture(name: string) {
   const key = keyOfPicture(bytes);
   return {
     key,
-    address: pictureAddress(key),
+    address: filePath(key),
     sent: { kind: 'module', name: 'add-picture', input: { data: bytes.toString('base64') } } as const,
   };
 }
@@ -61,8 +61,8 @@ class Pictures extends SocialGraph {
   }
 
   has({ key }: { readonly key: string }): boolean {
-    const id = this.replayed.unique(pictureType, key);
-    expect(id === null ? null : this.replayed.entity(id)?.type).toBe(id === null ? null : pictureType);
+    const id = this.replayed.unique(fileEntityType, key);
+    expect(id === null ? null : this.replayed.entity(id)?.type).toBe(id === null ? null : fileEntityType);
     return id !== null;
   }
 
@@ -77,7 +77,7 @@ class Pictures extends SocialGraph {
 
   /** Nothing is left of any picture. */
   expectNone(): void {
-    const rest = [...this.replayed.entities.values()].filter(({ type }) => type === pictureType);
+    const rest = [...this.replayed.entities.values()].filter(({ type }) => type === fileEntityType);
     const edges = [...this.replayed.associations.values()].filter(({ type }) => type.startsWith('__'));
     expect([rest, edges, [...this.replayed.keys.keys()].filter((key) => key.startsWith('__'))]).toEqual([[], [], []]);
     expect([...this.replayed.counts].filter(([place, count]) => place.includes('__') && count > 0)).toEqual([]);
@@ -204,7 +204,7 @@ test('a large picture is of use only once its bytes are durable, and gets anothe
   const { key, address } = picture('large');
   const begin = () => {
     graph.run({ kind: 'module', name: 'begin-picture', input: { key } });
-    return graph.replayed.unique(pictureType, key);
+    return graph.replayed.unique(fileEntityType, key);
   };
   const finish = (id: number | null) =>
     graph.codeOf({

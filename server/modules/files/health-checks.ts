@@ -1,16 +1,16 @@
-/** Checks whether a node can take pictures, for `doctor` and for the health of a running node. */
+/** Checks whether a node can take files, for `doctor` and for the health of a running node. */
 import { randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import type { Config, PictureStoreAddress } from '#server/config/config.ts';
+import type { Config, PictureStoreLocation } from '#server/config/config.ts';
 import { describePictureStore } from '#server/config/picture-settings.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { tryDecoder } from './decoder.ts';
 import { DiskSpace } from './store/disk-space.ts';
 import { tryFolder } from './store/folder-store.ts';
 import { openObjectStore } from './store/open-object-store.ts';
-import { fileKinds, storedKinds } from './stored-pictures.ts';
+import { plainFileKinds, storedKinds } from './stored-files.ts';
 
-export interface PictureCheck {
+export interface HealthCheck {
   readonly part: 'decoder' | 'store' | 'disk';
   /** What a failure means. Everybody may read it, so it names no path or host. */
   readonly message: string;
@@ -19,14 +19,14 @@ export interface PictureCheck {
   readonly run: () => Promise<string | null>;
 }
 
-/** The web client makes these pictures small, so they need no store. */
+/** The console makes these pictures small, so they need no store. */
 const builtInProperties: ReadonlySet<string> = new Set(['User.picture', 'Status.pictures']);
 
-/** The checks that an app needs: none if it has no pictures. */
-export function pictureChecks(
+/** The checks that an app needs: none if it has no files. */
+export function healthChecks(
   config: Pick<Config, 'pictures' | 'schema'> & Partial<Pick<Config, 'dataFolder'>>,
   { entities }: Declarations,
-): readonly PictureCheck[] {
+): readonly HealthCheck[] {
   const { dataFolder, pictures, schema } = config;
   const stored = [...entities].flatMap(([type, { properties }]) =>
     [...properties.values()].flatMap(({ kind, name }) =>
@@ -34,21 +34,21 @@ export function pictureChecks(
     ),
   );
   if (stored.length === 0) return [];
-  const ofDecoder = stored.every(({ kind }) => fileKinds.has(kind)) ? [] : [decoderCheck];
+  const ofDecoder = stored.every(({ kind }) => plainFileKinds.has(kind)) ? [] : [decoderCheck];
   const ofDisk = dataFolder === undefined ? [] : [diskCheck(new DiskSpace(config))];
   if (pictures !== undefined) return [...ofDecoder, storeCheck(pictures.store), ...ofDisk];
   const own = stored.map(({ name }) => name).filter((name) => !(schema.social && builtInProperties.has(name)));
   return [...ofDecoder, ...(own.length === 0 ? [] : [missingStore(own)]), ...ofDisk];
 }
 
-const decoderCheck: PictureCheck = {
+const decoderCheck: HealthCheck = {
   part: 'decoder',
   message: 'pictures cannot be decoded',
   advice: 'install the optional package sharp for this platform',
   run: () => tryDecoder().then(() => null, messageOf),
 };
 
-function diskCheck(space: DiskSpace): PictureCheck {
+function diskCheck(space: DiskSpace): HealthCheck {
   return {
     part: 'disk',
     message: 'the disk has little space left, so uploads may be refused',
@@ -57,7 +57,7 @@ function diskCheck(space: DiskSpace): PictureCheck {
   };
 }
 
-function missingStore(properties: readonly string[]): PictureCheck {
+function missingStore(properties: readonly string[]): HealthCheck {
   return {
     part: 'store',
     message: 'large pictures are refused, since there is no store for them',
@@ -66,8 +66,8 @@ function missingStore(properties: readonly string[]): PictureCheck {
   };
 }
 
-function storeCheck(address: PictureStoreAddress): PictureCheck {
-  const tryStore = address.kind === 'folder' ? () => tryFolder(address.path) : bucketProbe(address);
+function storeCheck(location: PictureStoreLocation): HealthCheck {
+  const tryStore = location.kind === 'folder' ? () => tryFolder(location.path) : bucketProbe(location);
   return {
     part: 'store',
     message: 'the store of large pictures cannot be written or read',
@@ -75,15 +75,15 @@ function storeCheck(address: PictureStoreAddress): PictureCheck {
     run: () =>
       tryStore().then(
         () => null,
-        (error: unknown) => `${describePictureStore(address)}: ${messageOf(error)}`,
+        (error: unknown) => `${describePictureStore(location)}: ${messageOf(error)}`,
       ),
   };
 }
 
 /** Returns a function that writes, reads and removes an object. The name stays, so failed removals leave only one. */
-function bucketProbe(address: PictureStoreAddress): () => Promise<void> {
+function bucketProbe(location: PictureStoreLocation): () => Promise<void> {
   const name = `.probe-${randomUUID()}`;
-  const store = openObjectStore(address, (cause) => {
+  const store = openObjectStore(location, (cause) => {
     throw cause;
   });
   return async () => {

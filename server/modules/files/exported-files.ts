@@ -5,21 +5,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '#server/client/client.ts';
 import { labelIn } from '#server/client/file-label.ts';
-import { fileMissing, isPrivateKey, pictureKey, takenDown, type FileLabel } from './stored-pictures.ts';
+import { fileMissing, isPrivateKey, fileKey, takenDown, type FileLabel } from './stored-files.ts';
 
 /** A download ends if nothing arrives for this long. That leaves the node time to ask a silent store again. */
 const stalledMsMax = 60_000;
 
-/** The addresses in a text of JSON, whatever the schema declares them as. */
-export function pictureAddressesIn(json: string): ReadonlySet<string> {
+/** The paths in a text of JSON, whatever the schema declares them as. */
+export function filePathsIn(json: string): ReadonlySet<string> {
   return new Set(json.match(/(?<=")(?:pictures|files)\/(?:private-)?[\w-]{43}(?=")/g));
 }
 
 /** Gets the bytes of a download. `file` null: it is a picture. */
 export type TakeParts = (parts: AsyncIterable<Uint8Array>, file: FileLabel | null) => Promise<void>;
 
-/** Asks a node for the file of a stored address. `isFileMissing`: the graph has the picture, but the store does not. */
-export async function fetchPicture(
+/** Asks a node for the file of a stored path. `isFileMissing`: the graph has the file, but the store lacks its bytes. */
+export async function fetchFile(
   client: Client,
   { origin, address }: Record<'origin' | 'address', string>,
   take: TakeParts,
@@ -33,7 +33,7 @@ export async function fetchPicture(
     }
   }
   try {
-    const response = await requestPicture(client, { origin, address, signal: stalled.signal });
+    const response = await requestFile(client, { origin, address, signal: stalled.signal });
     const { body, headers, status } = response;
     if (status === 200) await take(watched(body), labelIn(headers));
     const refusal = status === 200 ? '' : await response.text();
@@ -48,7 +48,7 @@ export async function fetchPicture(
   }
 }
 
-async function requestPicture(
+async function requestFile(
   client: Client,
   { address, origin, signal }: { readonly address: string; readonly origin: string; readonly signal: AbortSignal },
 ): Promise<Response> {
@@ -62,7 +62,7 @@ async function requestPicture(
   return fetch(`${origin}/${address}`, { signal });
 }
 
-/** Sends the file that had this address. Resolves to its present one, which is the same unless the bytes were changed. */
+/** Sends the file that had this path. Resolves to its present one, which is the same unless the bytes were changed. */
 export function sendPictureAgain(client: Client, address: string, bytes: Uint8Array | Blob): Promise<string> {
   return client.sendPicture(bytes, { private: isPrivate(address) });
 }
@@ -84,12 +84,12 @@ export async function sendPartsAgain(
   }
 }
 
-/** Lets entities that come back keep an address that was taken down. */
+/** Lets entities that come back keep a path that was taken down. */
 export async function takeDownAgain(client: Client, address: string): Promise<string> {
   await client.mutate('mutation ($address: String!) { takeDownFile(address: $address) { index } }', { address });
   return address;
 }
 
 function isPrivate(address: string): boolean {
-  return isPrivateKey(pictureKey(address) ?? '');
+  return isPrivateKey(fileKey(address) ?? '');
 }

@@ -1,4 +1,4 @@
-/** The operations that add and remove pictures, at the leader. See `stored-pictures.ts`. */
+/** The operations that add and remove files, at the leader. See `stored-files.ts`. */
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -7,47 +7,47 @@ import type { EvaluationContext } from '#server/graph/evaluation/evaluation-cont
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { identify, leaseOf, leases, putLease, removeObjectsOf, removePicture, usesOf } from './evaluate-pictures.ts';
+import { identify, leaseOf, leases, putLease, removeObjectsOf, removeFile, usesOf } from './evaluate-files.ts';
 import type { Dimensions } from './picture-sizes.ts';
 import {
   checkedMediaType,
   factsOf,
   isTakenDown,
-  keptAddressesMax,
+  keptPathsMax,
   keyOfPicture,
   leasesId,
   payerType,
-  pictureAddress,
+  filePath,
   pictureBytesMax,
-  pictureKey,
-  pictureLease,
-  pictureTombstone,
-  pictureType,
-  pictureUse,
+  fileKey,
+  fileLease,
+  fileTombstone,
+  fileEntityType,
+  fileUse,
   privateKeyOf,
   signingKey,
   takenDown,
   urgentTombstone,
   type FileFacts,
-} from './stored-pictures.ts';
+} from './stored-files.ts';
 import { putCharge } from './unused-bytes.ts';
 
-export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
+export const fileOperations: Readonly<Record<string, ModuleOperation>> = {
   'add-picture': { check: checkSmall, evaluate: addSmall((hash) => hash) },
-  'expire-pictures': { check: checkExpiry, evaluate: expirePictures },
+  'expire-pictures': { check: checkExpiry, evaluate: expireFiles },
   'add-private-picture': { check: checkSmall, evaluate: addSmall(privateKeyOf) },
   'begin-picture': { check: checkLarge, evaluate: beginLarge },
   'finish-picture': { check: checkFinished, evaluate: finishLarge },
-  'forget-pictures': { check: checkIds, evaluate: removeTombstones(pictureTombstone) },
+  'forget-pictures': { check: checkIds, evaluate: removeTombstones(fileTombstone) },
   'begin-file': { check: checkLarge, evaluate: beginLarge },
   'finish-file': { check: checkFinishedFile, evaluate: finishLarge },
-  'take-down-file': { check: checkAddress, evaluate: takeDown },
-  'discard-file': { check: checkAddress, evaluate: discard },
-  'keep-addresses': { check: checkKept, evaluate: keepAddresses },
+  'take-down-file': { check: checkPath, evaluate: takeDown },
+  'discard-file': { check: checkPath, evaluate: discard },
+  'keep-addresses': { check: checkKept, evaluate: keepPaths },
   'forget-urgent-pictures': { check: checkIds, evaluate: removeTombstones(urgentTombstone) },
 };
 
-/** `secret` and `sender` are given for a private picture, and `charge` unless an operator sends it. */
+/** `secret` and `sender` are given for a private file, and `charge` unless an operator sends it. */
 type Sending = {
   readonly secret?: string;
   readonly sender?: string;
@@ -64,7 +64,7 @@ function checkSmall({ data }: PropertyChanges): void {
 }
 
 function checkLarge({ key }: PropertyChanges): void {
-  if (typeof key !== 'string' || pictureKey(pictureAddress(key)) === null)
+  if (typeof key !== 'string' || fileKey(filePath(key)) === null)
     throw new GraphError('BAD_INPUT', 'the mutation must name a picture');
 }
 
@@ -81,22 +81,22 @@ function checkFinishedFile(input: PropertyChanges): void {
     throw new GraphError('BAD_INPUT', 'the mutation must describe a file');
 }
 
-function checkAddress({ address }: PropertyChanges): void {
+function checkPath({ address }: PropertyChanges): void {
   keyInUrl(address);
 }
 
 function checkKept({ addresses }: PropertyChanges): void {
-  if (!Array.isArray(addresses) || addresses.length > keptAddressesMax || !addresses.every(pictureKey))
-    throw new GraphError('BAD_INPUT', `give at most ${keptAddressesMax} addresses, as entities store them`, {
+  if (!Array.isArray(addresses) || addresses.length > keptPathsMax || !addresses.every(fileKey))
+    throw new GraphError('BAD_INPUT', `give at most ${keptPathsMax} addresses, as entities store them`, {
       field: 'addresses',
     });
 }
 
-/** People copy an address from a page, with its origin, size and signature. */
+/** People copy a URL from a page, with its origin, size and signature. */
 function keyInUrl(url: unknown): string {
-  const key = typeof url === 'string' ? pictureKey(url.split(/[?#]/)[0]?.split('/').slice(-2).join('/')) : null;
+  const key = typeof url === 'string' ? fileKey(url.split(/[?#]/)[0]?.split('/').slice(-2).join('/')) : null;
   if (key !== null) return key;
-  throw new GraphError('BAD_INPUT', 'this is not the address of a picture or a file', { field: 'address' });
+  throw new GraphError('BAD_INPUT', 'this is not the path of a picture or a file', { field: 'address' });
 }
 
 function checkExpiry({ before, hashes }: PropertyChanges): void {
@@ -117,12 +117,12 @@ function addSmall(keyOf: (hash: string) => string) {
   };
 }
 
-/** The lease keeps the picture, and so the name of its object, while the bytes are written. */
+/** The lease keeps the file, and so the name of its object, while the bytes are written. */
 function beginLarge(input: { readonly key: string } & Sending, context: EvaluationContext): void {
   add(input, {}, context);
 }
 
-/** The bytes are durable, so entities may refer to the picture from now on. */
+/** The bytes are durable, so entities may refer to the file from now on. */
 function finishLarge(
   {
     key,
@@ -131,27 +131,27 @@ function finishLarge(
   }: { readonly key: string; readonly id: EntityId } & (FileFacts | ({ readonly type: string } & Dimensions)),
   { draft }: EvaluationContext,
 ): void {
-  const begun = draft.unique(pictureType, key) === id ? draft.entity(id) : null;
+  const begun = draft.unique(fileEntityType, key) === id ? draft.entity(id) : null;
   if (begun === null) throw new Refusal('NOT_FOUND', 'the picture was removed during its upload: send it again');
   if (isTakenDown(begun)) throw refusedAgain();
   draft.putEntity({ ...begun, properties, updatedAt: draft.now, version: draft.index }, { created: false });
 }
 
-/** A picture that is there already only gets a new lease. */
+/** A file that is there already only gets a new lease. */
 function add(
   { key, secret, sender, charge }: { readonly key: string } & Sending,
   properties: Properties,
   context: EvaluationContext,
 ): void {
   if (secret !== undefined) createIfMissing(signingKey, { secret }, context);
-  const id = createIfMissing({ type: pictureType, key }, properties, context);
+  const id = createIfMissing({ type: fileEntityType, key }, properties, context);
   context.draft.need([leases, leaseOf(id), { kind: 'entity', id }]);
   const { draft } = context;
-  const picture = draft.entity(id);
-  if (isTakenDown(picture)) throw refusedAgain();
-  // Only the address of this small picture was kept so far.
-  if (picture !== null && 'data' in properties && !('data' in picture.properties))
-    draft.putEntity({ ...picture, properties, updatedAt: draft.now, version: draft.index }, { created: false });
+  const file = draft.entity(id);
+  if (isTakenDown(file)) throw refusedAgain();
+  // Only the path of this small picture was kept so far.
+  if (file !== null && 'data' in properties && !('data' in file.properties))
+    draft.putEntity({ ...file, properties, updatedAt: draft.now, version: draft.index }, { created: false });
   putLease(context.draft, { id, key }, { sender });
   if (charge === undefined) return;
   createIfMissing({ type: payerType, key: charge.payer }, {}, context);
@@ -162,35 +162,35 @@ function refusedAgain(): Refusal {
   return new Refusal('FORBIDDEN', 'this file was taken down').about({ reason: takenDown });
 }
 
-/** Empties the entity of a picture. It is created if it is missing, so that an import can carry the decision. */
+/** Empties the entity of a file. It is created if it is missing, so that an import can carry the decision. */
 function takeDown({ address }: { readonly address: string }, context: EvaluationContext): void {
   const { draft } = context;
   const [key, properties] = [keyInUrl(address), { isTakenDown: true }];
-  const id = createIfMissing({ type: pictureType, key }, properties, context);
+  const id = createIfMissing({ type: fileEntityType, key }, properties, context);
   draft.need([leases, leaseOf(id), { kind: 'entity', id }]);
-  const picture = draft.entity(id);
-  if (picture !== null && !isTakenDown(picture)) {
-    removeObjectsOf(draft, { id, key }, [urgentTombstone, pictureTombstone]);
-    draft.putEntity({ ...picture, properties, updatedAt: draft.now, version: draft.index }, { created: false });
+  const file = draft.entity(id);
+  if (file !== null && !isTakenDown(file)) {
+    removeObjectsOf(draft, { id, key }, [urgentTombstone, fileTombstone]);
+    draft.putEntity({ ...file, properties, updatedAt: draft.now, version: draft.index }, { created: false });
   }
   putLease(draft, { id, key });
 }
 
-/** Marks the lease. `followPictures` removes the picture, since only the end of a commit shows what refers to it. */
+/** Marks the lease. `followFiles` removes the file, since only the end of a commit shows what refers to it. */
 function discard({ address }: { readonly address: string }, { draft }: EvaluationContext): void {
-  for (const picture of identify(draft, [keyInUrl(address)])) {
-    draft.need([leases, leaseOf(picture.id), { kind: 'entity', id: picture.id }]);
-    if (!isTakenDown(draft.entity(picture.id))) putLease(draft, picture, { isDiscarded: true });
+  for (const file of identify(draft, [keyInUrl(address)])) {
+    draft.need([leases, leaseOf(file.id), { kind: 'entity', id: file.id }]);
+    if (!isTakenDown(draft.entity(file.id))) putLease(draft, file, { isDiscarded: true });
   }
 }
 
-/** A missing picture gets an empty entity, like an upload that has begun. So its uses are counted, and an upload fills it. */
-function keepAddresses({ addresses }: { readonly addresses: readonly string[] }, context: EvaluationContext): void {
+/** A missing file gets an empty entity, like an upload that has begun. So its uses are counted, and an upload fills it. */
+function keepPaths({ addresses }: { readonly addresses: readonly string[] }, context: EvaluationContext): void {
   const { draft } = context;
   const keys = addresses.map(keyInUrl);
   draft.need([leases, ...identify(draft, keys).map(({ id }) => leaseOf(id))]);
   for (const key of keys)
-    putLease(draft, { id: createIfMissing({ type: pictureType, key }, {}, context), key }, { isKept: true });
+    putLease(draft, { id: createIfMissing({ type: fileEntityType, key }, {}, context), key }, { isKept: true });
 }
 
 function createIfMissing(
@@ -207,22 +207,20 @@ function createIfMissing(
   return entity.id;
 }
 
-const tombstones = { kind: 'count', from: leasesId, type: pictureTombstone.type } as const;
+const tombstones = { kind: 'count', from: leasesId, type: fileTombstone.type } as const;
 
-/** Ends the leases that began before a time. The pictures to which nothing refers are removed. */
-function expirePictures(
+/** Ends the leases that began before a time. The files to which nothing refers are removed. */
+function expireFiles(
   { hashes, before }: { readonly hashes: readonly string[]; readonly before: number },
   { draft }: EvaluationContext,
 ): void {
-  const pictures = identify(draft, hashes);
-  draft.need([leases, tombstones, ...pictures.flatMap(({ id }) => [leaseOf(id), usesOf(id)])]);
-  const ended = pictures.filter(
-    ({ id }) => (draft.association(leasesId, pictureLease.type, id)?.time ?? before) < before,
-  );
-  const unused = ended.filter(({ id }) => draft.count(id, pictureUse.type) === 0);
+  const files = identify(draft, hashes);
+  draft.need([leases, tombstones, ...files.flatMap(({ id }) => [leaseOf(id), usesOf(id)])]);
+  const ended = files.filter(({ id }) => (draft.association(leasesId, fileLease.type, id)?.time ?? before) < before);
+  const unused = ended.filter(({ id }) => draft.count(id, fileUse.type) === 0);
   draft.need(unused.map(({ id }) => ({ kind: 'entity', id })));
-  for (const { id } of ended) draft.removeEdge({ from: leasesId, declaration: pictureLease, to: id });
-  for (const picture of unused) removePicture(draft, picture, [pictureTombstone]);
+  for (const { id } of ended) draft.removeEdge({ from: leasesId, declaration: fileLease, to: id });
+  for (const file of unused) removeFile(draft, file, [fileTombstone]);
 }
 
 function removeTombstones(declaration: AssociationDeclaration) {

@@ -6,12 +6,12 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 /** For stored data of 0.5.0: `picture_file` has each picture in one row. */
 const tables = ['picture_part', 'picture_file'] as const;
 
-export function hasBackupPicture(backup: string, name: string): boolean {
+export function hasBackupFile(backup: string, name: string): boolean {
   using database = new DatabaseSync(backup, { readOnly: true });
   return tablesIn(database).some((table) => database.prepare(`select 1 from ${table} where name = ?`).get(name));
 }
 
-export async function* readBackupPicture(backup: string, name: string): AsyncGenerator<Uint8Array> {
+export async function* readBackupFile(backup: string, name: string): AsyncGenerator<Uint8Array> {
   using database = new DatabaseSync(backup, { readOnly: true });
   for (const table of tablesIn(database)) {
     const order = table === 'picture_part' ? 'order by position' : '';
@@ -21,7 +21,7 @@ export async function* readBackupPicture(backup: string, name: string): AsyncGen
 }
 
 /** Adds all of a file, or nothing. Each part gets a row, so an empty file needs one empty part. */
-export async function addBackupPicture(backup: string, name: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
+export async function addBackupFile(backup: string, name: string, parts: AsyncIterable<Uint8Array>): Promise<void> {
   using database = new DatabaseSync(backup);
   database.exec(
     'begin; create table if not exists picture_part (name text, position integer, bytes blob, primary key (name, position))',
@@ -32,14 +32,14 @@ export async function addBackupPicture(backup: string, name: string, parts: Asyn
   database.exec('commit');
 }
 
-/** Gives the entity of a picture these properties, which name no file. */
-export function emptyBackupPicture(backup: string, id: EntityId, properties: Properties): void {
+/** Gives the entity of a file these properties, which name no object. */
+export function emptyBackupFile(backup: string, id: EntityId, properties: Properties): void {
   using database = new DatabaseSync(backup);
   database.prepare('update entity set properties = ? where id = ?').run(JSON.stringify(properties), id);
 }
 
 /** For the copy of a backup that becomes a database. */
-export function dropPictures(file: string): void {
+export function dropFiles(file: string): void {
   using database = new DatabaseSync(file);
   for (const table of tablesIn(database)) database.exec(`drop table ${table}; vacuum`);
 }

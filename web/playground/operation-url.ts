@@ -44,7 +44,7 @@ export interface TabContent {
 }
 
 /** The URL parameters that open the playground with this content in its editors. */
-export async function addressOf({ query, variables, operationName }: TabContent): Promise<PlaygroundSearch> {
+export async function urlOfOperation({ query, variables, operationName }: TabContent): Promise<PlaygroundSearch> {
   if (query === null || query.trim() === '') return {};
   return {
     q: await packText(query),

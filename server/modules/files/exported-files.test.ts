@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '#server/client/client.ts';
-import { fetchPicture } from './exported-pictures.ts';
+import { fetchFile } from './exported-files.ts';
 
 test('the download of an export goes on while bytes arrive, and ends after a minute without any', async () => {
   vi.useFakeTimers();
@@ -13,7 +13,7 @@ test('the download of an export goes on while bytes arrive, and ends after a min
     return new Response(readable);
   });
   const [origin, onError] = ['http://127.0.0.1:1', vi.fn<(error: unknown) => void>()];
-  const ended = fetchPicture(
+  const ended = fetchFile(
     connect([origin]),
     { origin, address: `pictures/${'a'.repeat(43)}` },
     async (parts) => void (await buffer(parts)),

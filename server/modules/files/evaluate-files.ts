@@ -1,4 +1,4 @@
-/** Keeps pictures as long as something refers to them, and checks new references. See `stored-pictures.ts`. */
+/** Keeps files as long as something refers to them, and checks new references. See `stored-files.ts`. */
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { AssociationDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
@@ -9,48 +9,48 @@ import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
-import { copiesOf, type HeldPicture } from './copied-pictures.ts';
+import { copiesOf, type FileReference } from './copied-files.ts';
 import { checkFile } from './file-limits.ts';
-import { senderName } from './private-pictures.ts';
+import { senderName } from './signed-urls.ts';
 import {
   contentOf,
   factsOf,
-  isFileKey,
+  isPlainFileKey,
   isPrivateKey,
   isTakenDown,
   leasesId,
   objectName,
-  pictureAddress,
-  pictureKey,
-  pictureLease,
-  picturesIn,
-  pictureTombstone,
-  pictureType,
-  pictureUse,
+  filePath,
+  fileKey,
+  fileLease,
+  filesIn,
+  fileTombstone,
+  fileEntityType,
+  fileUse,
   storedKinds,
   urgentTombstone,
-} from './stored-pictures.ts';
+} from './stored-files.ts';
 
-/** A lease names so many of those who have sent the same private picture. */
+/** A lease names so many of those who have sent the same private file. */
 const sendersMax = 16;
 
 /**
- * Notes which pictures the changed entities refer to now. Those to which nothing refers any more get a lease: the change may be undone, and an export
- * may be about to read them. Called when everything else is evaluated. `view`: the graph before. Throws Refusal for a new reference to a picture
+ * Notes which files the changed entities refer to now. Those to which nothing refers any more get a lease: the change may be undone, and an export
+ * may be about to read them. Called when everything else is evaluated. `view`: the graph before. Throws Refusal for a new reference to a file
  * that is not there, if the property is declared as one.
  */
-export function followPictures(draft: GraphDraft, view: GraphView, command: Command | null): void {
+export function followFiles(draft: GraphDraft, view: GraphView, command: Command | null): void {
   const changes = draft.effects.map((effect) => changeOf(effect, draft, view)).filter((change) => change !== null);
   if (changes.length > 0) followChanges(draft, view, changes, command);
   removeDiscarded(draft);
 }
 
 function followChanges(draft: GraphDraft, view: GraphView, changes: readonly Change[], command: Command | null): void {
-  const pictures = new Map(
+  const files = new Map(
     identify(
       draft,
       changes.flatMap(({ added, dropped }) => [...added, ...dropped]),
-    ).map((picture) => [picture.key, picture]),
+    ).map((file) => [file.key, file]),
   );
   refuseMissing(
     draft,
@@ -60,59 +60,59 @@ function followChanges(draft: GraphDraft, view: GraphView, changes: readonly Cha
   );
   const edges = changes.flatMap(({ entity, added, dropped }) =>
     [...added, ...dropped].flatMap((key) => {
-      const picture = pictures.get(key);
-      return picture === undefined ? [] : [{ entity, picture, isAdded: added.has(key) }];
+      const file = files.get(key);
+      return file === undefined ? [] : [{ entity, file, isAdded: added.has(key) }];
     }),
   );
-  const dropped = new Set(edges.flatMap(({ isAdded, picture }) => (isAdded ? [] : [picture])));
+  const dropped = new Set(edges.flatMap(({ isAdded, file }) => (isAdded ? [] : [file])));
   draft.need([
-    ...edges.flatMap(({ entity, isAdded, picture: { id } }): CacheKey[] => [
+    ...edges.flatMap(({ entity, isAdded, file: { id } }): CacheKey[] => [
       usesOf(id),
       ...(isAdded ? [{ kind: 'entity', id } as const] : []),
-      { kind: 'association', from: id, type: pictureUse.type, to: entity },
+      { kind: 'association', from: id, type: fileUse.type, to: entity },
     ]),
     ...(dropped.size === 0 ? [] : [leases]),
     ...[...dropped].map(({ id }) => leaseOf(id)),
   ]);
-  for (const { entity, isAdded, picture } of edges) {
-    const edge = { from: picture.id, declaration: pictureUse, to: entity };
+  for (const { entity, isAdded, file } of edges) {
+    const edge = { from: file.id, declaration: fileUse, to: entity };
     // For stored data of 0.1.0: it may have written the reference without its edge.
-    const isThere = draft.association(edge.from, pictureUse.type, edge.to) !== null;
+    const isThere = draft.association(edge.from, fileUse.type, edge.to) !== null;
     if (isAdded && !isThere)
-      draft.putEdge(edge, { time: draft.now, properties: dimensionsOf(draft, picture), isNew: true });
+      draft.putEdge(edge, { time: draft.now, properties: dimensionsOf(draft, file), isNew: true });
     if (!isAdded && isThere) draft.removeEdge(edge);
   }
-  for (const picture of dropped)
-    if (draft.count(picture.id, pictureUse.type) === 0)
-      putLease(draft, picture, { isDiscarded: hasDiscardedLease(draft, picture.id) });
+  for (const file of dropped)
+    if (draft.count(file.id, fileUse.type) === 0)
+      putLease(draft, file, { isDiscarded: hasDiscardedLease(draft, file.id) });
 }
 
-/** A lease is written when its picture is discarded, and when that loses its last use. So the effects name all that may be due. */
+/** A lease is written when its file is discarded, and when that loses its last use. So the effects name all that may be due. */
 function removeDiscarded(draft: GraphDraft): void {
   const keys: string[] = [];
   for (const effect of draft.effects) {
-    if (effect.kind !== 'association-put' || effect.association.type !== pictureLease.type) continue;
+    if (effect.kind !== 'association-put' || effect.association.type !== fileLease.type) continue;
     const { hash, isDiscarded } = effect.association.properties;
     if (isDiscarded === true && typeof hash === 'string') keys.push(hash);
   }
   if (keys.length === 0) return;
-  const pictures = identify(draft, keys);
-  draft.need(pictures.map(({ id }) => usesOf(id)));
-  for (const picture of pictures) {
-    if (!hasDiscardedLease(draft, picture.id) || draft.count(picture.id, pictureUse.type) > 0) continue;
-    draft.removeEdge({ from: leasesId, declaration: pictureLease, to: picture.id });
-    removePicture(draft, picture, [urgentTombstone, pictureTombstone]);
+  const files = identify(draft, keys);
+  draft.need(files.map(({ id }) => usesOf(id)));
+  for (const file of files) {
+    if (!hasDiscardedLease(draft, file.id) || draft.count(file.id, fileUse.type) > 0) continue;
+    draft.removeEdge({ from: leasesId, declaration: fileLease, to: file.id });
+    removeFile(draft, file, [urgentTombstone, fileTombstone]);
   }
 }
 
 function hasDiscardedLease(draft: GraphDraft, id: EntityId): boolean {
-  return draft.association(leasesId, pictureLease.type, id)?.properties['isDiscarded'] === true;
+  return draft.association(leasesId, fileLease.type, id)?.properties['isDiscarded'] === true;
 }
 
-export function removePicture(draft: GraphDraft, picture: Picture, lists: readonly AssociationDeclaration[]): void {
-  removeObjectsOf(draft, picture, lists);
-  draft.removeKey(pictureType, picture.key);
-  draft.removeEntity({ id: picture.id, type: pictureType });
+export function removeFile(draft: GraphDraft, file: StoredFile, lists: readonly AssociationDeclaration[]): void {
+  removeObjectsOf(draft, file, lists);
+  draft.removeKey(fileEntityType, file.key);
+  draft.removeEntity({ id: file.id, type: fileEntityType });
 }
 
 /**
@@ -121,7 +121,7 @@ export function removePicture(draft: GraphDraft, picture: Picture, lists: readon
  */
 export function removeObjectsOf(
   draft: GraphDraft,
-  { id, key }: Picture,
+  { id, key }: StoredFile,
   lists: readonly AssociationDeclaration[],
 ): void {
   draft.need([
@@ -139,25 +139,25 @@ export function removeObjectsOf(
   }
 }
 
-function dimensionsOf(draft: GraphDraft, { id }: Picture): Entity['properties'] {
+function dimensionsOf(draft: GraphDraft, { id }: StoredFile): Entity['properties'] {
   const { width, height } = draft.entity(id)?.properties ?? {};
   return width === undefined || height === undefined ? {} : { width, height };
 }
 
-/** Keeps a picture for `unusedPictureMs` from now on, whether anything refers to it or not. */
+/** Keeps a file for `unusedFileMs` from now on, whether anything refers to it or not. */
 export function putLease(
   draft: GraphDraft,
-  { id, key }: Picture,
+  { id, key }: StoredFile,
   {
     sender,
     isDiscarded = false,
     isKept = false,
   }: { readonly sender?: string | undefined; readonly isDiscarded?: boolean; readonly isKept?: boolean } = {},
 ): void {
-  const isNew = draft.association(leasesId, pictureLease.type, id) === null;
+  const isNew = draft.association(leasesId, fileLease.type, id) === null;
   const others = sendersOf(draft, id).filter((each) => each !== sender);
   const senders = sender === undefined ? others : [sender, ...others].slice(0, sendersMax);
-  const edge = { from: leasesId, declaration: pictureLease, to: id };
+  const edge = { from: leasesId, declaration: fileLease, to: id };
   draft.putEdge(edge, {
     time: draft.now,
     properties: {
@@ -171,54 +171,54 @@ export function putLease(
 }
 
 function sendersOf(draft: GraphDraft, id: EntityId): readonly JsonValue[] {
-  const senders = draft.association(leasesId, pictureLease.type, id)?.properties['senders'];
+  const senders = draft.association(leasesId, fileLease.type, id)?.properties['senders'];
   return Array.isArray(senders) ? senders : [];
 }
 
 interface Change {
   readonly entity: EntityId;
-  /** The hashes of pictures. */
+  /** The hashes of files. */
   readonly added: ReadonlySet<string>;
   readonly dropped: ReadonlySet<string>;
   readonly written: readonly Written[];
 }
 
-/** The pictures that an effect adds and drops. Null if the effect changes no reference to a picture. */
+/** The files that an effect adds and drops. Null if the effect changes no reference to a file. */
 function changeOf(effect: Effect, draft: GraphDraft, view: GraphView): Change | null {
   if (effect.kind !== 'entity-put' && effect.kind !== 'entity-removed') return null;
   const now = effect.kind === 'entity-put' ? effect.entity : null;
   const entity = effect.kind === 'entity-put' ? effect.entity.id : effect.id;
-  if ((now?.type ?? (effect.kind === 'entity-removed' ? effect.type : '')) === pictureType) return null;
+  if ((now?.type ?? (effect.kind === 'entity-removed' ? effect.type : '')) === fileEntityType) return null;
   const old = draft.view.hasCreated(entity) ? null : (view.entity(entity) ?? null);
-  if (!hasOtherPictures(now, old) && !hasOtherPictures(old, now)) return null;
-  const after = picturesIn(now?.properties ?? {});
-  const before = picturesIn(old?.properties ?? {});
+  if (!hasOtherFiles(now, old) && !hasOtherFiles(old, now)) return null;
+  const after = filesIn(now?.properties ?? {});
+  const before = filesIn(old?.properties ?? {});
   const [added, dropped] = [after.difference(before), before.difference(after)];
   const written = now === null ? [] : writtenIn(now, old, draft);
   return added.size + dropped.size + written.length === 0 ? null : { entity, added, dropped, written };
 }
 
-/** Whether a property holds a picture, and may have another value in the other state of the entity. */
-function hasOtherPictures(entity: Entity | null, other: Entity | null): boolean {
+/** Whether a property holds a file, and may have another value in the other state of the entity. */
+function hasOtherFiles(entity: Entity | null, other: Entity | null): boolean {
   const [own, others] = [entity?.properties ?? {}, other?.properties ?? {}];
   for (const name in own) {
     const value = own[name] ?? null;
-    if (value !== others[name] && picturesIn({ value }).size > 0) return true;
+    if (value !== others[name] && filesIn({ value }).size > 0) return true;
   }
   return false;
 }
 
-/** A picture that a property has got as its value, or as an item of its list. */
-interface Written extends HeldPicture {
-  /** The property's declaration. Null if the schema does not declare the property as a picture or a file. */
+/** A file that a property has got as its value, or as an item of its list. */
+interface Written extends FileReference {
+  /** The property's declaration. Null if the schema does not declare the property as a file. */
   readonly property: PropertyDeclaration | null;
 }
 
 function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft): readonly Written[] {
-  const keysIn = (value: unknown) => new Set([value].flat().flatMap((item) => pictureKey(item) ?? []));
+  const keysIn = (value: unknown) => new Set([value].flat().flatMap((item) => fileKey(item) ?? []));
   const declared = declarations.entities.get(now.type)?.properties;
   return Object.entries(now.properties).flatMap(([name, value]) => {
-    if (!Array.isArray(value) && pictureKey(value) === null) return [];
+    if (!Array.isArray(value) && fileKey(value) === null) return [];
     const found = declared?.get(name);
     const property = found && storedKinds.has(found.kind) ? found : null;
     return [...keysIn(value).difference(keysIn(old?.properties[name]))].map((key) => ({
@@ -231,7 +231,7 @@ function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft
 }
 
 /**
- * A private picture is missing for everybody who has not sent it, unless a function has copied it. That is checked for each property, since another one of the same entity may have other
+ * A private file is missing for everybody who has not sent it, unless a function has copied it. That is checked for each property, since another one of the same entity may have other
  * readers, and for properties of any kind, since the schema may change.
  */
 function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Written[], command: Command | null): void {
@@ -239,9 +239,9 @@ function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Wri
   const sender = subject === undefined ? null : senderName({ subject, person: session?.person });
   const needsSender = (key: string): boolean => sender !== null && isPrivateKey(key);
   const keys = written.filter(({ key, property }) => property !== null || needsSender(key)).map(({ key }) => key);
-  const pictures = identify(draft, keys);
-  draft.need(pictures.flatMap(({ id }) => [leaseOf(id), { kind: 'entity', id }]));
-  const ids = new Map(pictures.map(({ id, key }) => [key, id]));
+  const files = identify(draft, keys);
+  draft.need(files.flatMap(({ id }) => [leaseOf(id), { kind: 'entity', id }]));
+  const ids = new Map(files.map(({ id, key }) => [key, id]));
   const isCopied = copiesOf(draft, view, command);
   for (const each of written) {
     const { key, property } = each;
@@ -249,7 +249,7 @@ function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Wri
     const id = ids.get(key);
     const entity = id === undefined ? null : draft.entity(id);
     const isOfClient = sender !== null && !isCopied(each);
-    // An import, `undelete` or a trigger's copy may still have such an address.
+    // An import, `undelete` or a trigger's copy may still have such a path.
     if (!isOfClient && isTakenDown(entity)) continue;
     if (entity && isKeptFor(command, draft, entity.id)) continue;
     if (
@@ -258,42 +258,42 @@ function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Wri
       (isOfClient && isPrivateKey(key) && !sendersOf(draft, entity.id).includes(sender))
     ) {
       const which = needsSender(key) ? 'that you have sent within a day' : '(any more)';
-      const kind = isFileKey(key) ? 'file' : 'picture';
-      throw new Refusal('NOT_FOUND', `there is no ${kind} ${pictureAddress(key)} ${which}: send it again to /${kind}s`);
+      const kind = isPlainFileKey(key) ? 'file' : 'picture';
+      throw new Refusal('NOT_FOUND', `there is no ${kind} ${filePath(key)} ${which}: send it again to /${kind}s`);
     }
     const file = factsOf(entity.properties);
     if (file && property) checkFile(file, propertyName(property), property.constraint);
   }
 }
 
-/** Whether the command is an operator's import or `undelete`, which has asked to keep the address of this picture. */
+/** Whether the command is an operator's import or `undelete`, which has asked to keep the path of this file. */
 function isKeptFor(command: Command | null, draft: GraphDraft, id: EntityId): boolean {
   if (command === null || command.actor !== undefined) return false;
-  if (draft.association(leasesId, pictureLease.type, id)?.properties['isKept'] !== true) return false;
+  if (draft.association(leasesId, fileLease.type, id)?.properties['isKept'] !== true) return false;
   return command.skipsFunctions === true || command.operations.some((operation) => 'isIncomplete' in operation);
 }
 
-interface Picture {
+interface StoredFile {
   readonly key: string;
   readonly id: EntityId;
 }
 
-/** The pictures that are there, each once. */
-export function identify(draft: GraphDraft, hashes: readonly string[]): readonly Picture[] {
+/** The files that are there, each once. */
+export function identify(draft: GraphDraft, hashes: readonly string[]): readonly StoredFile[] {
   const keys = [...new Set(hashes)];
-  draft.need(keys.map((key) => ({ kind: 'unique', type: pictureType, key })));
+  draft.need(keys.map((key) => ({ kind: 'unique', type: fileEntityType, key })));
   return keys.flatMap((key) => {
-    const id = draft.unique(pictureType, key);
+    const id = draft.unique(fileEntityType, key);
     return id === null ? [] : [{ key, id }];
   });
 }
 
-export const leases: CacheKey = { kind: 'count', from: leasesId, type: pictureLease.type };
+export const leases: CacheKey = { kind: 'count', from: leasesId, type: fileLease.type };
 
 export function usesOf(id: EntityId): CacheKey {
-  return { kind: 'count', from: id, type: pictureUse.type };
+  return { kind: 'count', from: id, type: fileUse.type };
 }
 
 export function leaseOf(id: EntityId): CacheKey {
-  return { kind: 'association', from: leasesId, type: pictureLease.type, to: id };
+  return { kind: 'association', from: leasesId, type: fileLease.type, to: id };
 }

@@ -1,18 +1,18 @@
 /**
- * What an entity stores of a private picture is no secret, and gives no right. Reading the file needs a signed address, which only the field of a property
- * makes. Putting it into a property needs proof that one has the file: the lease of a picture names who has sent it.
+ * What an entity stores of a private file is no secret, and gives no right. Reading the file needs a signed URL, which only the field of a property
+ * makes. Putting it into a property needs proof that one has the file: the lease of a file names who has sent it.
  */
 import { hash, timingSafeEqual } from 'node:crypto';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { Hmac } from './hmac.ts';
-import { pictureAddress, picturesIn, signingKey } from './stored-pictures.ts';
+import { filePath, filesIn, signingKey } from './stored-files.ts';
 
-/** Addresses stay the same for this long, so that browsers can cache the files. They are valid for one more period. */
-export const addressPeriodMs = 30 * 60_000;
+/** URLs stay the same for this long, so that browsers can cache the files. They are valid for one more period. */
+export const signedUrlPeriodMs = 30 * 60_000;
 
-/** The right to see a picture until a time, and only while this entity has it. */
+/** The right to see a file until a time, and only while this entity has it. */
 export interface Grant {
   readonly key: string;
   readonly holder: EntityId;
@@ -21,7 +21,7 @@ export interface Grant {
 
 export type SignedGrant = Grant & { readonly signature: string };
 
-/** The secret that signs private addresses. Null if no private picture was ever sent. */
+/** The secret that signs private URLs. Null if no private file was ever sent. */
 export function readSecret(reader: Reader): MaybePromise<string | null> {
   const entity = andThen(reader.unique(signingKey.type, signingKey.key), (id) =>
     id === null ? null : reader.entity(id),
@@ -32,11 +32,11 @@ export function readSecret(reader: Reader): MaybePromise<string | null> {
   });
 }
 
-export function signedAddress(grant: Grant, secret: string): string {
-  return `${pictureAddress(grant.key)}?grant=${grant.holder}.${grant.untilMs}.${signatureOf(grant, secret)}`;
+export function signedUrl(grant: Grant, secret: string): string {
+  return `${filePath(grant.key)}?grant=${grant.holder}.${grant.untilMs}.${signatureOf(grant, secret)}`;
 }
 
-/** The grant in the query of an address. Null if there is none, or it has expired. Its signature is not checked yet. */
+/** The grant in the query of a URL. Null if there is none, or it has expired. Its signature is not checked yet. */
 export function grantIn(key: string, query: URLSearchParams): SignedGrant | null {
   const [, holder, until, signature] = /^(\d{1,16})\.(\d{1,16})\.([\w-]{43})$/.exec(query.get('grant') ?? '') ?? [];
   if (signature === undefined || Number(until) <= Date.now()) return null;
@@ -49,7 +49,7 @@ export function isGranted(reader: Reader, grant: SignedGrant): MaybePromise<bool
       return false;
     return andThen(
       reader.entity(grant.holder),
-      (holder) => holder?.deletingKey === null && picturesIn(holder.properties).has(grant.key),
+      (holder) => holder?.deletingKey === null && filesIn(holder.properties).has(grant.key),
     );
   });
 }

@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
-import { packText, unpackText } from './operation-address.ts';
+import { packText, unpackText } from './operation-url.ts';
 
 test('any text comes back, and needs no escape in an address', async () => {
   await fc.assert(

@@ -8,20 +8,20 @@ import type { PropertyChanges, Session } from '#server/graph/evaluation/command.
 import { sendingPictures } from '#server/graph/rules/actions.ts';
 import { decoder } from './decoder.ts';
 import { uploadBytesMax } from './file-limits.ts';
-import { readAs, readPicture, type PictureStorage } from './picture-files.ts';
-import { senderName } from './private-pictures.ts';
+import { readAs, readFileEntity, type FileStorage } from './file-server.ts';
+import { senderName } from './signed-urls.ts';
 import {
   checkedMediaType,
-  keyOfFile,
+  keyOfPlainFile,
   keyOfPicture,
   largePictureBytesMax,
   objectName,
-  pictureAddress,
+  filePath,
   pictureBytesMax,
   privateKeyOf,
   sizedName,
   type FileLabel,
-} from './stored-pictures.ts';
+} from './stored-files.ts';
 import { TransferSlots } from './transfer-slots.ts';
 import { payerKey } from './unused-bytes.ts';
 import { UploadRoom, type CheckRoom, type RoomHost } from './upload-room.ts';
@@ -67,11 +67,11 @@ interface Received {
   readonly facts: PropertyChanges;
 }
 
-type UploadHost = PictureStorage & RoomHost & Parameters<typeof authorizeAction>[0];
+type UploadHost = FileStorage & RoomHost & Parameters<typeof authorizeAction>[0];
 type Chunks = AsyncIterator<Uint8Array>;
 
 /** Adds small pictures to the log, and large pictures and all other files to the store. */
-export class PictureUploads {
+export class FileUploads {
   readonly #storage: UploadHost;
   readonly #room: UploadRoom;
   readonly #all = new TransferSlots(uploadsMax);
@@ -88,7 +88,7 @@ export class PictureUploads {
     await this.#admit(upload, async () => null);
   }
 
-  /** Resolves to the address of the picture, once it is committed. Rejects with GraphError, and may then leave chunks unread. */
+  /** Resolves to the path of the picture, once it is committed. Rejects with GraphError, and may then leave chunks unread. */
   add(chunks: Chunks, announced: Upload): Promise<string> {
     return this.#admit(announced, async (upload) => {
       if (upload.file !== null) return this.#addFile(upload.file, chunks, upload);
@@ -96,7 +96,7 @@ export class PictureUploads {
       checkedMediaType(head);
       if (head.length > pictureBytesMax) return this.#addLarge(head, chunks, upload);
       return this.#small.hold(upload.client, () => this.#addSmall(head, upload));
-    }).then(pictureAddress);
+    }).then(filePath);
   }
 
   async #admit<Result>(upload: Upload, add: (upload: Admitted) => Promise<Result>): Promise<Result> {
@@ -146,7 +146,7 @@ export class PictureUploads {
   #addFile(label: FileLabel, rest: Chunks, upload: Admitted): Promise<string> {
     return this.#withScratchFile(upload, async (input) => {
       const { hash, size } = await receive({ head: Buffer.alloc(0), rest }, input, upload);
-      const key = keyOfFile(hash, label, upload.isPrivate);
+      const key = keyOfPlainFile(hash, label, upload.isPrivate);
       return this.#store({ key, input, size, facts: { ...label, size } }, upload);
     });
   }
@@ -163,7 +163,7 @@ export class PictureUploads {
     const kind = upload.file === null ? 'picture' : 'file';
     await this.#commit(`begin-${kind}`, { key, ...senderInput(upload, size) }, upload);
     const begun = await readAs(service, { consistency: 'LINEARIZABLE', client: upload.client }, (reader) =>
-      readPicture(reader, key),
+      readFileEntity(reader, key),
     );
     if (begun === null) throw new GraphError('BUSY', `the ${kind} was removed during its upload: send it again`);
     const name = objectName(key, begun.id);

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { fromBackup } from './backed-up-pictures.ts';
+import { fromBackup } from './backed-up-files.ts';
 
 test('unreadable files keep no others out, but a store that fails three times in a row is not asked again', async () => {
   const emptyBackup = join(testFolder(), 'backup.db');

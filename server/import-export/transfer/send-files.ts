@@ -1,22 +1,17 @@
 import type { Client } from '#server/client/client.ts';
-import {
-  pictureAddressesIn,
-  sendPartsAgain,
-  sendPictureAgain,
-  takeDownAgain,
-} from '#server/modules/files/exported-pictures.ts';
+import { filePathsIn, sendPartsAgain, sendPictureAgain, takeDownAgain } from '#server/modules/files/exported-files.ts';
 import type { RescuedFiles } from '#server/modules/files/rescued-files.ts';
 import type { EntityRecord, FileLine } from './import-records.ts';
 
-/** Sends the pictures in the lines of these entities, and keeps all their addresses. Sent again, they take no effect. */
-export async function sendPictures(
+/** Sends the pictures in the lines of these entities, and keeps all their paths. Sent again, they take no effect. */
+export async function sendInlineFiles(
   client: Client,
   files: RescuedFiles,
   entities: readonly EntityRecord[],
 ): Promise<void> {
   for (const [address, data] of entities.flatMap(({ pictures = {} }) => Object.entries(pictures)))
     await files.send(address, () => sendPictureAgain(client, address, Buffer.from(data, 'base64')));
-  await files.keep(pictureAddressesIn(JSON.stringify(entities.map(({ properties }) => properties))));
+  await files.keep(filePathsIn(JSON.stringify(entities.map(({ properties }) => properties))));
 }
 
 /** Sends the pictures and files that have lines of their own. */

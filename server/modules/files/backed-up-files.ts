@@ -1,0 +1,139 @@
+/** How `backup`, `restore` and `undelete` carry files. Smaller sizes are left out, since nodes make them again. */
+import type { Client } from '#server/client/client.ts';
+import type { Properties } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { addBackupFile, emptyBackupFile, hasBackupFile, readBackupFile } from '#server/store/backup-files.ts';
+import { openBackupRows, type BackupRows } from '#server/store/backup-rows.ts';
+import { sendPartsAgain, sendPictureAgain, takeDownAgain } from './exported-files.ts';
+import { inParts } from './in-parts.ts';
+import { RescuedFiles, type LeftOutFile } from './rescued-files.ts';
+import type { ObjectStore, ReadParts } from './store/object-store.ts';
+import { contentOf, isTakenDown, filePath, filesIn, fileEntityType } from './stored-files.ts';
+
+const failuresInRowMax = 3;
+
+/** Finds the bytes of a file by the name of its object. Null: it is missing. */
+export type FileSource = (name: string) => Promise<ReadParts | null>;
+
+/** `store`: for files that the backup lacks, such as those of later commits in the archive. */
+export function fromBackup(backup: string, store: ObjectStore): FileSource {
+  const stored = fromStore(store);
+  return async (name) => (hasBackupFile(backup, name) ? () => readBackupFile(backup, name) : stored(name));
+}
+
+/** A file of a backup whose bytes were not copied. */
+export interface MissingFile {
+  readonly id: EntityId;
+  readonly address: string;
+}
+
+/**
+ * Adds the files in the object store to the backup of their graph, and returns those that are missing. `readNow` reads entities
+ * of the running graph. A file that was removed there meanwhile is not missing: the backup keeps only its path.
+ */
+export async function backUpFiles(
+  backup: string,
+  store: ObjectStore,
+  readNow: (ids: readonly EntityId[]) => Promise<ReadonlyMap<EntityId, Properties>>,
+): Promise<readonly MissingFile[]> {
+  const lacking = await copyFiles(backup, fromStore(store), (name, read) =>
+    addBackupFile(backup, name, inParts(read())),
+  );
+  // If the database no longer answers, the backup is needed most.
+  const present = lacking.length === 0 ? null : await readNow(lacking.map(({ id }) => id)).catch(() => null);
+  if (present === null) return lacking;
+  const missing: MissingFile[] = [];
+  for (const content of lacking) {
+    const properties = present.get(content.id);
+    if (properties === undefined || isTakenDown({ properties })) emptyBackupFile(backup, content.id, properties ?? {});
+    else missing.push(content);
+  }
+  return missing;
+}
+
+/** Copies the stored objects of the graph in a SQLite file, one at a time. Returns those that it could not copy. */
+export async function copyFiles(
+  graph: string,
+  source: FileSource,
+  put: (name: string, read: ReadParts) => Promise<void>,
+): Promise<readonly MissingFile[]> {
+  const rows = openBackupRows(graph);
+  const missing: MissingFile[] = [];
+  let failures = 0;
+  try {
+    for (let key = rows.keyAfter(fileEntityType, ''); key !== null; key = rows.keyAfter(fileEntityType, key)) {
+      const entity = entityIn(rows, key);
+      const content = entity && contentOf(key, entity);
+      if (entity === null || content?.kind !== 'large') continue;
+      const read = failures < failuresInRowMax ? await source(content.name) : null;
+      const isCopied = read !== null && (await put(content.name, read).catch(nullIfStoreFails)) !== null;
+      if (read !== null) failures = isCopied ? 0 : failures + 1;
+      if (!isCopied) missing.push({ id: entity.id, address: filePath(key) });
+    }
+    return missing;
+  } finally {
+    rows.close();
+  }
+}
+
+interface Sending {
+  readonly client: Client;
+  readonly backup: BackupRows;
+  readonly source: FileSource;
+  readonly onLeftOut: (file: LeftOutFile) => void;
+}
+
+/** Uploads the files that entities of a backup refer to. The cluster may have removed them since. */
+export async function sendBackedUpFiles(
+  { client, backup, source, onLeftOut }: Sending,
+  entities: Iterable<Properties>,
+): Promise<void> {
+  const files = new RescuedFiles(client, onLeftOut);
+  const keys = new Set(Iterator.from(entities).flatMap(filesIn));
+  for (const key of keys) {
+    const [address, entity] = [filePath(key), entityIn(backup, key)];
+    const content = entity && contentOf(key, entity);
+    const upload = async (): Promise<string | null> => {
+      if (isTakenDown(entity)) return takeDownAgain(client, address);
+      if (content?.kind === 'small') return sendPictureAgain(client, address, Buffer.from(content.data, 'base64'));
+      const read = content && (await source(content.name));
+      return read && sendPartsAgain(client, { address, file: content.file }, read()).catch(nullIfStoreFails);
+    };
+    await files.send(address, upload, { needsStore: content?.kind === 'large' });
+  }
+  await files.keep(keys.values().map(filePath));
+}
+
+function entityIn(rows: BackupRows, key: string) {
+  const id = rows.unique(fileEntityType, key);
+  return id === null ? null : rows.entity(id);
+}
+
+/** A store reports the cause of its failure itself. All other errors are thrown. */
+function nullIfStoreFails(error: unknown): null {
+  if (error instanceof GraphError && error.code === 'PICTURES_UNAVAILABLE') return null;
+  throw error;
+}
+
+/** A file that cannot be read counts as missing. A store that fails for several in a row is not asked again. */
+function fromStore(store: ObjectStore): FileSource {
+  let failures = 0;
+  async function* read(name: string): AsyncGenerator<Uint8Array> {
+    try {
+      const parts: AsyncIterable<Uint8Array> | undefined = (await store.get(name))?.body;
+      if (parts === undefined) throw new Error('the file was removed');
+      yield* parts;
+      failures = 0;
+    } catch {
+      failures += 1;
+      throw new GraphError('PICTURES_UNAVAILABLE', 'the store cannot be read');
+    }
+  }
+  return async (name) => {
+    if (failures >= failuresInRowMax) return null;
+    const found = await store.get(name).catch(() => void (failures += 1));
+    found?.body.destroy();
+    return found ? () => read(name) : null;
+  };
+}
