@@ -106,7 +106,7 @@ async function onOneMachine(app: App): Promise<void> {
   expect(await run('docker compose exec -T n1 printenv INSTAFACE_NODES_PER_MACHINE INSTAFACE_SITE_URL')).toBe(
     `4\n${site}\n`,
   );
-  expect((await run(doctor)).match(/\bworks$/gm), 'the decoder and the store').toHaveLength(2);
+  expect((await run(doctor)).match(/\bworks$/gm), 'the decoder, the store and the disk').toHaveLength(3);
   await run('docker compose exec -T n1 test ! -e secrets && git init --quiet && git check-ignore secrets/app.env');
   const ada = await signUp([site]);
   const { me } = await ada.query<{ me: { id: string } }>('{ me { id } }');

@@ -190,6 +190,28 @@ describePage('docs/reference/command-line.md', (page) => {
 });
 
 describePage('docs/moving-data.md', (page) => {
+  test('seeds, imports tables, and copies the graph to a second cluster', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Photo'));
+    machine.write('seed.json', page.take('"User": ['));
+    machine.write('photos.csv', page.take('Taken At'));
+    machine.write('tags.csv', page.take('from,to\n'));
+    await machine.up();
+    await machine.up('instaface up --nodes 1 --no-demo --no-bot --data other --port 4200 --peer-port 4300');
+    for (const part of ['seed seed', 'seed seed', 'import photos', 'import tags', 'export graph', 'import graph.jsonl'])
+      await machine.run(page.take(part));
+
+    expect(machine.read('table.csv').trim().split('\n')).toHaveLength(5);
+    const query = `query @read(consistency: LINEARIZABLE) {
+      photos { totalCount }
+      photo(url: "https://photos.example/3") { takenAt owner { handle } tags { nodes { handle } } }
+    }`;
+    expect(await machine.data(query, {}, { url: 'http://127.0.0.1:4200' })).toEqual({
+      photos: { totalCount: 4 },
+      photo: { takenAt: '2026-02-01T00:00:00.000Z', owner: { handle: 'ada' }, tags: { nodes: [{ handle: 'bob' }] } },
+    });
+  });
+
   test('imports from other systems', async () => {
     const machine = await newMachine();
     await Promise.all([machine.up(), startMariadb(machine)]);

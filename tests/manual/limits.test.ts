@@ -73,7 +73,7 @@ beforeAll(async () => {
 afterAll(() => graph.stop());
 
 function figureOf(page: string, phrase: string): number {
-  const text = readFileSync(join(root, 'docs', `${page}.md`), 'utf8').replaceAll(/\s+/g, ' ');
+  const text = readFileSync(join(root, 'docs', 'reference', `${page}.md`), 'utf8').replaceAll(/\s+/g, ' ');
   const pattern = phrase
     .replaceAll(/[|.()*]/g, '\\$&')
     .replace('#', '(\\d+(?:,\\d{3})*)')
@@ -352,7 +352,7 @@ test.each<[string, string, number]>([
   ['limits', '# megapixels', picturePixelsMax / 1e6],
   ['limits', 'must send # kB', bodyPaceMin.bytes / 1_000],
   ['limits', 'kB every # s', bodyPaceMin.withinMs / 1_000],
-  ['pictures', 'at most # kB', pictureBytesMax / 1_000],
+  ['files', 'at most # kB', pictureBytesMax / 1_000],
   ['limits', 'together | # properties', stored.propertyNamesMax],
   ['limits', 'properties, and # bytes', stored.propertiesBytesMax],
   ['limits', 'a stored JSON value | #', stored.jsonDepthMax],
