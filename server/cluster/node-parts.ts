@@ -243,7 +243,7 @@ function buildView(
     clock: core.clock,
     file: options.backupNoteFile,
     reports: () => [
-      { id: self, firstIndex: raft.status().firstIndex, archived: archived() },
+      { id: self, firstIndex: raft.status().firstIndex, backup: null, archived: archived() },
       ...monitor.reachableReports(),
     ],
   });

@@ -228,10 +228,10 @@ export interface NodeReport {
   readonly commits: CommitReport | null;
   readonly usage: UsageReport | null;
   readonly takeover: TakeoverReport | null;
-  /** The last backup that it knows of. For mixed nodes of 0.5.0: they send neither this nor `archived`. */
-  readonly backup?: BackupNote | null;
+  /** The last backup that it knows of. */
+  readonly backup: BackupNote | null;
   /** The newest entries that its archive has without a gap. Null: it keeps no archive. */
-  readonly archived?: IndexRange | null;
+  readonly archived: IndexRange | null;
 }
 
 /** Both ends are included. */

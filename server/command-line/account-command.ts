@@ -28,10 +28,8 @@ export async function accountCommand(name: string | undefined, options: AccountO
   if (emails !== undefined || name === undefined)
     throw new UsageError('give either the name of an account, or --emails alone.');
   const password = (operator ?? email) === undefined ? await readPassword() : null;
-  // For mixed nodes of 0.5.0: they do not know the argument.
-  const [variable, argument] = email === undefined ? ['', ''] : [', $email: String', ', email: $email'];
-  const document = `mutation Account($name: String!, $password: String, $operates: Boolean${variable}) {
-    setAccount(name: $name, password: $password, operates: $operates${argument}) }`;
+  const document = `mutation Account($name: String!, $password: String, $operates: Boolean, $email: String) {
+    setAccount(name: $name, password: $password, operates: $operates, email: $email) }`;
   const done = `the account of ${name} is changed; all of its sessions have ended`;
   return operate(options, document, { name, password, operates: operator ?? null, email }, done);
 }

@@ -167,7 +167,7 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
     case 'not':
       return sql`not ${meetsAll(flavour, criterion.criteria, entity, depth)}`;
     case 'associated': {
-      const search = searchesList(criterion) && criterion.newest === undefined ? fromEitherSide : isAssociated;
+      const search = searchesList(criterion) ? fromEitherSide : isAssociated;
       const isMet = (row: EntityRow): Expression => search(flavour, criterion, row, depth + 1);
       return depth > 0 && searchesList(criterion) ? oncePerEntity(flavour, entity, { isMet, depth }) : isMet(entity);
     }
@@ -175,7 +175,7 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
 }
 
 function searchesList({ newest, criteria }: AssociatedCriterion): boolean {
-  return newest === undefined ? criteria.length > 0 && !criteria.some(({ kind }) => kind === 'ids') : newest > 1;
+  return newest === undefined && criteria.length > 0 && !criteria.some(({ kind }) => kind === 'ids');
 }
 
 let searches = 0;
@@ -310,18 +310,11 @@ function isAssociated(
   const other = { id: sql`${edge}.to_id`, list: { from: id, association }, among: reached };
   // An edge without an inverse outlives the entity to which it leads.
   const isThere = inverse === null ? [isAny(sql`entity as o`, [sql`o.id = ${other.id}`])] : [];
-  const isListed = (row: Expression): Expression => sql`${row}.from_id = ${id} and ${row}.type = ${association}`;
+  const isListed = sql`${edge}.from_id = ${id} and ${edge}.type = ${association}`;
   const checks = [...(end ? [sql`${other.id} = ${end}`] : []), ...isThere, meetsAll(flavour, criteria, other, depth)];
-  if (newest === undefined) return isAny(sql`association as ${edge}`, [isListed(edge), ...checks]);
-  if (newest === 1)
-    return sql`(select case when ${sql.join(checks, sql` and `)} then 1 end from association as ${edge}
-      where ${isListed(edge)} ${newestFirst(edge)} limit 1) is not null`;
-  // For mixed nodes of 0.5.0, whose rules follow only a part of a list.
-  // In MariaDB, a derived table cannot refer to the outer row. So the list is read up to a match, or to the first edge that is too old.
-  const isTooOld = sql`${other.id} = (select n.to_id from association as n where ${isListed(sql`n`)}
-    ${newestFirst(sql`n`)} limit 1 offset ${newest})`;
-  return sql`(select case when ${isTooOld} then null else 1 end from association as ${edge}
-    where ${isListed(edge)} and (${sql.join(checks, sql` and `)} or ${isTooOld}) ${newestFirst(edge)} limit 1) is not null`;
+  if (newest === undefined) return isAny(sql`association as ${edge}`, [isListed, ...checks]);
+  return sql`(select case when ${sql.join(checks, sql` and `)} then 1 end from association as ${edge}
+    where ${isListed} ${newestFirst(edge)} limit 1) is not null`;
 }
 
 /** The id to which the newest association of a type leads from an entity, or null. */

@@ -85,8 +85,8 @@ const is = (of: PropertyDeclaration, operator: '=' | '<' | '>', value: string | 
   const form = operator === '=' ? valueForm(of) : sortForm(of);
   return { kind: 'value', property: form.key, operator, values: [form.valueOf(value)] };
 };
-/** The owner has a tool in this state among the newest ones. */
-const ownerHas = (value: string, newest?: number): Condition => {
+/** The owner has a tool in this state. `newest`: it must be the newest one. */
+const ownerHas = (value: string, newest?: 1): Condition => {
   const owns = {
     kind: 'associated',
     association: 'owns',
@@ -128,7 +128,7 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
       return { kind: 'associated', association: 'ownedby', inverse, type: 'Person', where };
     }),
     fc.constantFrom<Condition>({ kind: 'type', type: 'Tool' }, { kind: 'type', type: 'Person' }, { kind: 'deleting' }),
-    fc.tuple(fc.constantFrom('NEW', 'USED'), fc.integer({ min: 1, max: 4 })).map((drawn) => ownerHas(...drawn)),
+    fc.tuple(fc.constantFrom('NEW', 'USED'), fc.constantFrom(1, undefined)).map((drawn) => ownerHas(...drawn)),
     fc.array(tie('conditions'), { maxLength: 3 }).map((of): Condition => ({ kind: 'any', of })),
     tie('conditions').map((where): Condition => ({ kind: 'not', where })),
   ),
@@ -313,7 +313,7 @@ await describeEveryPrivateStore('a store', (databases) => {
         [is(entityTimes.updatedAt, '>', 0), used],
         [{ kind: 'not', where: [used] }],
         // This exceeds the timeout if the database reads the whole list of the owner for each tool.
-        [ownerHas('USED', 2), { kind: 'not', where: [ownerHas('NEW', 2)] }],
+        [ownerHas('USED', 1), { kind: 'not', where: [ownerHas('NEW', 1)] }],
         // So does this, if the database searches that list again for each tool.
         [{ kind: 'not', where: [ownerHas('LOST')] }],
       ];

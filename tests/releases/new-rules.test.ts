@@ -1,5 +1,5 @@
-// Goal: a node of 0.5.0 never takes a later form of rule for a wider one. Method: its original program reads each form,
-// and leads a cluster in which another node has such rules.
+// Goal: a node of 0.5.0 never takes a later form of rule for a wider one. Method: its original program reads each form.
+// Then 0.6.0 leads a cluster in which a node of this version has other rules, and follows that node.
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { ask, askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
@@ -65,19 +65,18 @@ test('0.5.0 refuses a schema with any later form of rule', () => {
   }
 }, 120_000);
 
-test('under a leader of 0.5.0 with the former rules, a node reads by its new ones, and later forms of queries are refused', async () => {
+test('beside nodes of 0.6.0 with the former rules, a node reads by its new ones, and both understand orders and upserts', async () => {
   const settingsWith = (ofClub: string) => {
     const file = join(testFolder(), 'instaface.graphql');
     writeFileSync(file, schemaWith({ ofClub }));
     return { INSTAFACE_SCHEMA: file, INSTAFACE_SOCIAL: '0', ...sqlOnly };
   };
-  const { program } = unpackProgram(readFixture('strict').program);
+  const { program } = unpackProgram(readFixture('files').program);
   const cluster = await startSteadyCluster({ program, env: settingsWith('@access(read: ["seats.person"])') });
   onTestFinished(() => cluster.stop());
   const leader = await cluster.leader();
-  // The admin has the oldest seat, which a path of 0.5.0 does not reach.
   const operations = [
-    { createEntity: { type: 'Club', properties: { name: 'chess', extra: 1 } } },
+    { createEntity: { type: 'Club', properties: { name: 'chess' } } },
     ...Array.from({ length: 120 }, (_, nth) => [
       { createPerson: { handle: `p${nth}` } },
       { createSeat: { club: '#0', person: `#${2 * nth + 1}`, rank: nth === 0 ? 'ADMIN' : 'MEMBER' } },
@@ -101,29 +100,29 @@ test('under a leader of 0.5.0 with the former rules, a node reads by its new one
   const club = { name: 'chess' };
   expect(await seenBy('p0')).toEqual({ club, clubs: { totalCount: 1, nodes: [club] } });
   expect(await seenBy('p119')).toEqual({ club: null, clubs: { totalCount: 0, nodes: [] } });
-  // That leader would ignore a later field of a query, and answer in another order.
-  for (const later of [
-    '{ seats(orderBy: { rank: ASC_NULLS_LAST }) { nodes { id } } }',
-    '{ seats(orderBy: { rank: ASC }, thenBy: [{ updatedAt: DESC_NULLS_FIRST }]) { nodes { id } } }',
-    '{ seatsAggregate { groups(by: [rank], orderBy: { count: ASC }) { count } } }',
-    '{ seatsAggregate { groupCount(by: [club]) } }',
-    '{ searchClubs(text: "chess", sortBy: { createdAt: ASC }) { nodes { id } } }',
-    '{ searchClubs(text: "chess", sortBy: { createdAt: ASC }) { totalCount } }',
-  ])
-    expect((await ask(node.url, later)).errors?.[0]?.extensions?.['code'], later).toBe('SCHEMA_DIFFERS');
-  expect(
-    await askUntilAnswered(node.url, '{ seatsAggregate { groups(by: [rank], orderBy: { count: DESC }) { count } } }'),
-  ).toEqual({
-    seatsAggregate: { groups: [{ count: 119 }, { count: 1 }] },
-  });
-  // It would ignore the combination of an upsert, and create a second seat. A look-up needs nothing of it.
+
   type Found = Readonly<Record<'club' | 'person', { readonly id: string }>>;
   const found = await askUntilAnswered<Found>(node.url, '{ club(name: "chess") { id } person(handle: "p1") { id } }');
   const parts = `club: "${found.club.id}", person: "${found.person.id}"`;
-  const upsert = await ask(node.url, `mutation { upsertSeat(input: { ${parts}, rank: ADMIN }) { seat { id } } }`);
-  expect(upsert.errors?.[0]?.extensions?.['code']).toBe('SCHEMA_DIFFERS');
-  expect(await askUntilAnswered(node.url, `{ seat(${parts}) { rank } }`)).toEqual({ seat: { rank: 'MEMBER' } });
-  const { errors } = await ask(node.url, 'mutation { purgeProperty(type: "Club", property: "extra") { count } }');
-  expect(errors?.[0]?.extensions?.['code']).toBe('SCHEMA_DIFFERS');
+  const sorted = `query @read(consistency: LINEARIZABLE) {
+    seats(orderBy: { rank: ASC_NULLS_LAST }, first: 2) { nodes { rank } }
+    seatsAggregate { groups(by: [rank], orderBy: { count: ASC }) { count } }
+  }`;
+  const expectUpsert = async (url: string, rank: string, admins: number): Promise<void> => {
+    await askUntilAnswered(url, `mutation { upsertSeat(input: { ${parts}, rank: ${rank} }) { seat { id } } }`);
+    expect(await askUntilAnswered(url, sorted)).toEqual({
+      seats: { nodes: [{ rank: 'ADMIN' }, { rank }] },
+      seatsAggregate: { groups: [{ count: admins }, { count: 120 - admins }] },
+    });
+  };
+  await expectUpsert(node.url, 'ADMIN', 2);
   expect((await cluster.leader()).url).not.toBe(node.url);
+
+  await askUntilAnswered(leader.url, `mutation { transferLeadership(to: "${node.options.id}") { term } }`);
+  await waitFor(
+    'the new node to lead',
+    async () => (await leader.health(1_000))?.['leader'] === node.options.id,
+    60_000,
+  );
+  await expectUpsert(leader.url, 'MEMBER', 1);
 }, 240_000);

@@ -37,8 +37,8 @@ export type ShapeRecipe = { readonly type: string } & (
       readonly groups: readonly IndexOrder[];
       readonly order: IndexedQuery['order'];
       readonly isOldestFirst: boolean;
-      /** For mixed nodes of 0.5.0: they expect it. */
-      readonly carried: readonly IndexOrder[];
+      /** For mixed nodes of 0.6.0: they skip a recipe without it. Nothing reads it. */
+      readonly carried?: readonly [];
     }
   | { readonly kind: 'table'; readonly association: AssociationType; readonly columns: readonly ColumnName[] }
 );

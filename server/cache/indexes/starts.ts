@@ -116,7 +116,7 @@ export class Starts {
     const start = this.of(type, where);
     const owners = start && this.#owners(type, where, this.#byAlternatives(type, where, start));
     if (owners === null) return null;
-    const countsAllEdges = newest === undefined || (newest === 1 && this.#read.isSingle(association));
+    const countsAllEdges = newest === undefined || this.#read.isSingle(association);
     const lists = owners.map((from) => ({ from, association: inverse }));
     return { lists, ids: [], ...(countsAllEdges && where.length === condition.where.length && { met: condition }) };
   }

@@ -21,8 +21,6 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
   const byShape = new Map<string, { recipe: ShapeRecipe; scopes: IndexScope[] }>();
   for (const { definition } of largest) {
     const { scope, shape } = definition;
-    // For mixed nodes of 0.5.0: they would take this head for that of the usual order.
-    if (scope.kind === 'head' && ordersOf(scope.query).some(({ isMissingGreatest }) => isMissingGreatest)) continue;
     const name = JSON.stringify(shape.recipe);
     const used = byShape.get(name) ?? { recipe: shape.recipe, scopes: [] };
     used.scopes.push(scope);

@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.5.0 understand each other's fills. Method: they are compared with the forms that 0.5.0 has.
+// Goal: nodes of this version and of 0.6.0 understand each other's fills. Method: they are compared with the forms that 0.6.0 has.
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -38,14 +38,21 @@ test('an answer is sent and read with labels and stretches', () => {
   expect(readFillAnswer(sent, request)).toEqual(answer);
 });
 
-test('conditions are also read as nodes of 0.5.0 send them', () => {
-  const compared = { property: 'name', operator: '=', values: ['1ada'] } as const;
-  const asking = <const Inner>(inner: Inner) => {
-    const nested = [{ kind: 'not', where: [{ kind: 'any', of: [inner] }] }] as const;
-    return { ...nothing, queries: [{ kind: 'count-indexed', type: 'User', within: null, where: nested }] } as const;
+test('a query is also read inside the kind in which 0.6.0 sends it', () => {
+  const order = { property: 'name', isDescending: false, isMissingGreatest: true };
+  const query = { kind: 'indexed', type: 'User', within: null, where, order, after: null, length: 3 };
+  expect(readFillRequest({ ...nothing, queries: [{ kind: 'later', query }] })).toEqual({
+    ...nothing,
+    queries: [query],
+  });
+});
+
+test('nested conditions are read, unless one is unknown', () => {
+  const asking = (inner: readonly object[]) => {
+    const nested = [{ kind: 'not', where: [{ kind: 'any', of: [inner] }] }];
+    return { ...nothing, queries: [{ kind: 'count-indexed', type: 'User', within: null, where: nested }] };
   };
-  const request = asking([{ kind: 'value', ...compared }, { kind: 'deleting' }]);
-  const sent = asking([compared, { kind: 'type', type: '__Deleting' }]);
-  expect([readFillRequest(sent), readFillRequest(request)]).toEqual([request, request]);
+  const request = asking([{ kind: 'value', property: 'name', operator: '=', values: ['1ada'] }, { kind: 'deleting' }]);
+  expect(readFillRequest(request)).toEqual(request);
   expect(() => readFillRequest(asking([{}]))).toThrow('does not understand');
 });

@@ -4,11 +4,11 @@ import type { CacheKey, CacheValue, StoreQuery, StoreResult, ListPrefix } from '
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
-import { ordersOf, type Group } from '#server/graph/query/indexed-query.ts';
+import type { Group } from '#server/graph/query/indexed-query.ts';
 import { unparsedProperties, withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import { pagedTables } from '#server/graph/query/table-page.ts';
 import { findStages } from '#server/graph/query/word-search.ts';
-import { isWhere, withReceivedWhere } from './sent-conditions.ts';
+import { isWhere } from './sent-conditions.ts';
 
 const isIndex = is.branded<LogIndex>(is.count);
 const isEntity = is.branded<EntityId>(is.count);
@@ -139,23 +139,12 @@ export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
 const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
 
-/** For mixed nodes of 0.5.0: as leaders they would ignore these fields and answer in another order. So the query is sent inside a kind that they refuse. */
-export function sentFillRequest(request: FillRequest): object {
-  const hasLaterFields = (query: StoreQuery): boolean =>
-    query.kind === 'groups'
-      ? query.order !== undefined
-      : query.kind === 'indexed' && ordersOf(query).some(({ isMissingGreatest }) => isMissingGreatest === true);
-  return {
-    ...request,
-    queries: request.queries.map((query) => (hasLaterFields(query) ? { kind: 'later', query } : query)),
-  };
-}
-
+/** For mixed nodes of 0.6.0: they send some sorted queries inside this kind. */
 const isLaterQuery = is.variants('kind', { later: { query: is.record } });
 
 export function readFillRequest(payload: unknown): FillRequest {
   if (hasQueries(payload)) {
-    const queries = payload.queries.map((each) => withReceivedWhere(isLaterQuery(each) ? each.query : each));
+    const queries = payload.queries.map((each) => (isLaterQuery(each) ? each.query : each));
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
     if (isRequest(request)) return request;
   }

@@ -6,7 +6,7 @@ import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import type { Commit, MutationAnswer, MutationStatusAnswer } from '../node-service.ts';
-import { isWhere, withReceivedWhere } from './sent-conditions.ts';
+import { isWhere } from './sent-conditions.ts';
 
 const shortCharactersMax = 64;
 const isClient: is.Check<string> = (value): value is string => is.string(value) && value.length <= shortCharactersMax;
@@ -38,19 +38,11 @@ export type ForwardRequest = is.Checked<typeof isRequest>;
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
   const { intent: _, ...command } = asked.request.command;
-  const operations = command.operations.map(sentOperation);
-  return { ...asked, request: { ...asked.request, command: { ...command, operations } } };
+  return { ...asked, request: { ...asked.request, command } };
 }
 
-/** A leader of 0.5.0 would ignore the combination of an upsert, and create an entity. It refuses this kind. */
-function sentOperation(operation: Operation): unknown {
-  return 'combination' in operation ? { kind: 'combined', operation } : operation;
-}
-
-// `validateCommand` checks the inner operation.
-const wrapper = { operation: is.recordOf<Operation>() };
-// For mixed nodes of 0.5.0: they send an operation with `createdAt` inside one of the kind `dated`.
-const isWrapper = is.variants('kind', { combined: wrapper, dated: wrapper });
+/** For mixed nodes of 0.6.0: they send an upsert by a combination inside this kind. `validateCommand` checks the inner operation. */
+const isWrapper = is.variants('kind', { combined: { operation: is.recordOf<Operation>() } });
 
 function withoutWrappers(request: CommandRequest): CommandRequest {
   const { command } = request;
@@ -73,13 +65,6 @@ const isMatches = is.fields({
   asOfIndex: is.branded<LogIndex>(is.count),
   ids: is.listOf(is.branded<EntityId>(is.count)),
 });
-
-function withReceivedMatches(request: CommandRequest): CommandRequest {
-  if (request.command.matches === undefined) return request;
-  const matches = withReceivedWhere(request.command.matches);
-  if (!isMatches(matches)) throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
-  return { ...request, command: { ...request.command, matches } };
-}
 
 /** The leader's answer to one command. */
 export type CommandAnswer =
@@ -137,10 +122,13 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
   if (payload.kind === 'status') return { ...payload, waitMs };
   if (!isSender(payload.request.command))
     throw new GraphError('BAD_INPUT', 'the subject must be a string, and the session that of a person');
+  const { matches } = payload.request.command;
+  if (matches !== undefined && !isMatches(matches))
+    throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
   const requestId = payload.requestId?.slice(0, shortCharactersMax) ?? null;
   return {
     ...payload,
-    request: withReceivedMatches(withoutWrappers(payload.request)),
+    request: withoutWrappers(payload.request),
     requestId,
     waitMs,
   };

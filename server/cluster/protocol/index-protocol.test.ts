@@ -20,7 +20,9 @@ test('each kind of index arrives as the same index, and an unknown kind is left 
   const query = { kind: 'indexed', type, within: null, where: [], order, after: null, length: 5 } as const;
   const list = { kind: 'list', list: { from: 7 as EntityId, association: 'holds' }, count: 40 } as const;
   const where = [{ kind: 'value', property: 'pages', operator: '=', values: ['1'] }] as const;
+  const missingFirst = { ...query, order: { ...order, isMissingGreatest: true } };
   const definitions = [
+    defineIndex(sortedShape(holders, [], missingFirst), { kind: 'head', group: '', query: missingFirst }),
     defineIndex(sortedShape(holders, [], query), { kind: 'head', group: '', query }),
     defineIndex(sortedShape(holders, [order], { order: null, isOldestFirst: true }), list),
     defineIndex(tableShape(holders, [{ property: 'pages', isOfAssociation: false }, { association: 'on' }]), list),

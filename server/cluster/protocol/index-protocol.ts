@@ -16,7 +16,6 @@ const isUsedIndexes: is.Check<UsedIndexes> = is.fields({
       groups: is.listOf(isOrder),
       order: is.orNull(is.either(isOrder, is.listOf(isOrder))),
       isOldestFirst: is.flag,
-      carried: is.listOf(isOrder),
     },
     table: {
       type: is.string,

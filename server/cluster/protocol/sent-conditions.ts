@@ -4,8 +4,6 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { indexOperators } from '#server/graph/query/operators.ts';
 import { type Condition, type Conditions } from '#server/graph/query/indexed-query.ts';
 
-const deletingType = '__Deleting';
-
 const isCondition: is.Check<Condition> = is.variants('kind', {
   value: {
     property: is.string,
@@ -31,7 +29,7 @@ const isCondition: is.Check<Condition> = is.variants('kind', {
     inverse: is.orNull(is.string),
     type: is.string,
     where: isWhere,
-    newest: is.optional(is.count),
+    newest: is.optional((value): value is 1 => value === 1),
     isShared: is.optional(is.flag),
   },
 });
@@ -39,21 +37,4 @@ const isCondition: is.Check<Condition> = is.variants('kind', {
 /** Conditions can hold others. */
 export function isWhere(value: unknown): value is Conditions {
   return Array.isArray(value) && value.every(isCondition);
-}
-
-/**
- * For mixed nodes of 0.5.0: they send a condition on a value without a kind, and `deleting` as a condition on a
- * pretended type. This checks nothing, so call `isWhere` on the result.
- */
-export function withReceivedWhere(holder: unknown): unknown {
-  return is.record(holder) && 'where' in holder ? { ...holder, where: received(holder['where']) } : holder;
-}
-
-function received(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(received);
-  if (!is.record(value)) return value;
-  const { kind, type, of, former } = value;
-  if (kind === undefined) return { ...value, kind: 'value', ...(former !== undefined && { former: received(former) }) };
-  if (kind === 'type' && type === deletingType) return { kind: 'deleting' };
-  return kind === 'any' ? { ...value, of: received(of) } : withReceivedWhere(value);
 }

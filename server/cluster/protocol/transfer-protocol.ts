@@ -1,4 +1,4 @@
-/** Requests on the `fill` channel by which a starting cache copies a whole one. Nodes of 0.5.0 refuse them as `BAD_INPUT`. */
+/** Requests on the `fill` channel by which a starting cache copies a whole one. */
 import * as is from '#consensus/collections/checks.ts';
 import type { TransferOffer, TransferPage } from '#server/cache/cache-transfer.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';

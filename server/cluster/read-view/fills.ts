@@ -19,13 +19,7 @@ import type { AssociationType, LogIndex, NodeId } from '#server/graph/identifier
 import type { NodeCore } from '../node-core.ts';
 import { answeredError } from '../protocol/forward-protocol.ts';
 import { withDeadline } from '../clock.ts';
-import {
-  readFillAnswer,
-  sentFillRequest,
-  tooLongRead,
-  type FillAnswer,
-  type FillRequest,
-} from '../protocol/fill-protocol.ts';
+import { readFillAnswer, tooLongRead, type FillAnswer, type FillRequest } from '../protocol/fill-protocol.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import { EdgeMisses, firstTry } from './list-misses.ts';
@@ -324,7 +318,7 @@ export class Fills {
     this.#pay(cost, { leaderFetches: 1, databaseFetches: 0 });
     let payload: unknown;
     try {
-      payload = await links.request(leader, 'fill', sentFillRequest(request), { timeoutMs: waitMs + 50 });
+      payload = await links.request(leader, 'fill', request, { timeoutMs: waitMs + 50 });
     } catch (error) {
       throw fillFailure(error, leader);
     }

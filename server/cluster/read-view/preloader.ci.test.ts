@@ -481,7 +481,7 @@ test('if a sender restarts, the transfer begins again at another node', async ()
 
 test.each<[string, (peer: Peer) => Peer]>([
   ['has another format', (peer) => (request) => peer({ ...request, format: request.format + 1 })],
-  ['is of 0.5.0', () => () => Promise.reject(new LinkError({ kind: 'answered', code: 'BAD_INPUT', message: '' }))],
+  ['refuses it', () => () => Promise.reject(new LinkError({ kind: 'answered', code: 'BAD_INPUT', message: '' }))],
   [
     'does not answer',
     () => () => Promise.reject(new LinkError({ kind: 'timeout', code: 'LINK_TIMEOUT', message: '' })),

@@ -20,7 +20,7 @@ test.each([
 });
 
 test('a new backup replaces one that a wrong clock has dated in the future', () => {
-  const watch = watchWith(1, { backup: { sequence: 4, index: 10, atMs: 1_000_000 } });
+  const watch = watchWith(1, { archived: null, backup: { sequence: 4, index: 10, atMs: 1_000_000 } });
   watch.note(20);
   expect(watch.state()).toMatchObject({ index: 20 });
 });

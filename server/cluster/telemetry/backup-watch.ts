@@ -55,7 +55,7 @@ export class BackupWatch {
       logs: nodesWhere(({ firstIndex }) => firstIndex <= index + 1),
       // The log must go on where the archive ends.
       archives: nodesWhere(
-        ({ archived, firstIndex }) => !!archived && archived.from <= index + 1 && firstIndex <= archived.to + 1,
+        ({ archived, firstIndex }) => archived !== null && archived.from <= index + 1 && firstIndex <= archived.to + 1,
       ),
     };
   }

@@ -285,6 +285,8 @@ function placeholderReport(
     hasFunctions: false,
     usage: null,
     takeover: null,
+    backup: null,
+    archived: null,
     log: [],
     links: [],
     database: null,

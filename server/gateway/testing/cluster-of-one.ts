@@ -41,6 +41,8 @@ export function clusterOfOne(id: NodeId): ClusterState {
           hasFunctions: false,
           usage: null,
           takeover: null,
+          backup: null,
+          archived: null,
           log: [
             {
               index: 1 as LogIndex,

@@ -60,8 +60,8 @@ export interface AssociatedCondition {
   /** The type of the entities at the other end. There may be several (`joinTypes`). */
   readonly type: string;
   readonly where: Conditions;
-  /** 1: the association is single, so only its newest edge counts. Absent: all count. For mixed nodes of 0.5.0: they also send larger numbers. */
-  readonly newest?: number;
+  /** 1: the association is single, so only its newest edge counts. Absent: all count. */
+  readonly newest?: 1;
   /** Entities of several types have this association, so the edges back also lead to other types than the one that is asked for. */
   readonly isShared?: boolean;
   /** Its keys find the entries that may match (`named-keys.ts`). */

@@ -299,8 +299,8 @@ class ListSearch {
         return edge && isRemembered ? this.#isMatchOnce(edge, source) : this.#isMatch(edge, source);
       };
     }
-    const named = newest === undefined ? where.find((each) => each.kind === 'ids')?.ids : undefined;
-    const isTwoWay = newest === undefined && where.some(hasReverseLookup);
+    const named = where.find((each) => each.kind === 'ids')?.ids;
+    const isTwoWay = where.some(hasReverseLookup);
     return ({ id }, source) => {
       const ids = named && boundIds(named, source.parameters);
       // The list may be long, so the edges themselves are looked up.
@@ -308,7 +308,7 @@ class ListSearch {
       return this.#once(id, source, () => {
         const holders = this.#holdersOfKey(id, source);
         if (holders !== null) return holders && this.#hasOneOf(id, holders, source);
-        return isTwoWay ? this.#searchShorterSide(id, source) : this.#search(id, newest ?? headLength, source);
+        return isTwoWay ? this.#searchShorterSide(id, source) : this.#search(id, headLength, source);
       });
     };
   }
@@ -391,7 +391,7 @@ class ListSearch {
     const condition = this.#condition;
     const prefix = graph.list(from, condition.association, length);
     if (prefix === undefined) return undefined;
-    const isAll = condition.newest !== undefined || (prefix.complete && prefix.edges.length <= length);
+    const isAll = prefix.complete && prefix.edges.length <= length;
     const lengthMax = graph.askDatabase ? beforeDatabaseMax : associatedMax;
     const isTooLong = !isAll && length === lengthMax;
     if (isTooLong && graph.askDatabase) return graph.askDatabase(from, condition);

@@ -27,20 +27,14 @@ export async function askForDeclaredTypes(client: Client): Promise<readonly Decl
   return declared.entityTypes;
 }
 
-/** The fields of the unique combinations, by type. */
+/** The fields of the unique combinations, by type. It is a query of its own, since `check` and `export` also ask nodes that lack them. */
 export async function askForCombinations(
   client: Client,
 ): Promise<ReadonlyMap<string, DeclaredEntityType['combinations']>> {
-  try {
-    const { declared } = await client.query<{
-      readonly declared: { readonly entityTypes: readonly Pick<DeclaredEntityType, 'type' | 'combinations'>[] };
-    }>('query Combinations { declared { entityTypes { type combinations } } }');
-    return new Map(declared.entityTypes.map(({ type, combinations }) => [type, combinations]));
-  } catch (error) {
-    // For mixed nodes of 0.5.0: they lack the field. A repeated combination is then refused with CONFLICT.
-    if (error instanceof GraphError && error.code === 'BAD_INPUT') return new Map();
-    throw error;
-  }
+  const { declared } = await client.query<{
+    readonly declared: { readonly entityTypes: readonly Pick<DeclaredEntityType, 'type' | 'combinations'>[] };
+  }>('query Combinations { declared { entityTypes { type combinations } } }');
+  return new Map(declared.entityTypes.map(({ type, combinations }) => [type, combinations]));
 }
 
 export async function maySetCreatedAt(client: Client): Promise<boolean> {
@@ -58,7 +52,7 @@ export async function hidesUndeclared(client: Client): Promise<boolean> {
     );
     return declared.hidesUndeclared;
   } catch (error) {
-    // For mixed nodes of 0.5.0: they lack the field, and hide no such properties.
+    // For stored data of 0.5.0, which is checked or exported before an upgrade: its nodes lack the field, and hide no such properties.
     if (error instanceof GraphError && error.code === 'BAD_INPUT') return false;
     throw error;
   }

@@ -65,8 +65,7 @@ export class AccountWriter {
 
   /** If the commit is `replayed`, it may hold the change of an earlier attempt instead of this one. */
   commit(caller: Caller, id: EntityId, change: AccountChange): Promise<Commit> {
-    const hasKeys = (change.email ?? change.newIdentity ?? change.removedIdentities) !== undefined;
-    const name = change.removedEmail ? 'remove-account-email' : hasKeys ? 'change-account-keys' : 'change-account';
+    const name = change.removedEmail ? 'remove-account-email' : 'change-account';
     return this.#send(caller, { kind: 'module', name, input: { id, change } }, change.renames);
   }
 

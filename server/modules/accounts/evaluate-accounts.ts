@@ -41,9 +41,9 @@ const accountChange: ModuleOperation = {
 
 export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
   'change-account': accountChange,
-  // A leader of 0.5.0 refuses this name. It would neither keep email addresses unique nor store several identities.
+  // For mixed nodes of 0.6.0: they send this name for a change of an email address or an identity.
   'change-account-keys': accountChange,
-  // A leader of 0.6.0 refuses this name. It would ignore `removedEmail`.
+  // For mixed nodes of 0.6.0: as leaders they refuse this name. They would ignore `removedEmail`.
   'remove-account-email': accountChange,
   'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {

@@ -24,8 +24,6 @@ export class FoldNamesTask implements LeaderTask {
   #doneUpTo = 0;
   /** How many of them the next leader would look at again. */
   #unrecorded = 0;
-  /** Ends with the term in which the two were counted. */
-  #term: AbortSignal | null = null;
 
   constructor(leader: LeaderTools, subject: SubjectProperty) {
     this.#leader = leader;
@@ -33,9 +31,6 @@ export class FoldNamesTask implements LeaderTask {
   }
 
   async run(signal: AbortSignal): Promise<number> {
-    // For mixed nodes of 0.5.0: one of them may have led since, and stored email addresses without keys.
-    if (this.#term?.aborted) [this.#doneUpTo, this.#unrecorded] = [0, 0];
-    this.#term = signal;
     const [recorded] = await this.#leader.read([uniqueKey(foldedUpToKey(this.#subject))]);
     const doneUpTo = Math.max(this.#doneUpTo, idIn(recorded) ?? 0);
     let ids = await this.#page(null, doneUpTo);

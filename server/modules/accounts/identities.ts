@@ -13,17 +13,17 @@ export type Identity = {
 
 /** The part of an account that holds them. */
 export type StoredIdentities = {
-  /** The id of the first one. Releases up to 0.5.0 know only this. */
+  /** The id of the first one. For stored data of 0.5.0: its accounts have only this. */
   readonly identity?: string | null;
-  /** All of them. They count only while the first is `identity`, so a reset under a leader of 0.5.0 ends them all. */
+  /** All of them. They count only while the first is `identity`. */
   readonly identities?: readonly Identity[];
   /** The ids of those that were last removed all at once, as by a reset. They sign nobody in. */
   readonly formerIdentities?: readonly string[];
 };
 
 export type IdentityChange = {
-  /** Replaces all identities. Null removes them; only nodes of 0.5.0 send an id. */
-  readonly identity?: string | null;
+  /** Removes all identities. */
+  readonly identity?: null;
   /** Replaces the one of the same issuer. */
   readonly newIdentity?: Identity;
   readonly removedIdentities?: readonly string[];

@@ -124,7 +124,9 @@ export class OpenId {
     const asked = await this.#options.tokens.read(attempt, 'open-id attempt');
     if (asked?.sub !== ownerOf(session)) return refuse('the attempt has expired, or is that of somebody else');
     if (answer.length > urlCharactersMax) return refuse('its answer is too long');
-    const provider = this.#providerOf(asked['issuer']) ?? refuse('this node does not have the provider');
+    const provider =
+      this.#options.openId?.find(({ issuer }) => issuer === asked['issuer']) ??
+      refuse('this node does not have the provider');
     if (!isAnswerOf(provider, answer)) return refuse('the answer is that of another provider');
     const [metadata, { authorizationCodeGrant, fetchUserInfo }] = [await this.#metadata(provider), await library()];
     const url = Object.assign(new URL(String(asked['redirect'])), { search: answer });
@@ -167,11 +169,6 @@ export class OpenId {
       stated: statedEmail({ email, email_verified: true }) ?? statedEmail({ email: unverifiedEmail }),
       issuedAtMs: Number(issuedAtMs),
     };
-  }
-
-  /** For mixed nodes of 0.5.0: their attempts name no issuer, and are for the provider without a name. */
-  #providerOf(issuer: unknown): OpenIdProvider | undefined {
-    return this.#options.openId?.find((each) => (issuer === undefined ? !each.name : each.issuer === issuer));
   }
 
   async #metadata(provider: OpenIdProvider): Promise<Configuration> {
