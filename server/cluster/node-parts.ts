@@ -118,7 +118,7 @@ function buildReadView(
 }
 
 function buildWriting(
-  { config, functions = null, metrics, modules = [], version }: InstafaceNodeOptions,
+  { config, functions = null, metrics, modules = [] }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
   { commits, core, expiry, deduplicator, keys, readView, retention, storeReads }: Memory & Reading,
 ) {
@@ -129,9 +129,7 @@ function buildWriting(
   const deletions = new LargeDeletions({ ...common, indexes });
   const isDeclaredByAll = () =>
     monitor().isTrueOfOthers(({ schemaDigest }) => schemaDigest === core.declarations.digest);
-  const isUpgraded = () =>
-    storeReads.hasReplacedIndexes && monitor().isTrueOfOthers((other) => other.version === version) === true;
-  const schemaChanges = new SchemaChanges({ ...common, isUpgraded, isDeclaredByAll });
+  const schemaChanges = new SchemaChanges({ ...common, isDeclaredByAll });
   background.add(schemaChanges, deletions, expiry);
   const leader = leaderTools(core, readView, storeReads);
   for (const task of modules.flatMap((module) => module.leaderTasks?.(leader, { config, log: core.log }) ?? []))

@@ -13,7 +13,7 @@ import type { Selection } from '#server/graph/evaluation/selected-list.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { directions, type SortDirection } from '#server/graph/query/directions.ts';
-import { formerSortForm, sortForm } from '#server/graph/query/property-indexes.ts';
+import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, IsCaller, ordersIn, type OrderBy, type Where } from '#server/graph/query/where.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { checkedLeaf, isObject } from './function-inputs.ts';
@@ -53,7 +53,6 @@ export function askedList(
     },
     { type: association.toType, association },
   );
-  const formOf = stored?.hasFormerTexts === true ? formerSortForm : sortForm;
   const reader = new ListInputs(known, () => idOfCaller(context));
   const inputsOf = (argument: 'where' | 'orderBy', texts: readonly string[]): readonly Where[] => {
     const type = known.field(given.type, given.field)?.arguments?.find((each) => each.name.value === argument)?.type;
@@ -61,14 +60,14 @@ export function askedList(
       throw new GraphError('BAD_INPUT', `${given.type}.${given.field} takes no ${argument}`);
     return type === undefined ? [] : texts.map((text) => reader.read(text, type, argument));
   };
-  const where = inputsOf('where', given.where).flatMap((each) => conditionsOf(asked, each, formOf));
+  const where = inputsOf('where', given.where).flatMap((each) => conditionsOf(asked, each, sortForm));
   // A query would mark its answer as partial.
   if (hasShortenedBound(where))
     throw new GraphError('LIMIT_EXCEEDED', 'where compares with more of a text than an index holds');
   return {
     within,
     where,
-    orders: ordersIn(asked, inputsOf('orderBy', given.orders).map(asOrder), formOf),
+    orders: ordersIn(asked, inputsOf('orderBy', given.orders).map(asOrder), sortForm),
     computations,
   };
 }

@@ -67,8 +67,6 @@ export interface GraphStore {
   read(request: StoreRead): Promise<StoreAnswer>;
   /** Why tables or columns of this version could not be added. Null: nothing is missing. Each claim tries again. */
   readonly refusal?: string | null;
-  /** After a claim: whether indexes of an earlier release still serve in place of those that are being built. */
-  readonly isReplacingIndexes?: boolean;
   /** How many read statements have been sent, for `extensions.instaface` and tests. */
   readonly statements: number;
   close(): Promise<void>;

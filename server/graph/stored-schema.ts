@@ -30,7 +30,7 @@ import type { KeyedCombination, KeyedProperty } from './query/indexed-query.ts';
 export const schemaEntityId = 0 as EntityId;
 export const schemaEntityType: EntityType = '__Schema';
 
-/** Stands in the record once the present order and words of texts are in use. */
+/** For mixed nodes of 0.6.0: without this in the record, they sort and search texts as 0.4.0 did. */
 const textsVersion = 2;
 
 /** An association type as it was declared when its newest inverse was recorded. */
@@ -73,7 +73,10 @@ export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
   /** By entity type; for a further unique property or a combination by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
-  /** For stored data of 0.4.0: texts are still sorted and searched as in that release (`query/former-texts.ts`). */
+  /**
+   * For mixed nodes of 0.6.0: the record lacks `textsVersion`, so a leader of that release may still search in the
+   * words of 0.4.0. A later leader writes the record again, which ends that.
+   */
   readonly hasFormerTexts?: boolean;
   /** The progress of each backfill (`backfillsOf`), and a mark for each combination (`withMarkedCombinations`). */
   readonly computed: Progresses;
@@ -119,7 +122,6 @@ function membersOf<Member extends JsonValue>(value: JsonValue | undefined): Read
 export function schemaProperties({
   associations,
   keys,
-  hasFormerTexts = false,
   computed,
   defaults,
   guards,
@@ -129,7 +131,7 @@ export function schemaProperties({
   return {
     associations: Object.fromEntries(associations),
     keys: Object.fromEntries(keys),
-    ...(!hasFormerTexts && { texts: textsVersion }),
+    texts: textsVersion,
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),

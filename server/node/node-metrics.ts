@@ -25,9 +25,6 @@ export function meteredStore(store: GraphStore, metrics: Metrics['database']): G
     get refusal() {
       return store.refusal ?? null;
     },
-    get isReplacingIndexes() {
-      return store.isReplacingIndexes ?? false;
-    },
     get statements() {
       return store.statements;
     },

@@ -16,10 +16,8 @@ export interface Migration {
   /** Recorded in the database, so it must never change. */
   readonly name: string;
   readonly tables: NamedTables;
-  /** The name of the migration that replaces this one. This one is then kept up to date only in databases that have it. */
-  readonly successor?: string;
-  /** Whether any node still reads its rows. It is asked at each claim. If not, they are leftovers (`leftover-rows.ts`). */
-  readonly isRead?: (db: Kysely<Tables>) => Promise<boolean>;
+  /** Another migration replaces this one, which is kept up to date only in databases that have it. */
+  readonly isReplaced?: boolean;
   /** Called after each claim and each failed step: what `backfill` remembers of earlier steps may not be in the database. */
   readonly begin?: () => void;
   /** Statements for the next rows after a position (0: all), and the position that they reach; null: none are left. They can be repeated. */
@@ -68,18 +66,6 @@ export class Migrations {
 
   isDone(name: string): boolean {
     return this.#done.has(name);
-  }
-
-  /** Whether its rows must be written. */
-  isKept(name: string): boolean {
-    return this.#added.has(name);
-  }
-
-  /** Whether a migration serves in place of its successor, which is not complete yet. */
-  get isReplacing(): boolean {
-    return this.#all.some(
-      ({ name, successor }) => successor !== undefined && this.isDone(name) && !this.isDone(successor),
-    );
   }
 
   /**
@@ -171,11 +157,7 @@ export class Migrations {
   async #wanted(): Promise<readonly Migration[]> {
     const rows = await this.#engine.db.selectFrom('migration').select('name').execute();
     const present = new Set(rows.map(({ name }) => name));
-    const known = this.#all.filter(({ name, successor }) => successor === undefined || present.has(name));
-    const unread = new Set<Migration['isRead']>();
-    for (const isRead of new Set(known.flatMap((each) => each.isRead ?? [])))
-      if (!(await isRead(this.#engine.db))) unread.add(isRead);
-    return known.filter(({ isRead }) => !unread.has(isRead));
+    return this.#all.filter(({ name, isReplaced = false }) => !isReplaced || present.has(name));
   }
 
   async #add({ name, tables }: Migration, index: LogIndex): Promise<void> {

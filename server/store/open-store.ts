@@ -7,7 +7,7 @@ import type { Engine } from './engine.ts';
 import { loadDriver, MysqlSession } from './mysql/mysql-session.ts';
 import { MysqlEngine } from './mysql/mysql-engine.ts';
 import {
-  formerSearchMigrations,
+  formerSearchMigration,
   indexMigration,
   partsMigration,
   searchMigration,
@@ -44,7 +44,7 @@ export function openStore(url: string, options: OpenStoreOptions): GraphStore {
     ...(options.migrations ?? []),
     ...searched.map(searchMigration),
     ...storedIndexes(indexes).map(indexMigration),
-    ...searched.flatMap(formerSearchMigrations),
+    ...searched.map(formerSearchMigration),
     ...unranked.map(partsMigration),
     ...unranked.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
   ];

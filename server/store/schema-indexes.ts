@@ -8,13 +8,12 @@ import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { operators } from '#server/graph/query/operators.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { tagsVersion } from '#server/graph/posts/post-text.ts';
-import { orderPrefix, sortForm, valueOfEntity, type IndexedProperty } from '#server/graph/query/property-indexes.ts';
-import { formerTextOrder, piecesOf } from '#server/graph/query/sorted-text.ts';
+import { orderPrefix, valueOfEntity, type IndexedProperty } from '#server/graph/query/property-indexes.ts';
+import { piecesOf } from '#server/graph/query/sorted-text.ts';
 import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { foldingVersion } from '#server/graph/query/fold-letters.ts';
 import { indexParts, indexWords, partSign, wordsVersion } from '#server/graph/query/search-words.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
-import { schemaEntityId, storedSchemaOf } from '#server/graph/stored-schema.ts';
 import { backfillCountedWords } from './counted-words.ts';
 import { piecesKey } from './criteria.ts';
 import { hasChanged, type EntityUpdate } from './entity-updates.ts';
@@ -66,12 +65,12 @@ export class EntityIndexes {
   }
 
   rowsOf(entity: Entity): readonly Tables['entity_value'][] {
-    return this.#kept(this.#ofEntities.get(entity.type)).flatMap((index) => entityValues(index, entity));
+    return (this.#ofEntities.get(entity.type) ?? []).flatMap((index) => entityValues(index, entity));
   }
 
   /** The keys of the indexes of a type whose rows are written. */
   keysOf(type: string): readonly string[] {
-    return this.#kept(this.#ofEntities.get(type)).map(({ form }) => form.key);
+    return (this.#ofEntities.get(type) ?? []).map(({ form }) => form.key);
   }
 
   /** The rows that an update replaces. Those of an index that is being built may be outdated, so they are among them. */
@@ -87,16 +86,9 @@ export class EntityIndexes {
   }
 
   #valuesIn(entity: Entity, isWanted: (index: StoredIndex) => boolean): readonly ChangedValues[] {
-    return this.#kept(this.#ofEntities.get(entity.type))
+    return (this.#ofEntities.get(entity.type) ?? [])
       .filter(isWanted)
       .map((index) => ({ id: entity.id, key: index.form.key, rows: entityValues(index, entity) }));
-  }
-
-  /** Only a database that 0.4.0 has written has the former order of texts, and only until no node reads it. */
-  #kept(indexes: readonly StoredIndex[] = []): readonly StoredIndex[] {
-    return indexes.filter(
-      (index) => index.form.textOrder !== formerTextOrder || this.#migrations.isKept(indexName(index)),
-    );
   }
 
   /** Whether this is the key of an enum or a Boolean. */
@@ -114,7 +106,7 @@ export class EntityIndexes {
   }
 
   rowsOfAssociation({ from, type, to, properties }: Association): readonly Tables['association_value'][] {
-    const indexes = this.hasAssociation(type) ? this.#kept(this.#ofAssociations.get(type)) : [];
+    const indexes = this.hasAssociation(type) ? (this.#ofAssociations.get(type) ?? []) : [];
     return indexes.flatMap((index) => associationValues(index, { from, to, properties }));
   }
 
@@ -195,7 +187,7 @@ export class EntitySearch {
 
   /** False while the words of entities that were there before are still written. */
   isComplete(type: string): boolean {
-    return [searchName, ...formerSearchNames].some((nameOf) => this.#isDone(type, nameOf));
+    return this.#isDone(type, searchName) || this.#isDone(type, formerSearchName);
   }
 
   /** The same for the parts of compound words. */
@@ -264,15 +256,15 @@ type StoredEntity = Pick<Entity, 'id' | 'type' | 'properties' | 'createdAt' | 'u
 /** Writes the values of the entities or associations that were there before the index. */
 export function indexMigration(index: StoredIndex): Migration {
   const { type, from } = index;
-  const names = { name: indexName(index), ...successorOf(index) };
+  const name = indexName(index);
   if (from !== undefined)
     return {
-      ...names,
+      name,
       tables: { association_value: addedTables.association_value },
       ...backfillAssociations(index, from),
     };
   return {
-    ...names,
+    name,
     tables: { entity_value: addedTables.entity_value },
     backfill: backfillTable({
       table: 'entity_value',
@@ -281,21 +273,6 @@ export function indexMigration(index: StoredIndex): Migration {
       rowsOf: (entity) => entityValues(index, entity),
     }),
   };
-}
-
-/** For stored data of 0.4.0: its order of texts serves until the present one is built. */
-function successorOf(index: StoredIndex): Pick<Migration, 'successor' | 'isRead'> {
-  if (index.form.textOrder !== formerTextOrder) return {};
-  const form = sortForm(index.property);
-  const successor = indexName({ ...index, form: index.isPieces ? { ...form, key: piecesKey(form.key) } : form });
-  return { successor, isRead: hasFormerTexts };
-}
-
-/** False once the database has the commit with which all nodes change over to the present order. */
-async function hasFormerTexts(db: Kysely<Tables>): Promise<boolean> {
-  const record = await db.selectFrom('entity').select('properties').where('id', '=', schemaEntityId).executeTakeFirst();
-  if (record === undefined) return true;
-  return storedSchemaOf({ properties: JSON.parse(record.properties) as Properties }).hasFormerTexts === true;
 }
 
 /** An association, in the order of this migration. */
@@ -372,15 +349,17 @@ async function edgesAfter(
 
 /** The name of the migration. It changes with everything that determines the words, so that they are then written again. */
 function searchName(searched: SearchedType, version = wordsVersion): string {
-  return formerSearchName(searched).replace('search', `words ${version}`);
+  return `words ${version} ${searchDigest(searched)}`;
 }
 
 const presentSearchName = oncePer((searched: SearchedType) => searchName(searched));
 
-/** For stored data of 0.4.0, which lacks other forms of words, and of 0.5.0, which has only 500 words of an entity. */
-const formerSearchNames = [formerSearchName, (searched: SearchedType) => searchName(searched, 2)];
+/** For stored data of 0.5.0, which has only 500 words of an entity. */
+function formerSearchName(searched: SearchedType): string {
+  return searchName(searched, 2);
+}
 
-function formerSearchName({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
+function searchDigest({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
   const texts = properties.map((property) => {
     const { name, defaultValue = null, searchWeight = 1 } = property;
     return JSON.stringify([
@@ -390,11 +369,11 @@ function formerSearchName({ type, properties, ofPosts = false, isRanked = false 
     ]);
   });
   const text = JSON.stringify([foldingVersion, type, texts.sort(), ...(ofPosts ? ['posts'] : [])]);
-  return `search ${digestOf(text)}`;
+  return digestOf(text);
 }
 
 function partsName(searched: SearchedType): string {
-  return formerSearchName(searched).replace('search', 'parts');
+  return `parts ${searchDigest(searched)}`;
 }
 
 /** The words of an entity, and then their parts. */
@@ -406,7 +385,7 @@ function wholeWords(searched: SearchedType, entity: Pick<Entity, 'properties'>):
   return indexWords(searchedTexts(searched, entity), searched);
 }
 
-/** For stored data of 0.1.0: adds the parts of words, which that version did not index. The words can be searched in the meantime. */
+/** For stored data of 0.1.0: adds the parts of words, which that version did not index. */
 export function partsMigration(searched: SearchedType): Migration {
   const { type } = searched;
   return {
@@ -424,12 +403,11 @@ export function partsMigration(searched: SearchedType): Migration {
 
 /**
  * For stored data of 0.2.1: writes the mentions and hashtags of posts again, because that version took `@ada’s` for another person than `@ada`.
- * The posts can be searched in the meantime.
  */
 export function tagsMigration(searched: SearchedType): Migration {
   const { type } = searched;
   return {
-    name: formerSearchName(searched).replace('search', `tags ${tagsVersion}`),
+    name: `tags ${tagsVersion} ${searchDigest(searched)}`,
     tables: {},
     backfill: backfillTable({
       table: 'entity_word',
@@ -460,10 +438,9 @@ export function searchMigration(searched: SearchedType): Migration {
   };
 }
 
-/** The words of earlier releases are searched while `searchMigration` adds those that they lack, entity by entity. */
-export function formerSearchMigrations(searched: SearchedType): readonly Migration[] {
-  const successor = searchName(searched);
-  return formerSearchNames.map((nameOf) => ({ ...searchMigration(searched), name: nameOf(searched), successor }));
+/** The words of 0.5.0 are searched while `searchMigration` adds those that they lack, entity by entity. */
+export function formerSearchMigration(searched: SearchedType): Migration {
+  return { ...searchMigration(searched), name: formerSearchName(searched), isReplaced: true };
 }
 
 const entitiesPerStep = 500;

@@ -86,10 +86,6 @@ export class SqlGraphStore implements GraphStore {
     return this.#migrations.refusal;
   }
 
-  get isReplacingIndexes(): boolean {
-    return this.#migrations.isReplacing;
-  }
-
   prepare(): void {
     this.#engine.prepare?.();
   }

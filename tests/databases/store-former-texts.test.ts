@@ -1,14 +1,13 @@
-// Goal: the indexes of texts that 0.4.0 has built serve, and follow writes, until the present ones are complete.
+// Goal: the indexes of texts that 0.4.0 has built are never read, and the words of 0.5.0 serve until the present ones are complete.
 // Method: a migration that comes first keeps the others waiting.
 import { expect, it, onTestFinished } from 'vitest';
 import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { formerSortForm, indexedProperties, sortForm } from '#server/graph/query/property-indexes.ts';
+import { formerTextForm, indexedProperties, sortForm } from '#server/graph/query/property-indexes.ts';
 import { textOrder } from '#server/graph/query/sorted-text.ts';
-import { emptyStoredSchema, schemaEntityId, schemaEntityType, schemaProperties } from '#server/graph/stored-schema.ts';
 import type { Migration } from '#server/store/migrations.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
-import { formerSearchMigrations, indexMigration } from '#server/store/schema-indexes.ts';
+import { formerSearchMigration, indexMigration, searchMigration } from '#server/store/schema-indexes.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -26,7 +25,7 @@ const indexes = indexedProperties({
   entities: new Map([[type, { type, key: null, properties: new Map([['name', name]]) }]]),
 });
 const listed = { kind: 'indexed', type, within: null, where: [], order: null, after: null, length: 99 } as const;
-const inFormerOrder = { ...listed, order: { property: formerSortForm(name).key, isDescending: false } };
+const inFormerOrder = { ...listed, order: { property: formerTextForm(name).key, isDescending: false } };
 const inOrder = { ...listed, order: { property: sortForm(name).key, isDescending: false } };
 const year = { kind: 'find', type, text: '٢٠٢٤', isNear: false, after: null, length: 9 } as const;
 
@@ -48,13 +47,14 @@ async function write(url: string, index: number, names: readonly string[], optio
 }
 
 await describeEveryStore('the indexes of texts', (databases) => {
-  it.each([false, true])('of 0.4.0 serve during the rebuild (ranked: %s)', async (isRanked) => {
+  it.each([false, true])('of 0.4.0 are missing until they are rebuilt (ranked: %s)', async (isRanked) => {
     const url = databases.freshUrl();
     const searched = { type, properties: [name], isRanked };
     await (await write(url, 1, ['Катерина ٢٠٢٤'], {})).store.close();
+    const words = searchMigration(searched);
     const former = [
-      ...formerSearchMigrations(searched).slice(0, 1),
-      indexMigration({ type, property: name, form: formerSortForm(name) }),
+      { ...words, name: words.name.replace(/^words \d+/, 'search') },
+      indexMigration({ type, property: name, form: formerTextForm(name) }),
     ];
     const built = new Set<unknown>();
     const older = await write(url, 2, [], {
@@ -66,52 +66,31 @@ await describeEveryStore('the indexes of texts', (databases) => {
 
     let position: number | null = 1;
     const first: Migration = { name: 'first', tables: {}, backfill: () => Promise.resolve({ rows: [], position }) };
-    const { store, ask } = await write(url, 3, ['Євген ٢٠٢٤'], { indexes, searched: [searched], migrations: [first] });
-    expect(store.isReplacingIndexes).toBe(true);
-    expect(await ask(inFormerOrder, { ...year, isFormer: true }, inOrder)).toEqual([[1, 3], [1, 3], null]);
+    const { ask } = await write(url, 3, ['Євген ٢٠٢٤'], { indexes, searched: [searched], migrations: [first] });
+    expect(await ask(inFormerOrder, { ...year, isFormer: true }, year, inOrder)).toEqual([null, null, null, null]);
     position = null;
-    await waitFor('the rebuild', () => store.isReplacingIndexes === false);
-    expect(await ask(inFormerOrder, year, inOrder)).toEqual([
+    await waitFor('the rebuild', async () => !(await ask(year, inOrder)).includes(null));
+    expect(await ask(inFormerOrder, { ...year, isFormer: true }, year, inOrder)).toEqual([
+      null,
       [1, 3],
       [1, 3],
       [3, 1],
     ]);
   });
 
-  it('of 0.4.0 are written until a claim finds that all nodes have changed over', async () => {
-    const url = databases.freshUrl();
-    const { name: former, tables, backfill } = indexMigration({ type, property: name, form: formerSortForm(name) });
-    await (await write(url, 1, ['Ada'], { indexes, migrations: [{ name: former, tables, backfill }] })).store.close();
-    for (const [nth, hasFormerTexts] of [true, false].entries()) {
-      const index = 2 + 2 * nth;
-      const { store, ask } = await write(url, index, ['Bob'], { indexes });
-      const properties = schemaProperties({ ...emptyStoredSchema, hasFormerTexts });
-      const times = { createdAt: 0, updatedAt: 0, version: (index + 1) as LogIndex, deletingKey: null };
-      const entity = { id: schemaEntityId, type: schemaEntityType, properties, ...times };
-      const entries = [entryWith(index + 1, [{ kind: 'entity-put', entity, created: false }])];
-      await store.materialize({ ...claimOf(index), after: index as LogIndex, entries });
-      expect((await ask(inFormerOrder))[0]).toContain(index);
-      await store.close();
-    }
-    const { ask } = await write(url, 6, ['Abe'], { indexes });
-    expect(await ask(inFormerOrder, inOrder)).toEqual([null, [6, 1, 2, 4]]);
-  });
-
   it('of words of 0.5.0 serve during the rebuild, which adds the words that they lack', async () => {
     const url = databases.freshUrl();
     const searched = { type, properties: [name] };
-    const migrations = formerSearchMigrations(searched)
-      .slice(1)
-      .map(({ name, tables, backfill }) => ({ name, tables, backfill }));
+    const migrations = [{ ...formerSearchMigration(searched), isReplaced: false }];
     expect(migrations[0]?.name).toMatch(/^words 2 /);
     await (await write(url, 1, ['Ada ٢٠٢٤'], { migrations })).store.close();
 
     let position: number | null = 1;
     const first: Migration = { name: 'first', tables: {}, backfill: () => Promise.resolve({ rows: [], position }) };
-    const { store, ask } = await write(url, 2, ['Bob ٢٠٢٤'], { searched: [searched], migrations: [first] });
+    const { ask } = await write(url, 2, ['Bob ٢٠٢٤'], { searched: [searched], migrations: [first] });
     expect(await ask(year)).toEqual([[2]]);
     position = null;
-    await waitFor('the rebuild', () => store.isReplacingIndexes === false);
+    await waitFor('the rebuild', async () => (await ask(year))[0]?.length === 2);
     expect(await ask(year)).toEqual([[1, 2]]);
   });
 

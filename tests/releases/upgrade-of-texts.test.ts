@@ -1,10 +1,12 @@
 // Goal: the indexes of texts that 0.4.0 has built are rebuilt, and its cursors still work. Method: its program writes,
-// and this version goes on with the data.
+// and this version goes on with the data, at once or after 0.6.0 has begun the rebuild.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { NodeProcess } from '#server/command-line/start/node-process.ts';
+import { ownProgram } from '#server/config/program-folder.ts';
+import { ask, askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
@@ -18,22 +20,34 @@ const schema = `
     shelf: String! @index
   }`;
 const inOrder = ['C++ ٢٠٢٤', 'Cups ٢٠٢٤', 'Андрій', 'Євген', 'Іван', 'Йосип', 'Катерина', 'الكتاب', 'پریسا', 'حسن'];
+const createAda = 'mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }';
 const edges = '{ edges { cursor node { text } } }';
 const overview = `query @read(consistency: LINEARIZABLE) {
   sorted: notes(orderBy: { text: ASC }) ${edges}
   twice: notes(orderBy: { shelf: DESC }, thenBy: [{ text: ASC }]) ${edges}
   range: notes(where: { text: { gte: "а", lt: "к" } }, orderBy: { text: ASC }) ${edges}
   part: notes(where: { text: { contains: "рій" } }) ${edges}
+  start: notes(where: { text: { startsWith: "cu" } }) ${edges}
   year: searchNotes(text: "٢٠٢٤") ${edges}
   code: searchNotes(text: "C++", where: { shelf: { startsWith: "п" } }) ${edges}
 }`;
 
 type Lists = Record<string, { edges: { cursor: string; node: { text: string } }[] }>;
 
-async function read(url: string, query = overview): Promise<Lists> {
-  const { data, errors } = await ask<Lists>(url, query, {}, { headers: { authorization: 'Bearer as:ada' } });
-  expect(errors).toBeUndefined();
-  return data ?? {};
+/** Asks again while an index is built. Any other error fails the test. */
+function read(url: string, query = overview): Promise<Lists> {
+  return askWhileBuilding(url, query).then(({ data, errors }) => {
+    expect(errors).toBeUndefined();
+    return data ?? {};
+  });
+}
+
+function askWhileBuilding(url: string, query: string) {
+  const answer = async () => {
+    const found = await ask<Lists>(url, query, {}, { headers: { authorization: 'Bearer as:ada' } });
+    return found.errors?.every(({ extensions }) => extensions?.['code'] === 'DATABASE_BEHIND') ? null : found;
+  };
+  return waitFor('the indexes', answer, stepMsMax);
 }
 
 function textsIn(lists: Lists): Record<string, string[]> {
@@ -42,7 +56,8 @@ function textsIn(lists: Lists): Record<string, string[]> {
   );
 }
 
-test('texts of 0.4.0 get the present order and words, and cursors outlast that', async () => {
+/** Lets 0.4.0 write, and stops it. `before`: its answer to `overview`. */
+async function writeAsFormer() {
   const file = join(testFolder(), 'instaface.graphql');
   writeFileSync(file, schema);
   const { program } = unpackProgram(readFixture('pictures').program);
@@ -52,20 +67,18 @@ test('texts of 0.4.0 get the present order and words, and cursors outlast that',
   const [first = ''] = former.urls;
   const create = (text: string, shelf: string) =>
     askForData(first, `mutation { createNote(input: { text: "${text}", shelf: "${shelf}" }) { note { id } } }`);
-  await askForData(first, 'mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }');
+  await askForData(first, createAda);
   for (const text of inOrder) await create(text, 'публічне');
   await create('Ганна', 'таємне');
   const before = await read(first);
   expect(textsIn(before)['sorted']?.toSorted()).toEqual(inOrder.toSorted());
 
   await Promise.all(former.nodes.map((node) => node.stop(10_000)));
-  const cluster = await startSteadyCluster({
-    data: former.folder,
-    env,
-    overrides: ({ nth }) => ({ env: { ...env, ...(nth === 1 && sqlOnly) } }),
-  });
-  onTestFinished(() => cluster.stop());
+  return { former, env, before };
+}
 
+/** The first answers that the node gives must be right. */
+async function expectPresentTexts(url: string, before: Lists): Promise<void> {
   const cursor = (list: string, text: string) =>
     JSON.stringify(before[list]?.edges.find(({ node }) => node.text === text)?.cursor);
   const continued = `query @read(consistency: LINEARIZABLE) {
@@ -74,21 +87,55 @@ test('texts of 0.4.0 get the present order and words, and cursors outlast that',
     year: searchNotes(text: "٢٠٢٤", after: ${cursor('year', 'C++ ٢٠٢٤')}) ${edges}
     book: searchNotes(text: "كتاب") ${edges}
   }`;
-  for (const url of cluster.urls) {
-    await waitFor('the new order', async () => textsIn(await read(url))['sorted']?.[3] === 'Євген', stepMsMax);
-    expect(textsIn(await read(url))).toEqual({
-      sorted: inOrder,
-      twice: inOrder,
-      range: inOrder.slice(2, 6),
-      part: ['Андрій'],
-      year: inOrder.slice(0, 2),
-      code: inOrder.slice(0, 1),
-    });
-    expect(textsIn(await read(url, continued))).toEqual({
-      later: inOrder.slice(6),
-      earlier: inOrder.slice(0, 4),
-      year: ['Cups ٢٠٢٤'],
-      book: ['الكتاب'],
-    });
-  }
+  expect((await ask(url, createAda)).errors?.[0]?.extensions?.['code']).toBe('CONFLICT');
+  expect(textsIn(await read(url))).toEqual({
+    sorted: inOrder,
+    twice: inOrder,
+    range: inOrder.slice(2, 6),
+    part: ['Андрій'],
+    start: ['Cups ٢٠٢٤'],
+    year: inOrder.slice(0, 2),
+    code: inOrder.slice(0, 1),
+  });
+  expect(textsIn(await read(url, continued))).toEqual({
+    later: inOrder.slice(6),
+    earlier: inOrder.slice(0, 4),
+    year: ['Cups ٢٠٢٤'],
+    book: ['الكتاب'],
+  });
+}
+
+test('texts of 0.4.0 get the present order and words, and cursors outlast that', async () => {
+  const { former, env, before } = await writeAsFormer();
+  const cluster = await startSteadyCluster({
+    data: former.folder,
+    env,
+    overrides: ({ nth }) => ({ env: { ...env, ...(nth === 1 && sqlOnly) } }),
+  });
+  onTestFinished(() => cluster.stop());
+  for (const url of cluster.urls) await expectPresentTexts(url, before);
+}, 240_000);
+
+test('nodes of 0.6.0 that still serve the order of 0.4.0 change over when this version leads', async () => {
+  const { former, before } = await writeAsFormer();
+  const { program } = unpackProgram(readFixture('files').program);
+  const [one, other, present] = former.nodes.map(({ options }, nth) => {
+    const node = new NodeProcess({ ...options, program: nth < 2 ? program : ownProgram });
+    onTestFinished(() => node.stop(10_000));
+    return node;
+  });
+  if (!one || !other || !present) expect.fail('a cluster has three nodes');
+  const start = async (node: NodeProcess): Promise<void> => {
+    node.start();
+    await waitFor('a ready node', async () => (await node.health(1_000))?.ready === true, stepMsMax);
+  };
+  // They change over only when all members run their version.
+  await Promise.all([start(one), start(other)]);
+  expect(textsIn(await read(one.url))).toEqual(textsIn(before));
+  await start(present);
+  expect(textsIn(await read(present.url))).toMatchObject({ sorted: inOrder, year: inOrder.slice(0, 2) });
+
+  await askUntilAnswered(one.url, `mutation { transferLeadership(to: "${present.options.id}") { term } }`);
+  await waitFor('the new order', async () => textsIn(await read(one.url))['sorted']?.[3] === 'Євген', stepMsMax);
+  for (const { url } of [present, one, other]) await expectPresentTexts(url, before);
 }, 240_000);

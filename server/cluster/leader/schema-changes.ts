@@ -32,8 +32,6 @@ interface SchemaChangesOptions
   extends EntityPagesOptions, Pick<NodeCore, 'self' | 'declarations' | 'log' | 'raftStatus'> {
   /** Whether every member reports the schema of this node. Null: one has not reported yet. */
   readonly isDeclaredByAll: () => boolean | null;
-  /** Whether the indexes of this release are built, and every member runs it. */
-  readonly isUpgraded: () => boolean;
 }
 
 /** How long a new leader waits at most for the others to report their schema. */
@@ -97,7 +95,7 @@ export class SchemaChanges implements OwnEntries {
     const { stored } = schema;
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
     const recorded = recordDefaults(recordTypes(stored, declarations), declarations);
-    if (recorded !== stored || stored.upgradeIndex === undefined) {
+    if (recorded !== stored || stored.upgradeIndex === undefined || stored.hasFormerTexts === true) {
       this.#logChangedDefaults(stored, recorded);
       return this.#encode(entry, { upgradeIndex: entry.index, ...recorded }, []);
     }
@@ -109,15 +107,10 @@ export class SchemaChanges implements OwnEntries {
     if (work !== undefined) return this.#changeKeys(entry, stored, work);
     const computing = unfinished(stored, declarations);
     if (computing !== null) return this.#compute(entry, stored, computing);
-    const { hasFormerTexts = false } = stored;
-    if (hasFormerTexts && this.#options.isUpgraded()) {
-      this.#options.log.info({}, 'texts are now sorted and searched by the rebuilt indexes');
-      return this.#encode(entry, { ...stored, hasFormerTexts: false }, []);
-    }
     const isLate = this.#options.clock.monotonicMs() - this.#lookedMs > lookAgainMs;
     if (schema.touched.size > 0 && isLate) return this.#encode(entry, withoutConflicts(stored, schema.touched), []);
     // Check again later: other nodes may still be started with this schema, or more entities with a key conflict may soon be changed.
-    if (begun !== stored || schema.touched.size > 0 || hasFormerTexts) this.#options.background.scheduleLater();
+    if (begun !== stored || schema.touched.size > 0) this.#options.background.scheduleLater();
     else this.#done = stored;
     if (begun !== stored) this.#logWaiting(stored);
     return null;

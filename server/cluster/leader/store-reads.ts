@@ -71,7 +71,7 @@ interface Waiting extends PromiseWithResolvers<LookedUp> {
 }
 
 interface StoreReadsOptions {
-  readonly store: Pick<GraphStore, 'read' | 'statements' | 'isReplacingIndexes'>;
+  readonly store: Pick<GraphStore, 'read' | 'statements'>;
   readonly clock: Clock;
   readonly log: Pick<Log, 'warn'>;
   /** That of a statement. A read waits as long for the claim of a new leader, and in the queue of long reads. */
@@ -134,11 +134,6 @@ export class StoreReads {
       case 'ready':
         return this.#isLate(this.#queues.quick.busySinceMs);
     }
-  }
-
-  /** Whether the database is known to need no index of an earlier release. */
-  get hasReplacedIndexes(): boolean {
-    return this.#state.kind === 'ready' && this.#options.store.isReplacingIndexes !== true;
   }
 
   /** The next read is true at this index or later. */

@@ -24,7 +24,6 @@ import type { Leadership } from '../raft-status.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import { EdgeMisses, firstTry } from './list-misses.ts';
 import type { PinnedValues } from './pinned-values.ts';
-import { withFormerConditions } from '#server/graph/query/former-texts.ts';
 
 /** The cost of an operation so far. Each fill adds to it. */
 export interface FetchCost {
@@ -49,8 +48,6 @@ interface FillsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'raft
   readonly electionMsMax: number;
   /** Whether no list of this type has more than one edge. The database reads many such lists in one select. */
   readonly isSingle: (type: AssociationType) => boolean;
-  /** See `StoredSchema`. */
-  readonly hasFormerTexts?: () => boolean;
 }
 
 interface Fetched {
@@ -162,10 +159,9 @@ export class Fills {
 
   /** Runs queries that only the database can answer. The leader waits until the database has reached `min`. */
   async query(
-    wanted: readonly StoreQuery[],
+    queries: readonly StoreQuery[],
     options: FetchOptions,
   ): Promise<{ readonly asOfIndex: LogIndex; readonly results: readonly StoreResult[] }> {
-    const queries = this.#options.hasFormerTexts?.() === true ? wanted.map(withFormerConditions) : wanted;
     if (queries.length === 0) return { asOfIndex: 0 as LogIndex, results: [] };
     const isCounting = queries.some(({ kind }) => kind === 'groups' || kind === 'count-indexed');
     const { client = noClient, min, deadline, isBackground = queries.every(isPageOfTable) } = options;

@@ -136,8 +136,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     const electionMsMax = 4 * timings.electionTimeoutTicks * timings.tickMs;
     const isSingle = (type: string): boolean =>
       declarations.associations.get(type)?.single === true && !this.wasList(type);
-    const hasFormerTexts = (): boolean => this.schema.stored?.hasFormerTexts === true;
-    const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle, hasFormerTexts });
+    const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle });
     this.fills = fills;
     this.#builds = new IndexBuilds({ ...core, fills });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);

@@ -30,8 +30,6 @@ import type { GraphReader, Reader } from './reader.ts';
 import type { RulesInForce } from './rules-in-force.ts';
 import { andThen, type MaybePromise } from './maybe-promise.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
-import { formerSortForm, sortForm } from '#server/graph/query/property-indexes.ts';
-import type { FormOf } from '#server/graph/query/where.ts';
 import { schemaEntityId } from '#server/graph/stored-schema.ts';
 import { reuses, type Reuse } from './reuse.ts';
 
@@ -367,18 +365,13 @@ export class OperationContext {
     return this.#options.service.isComputed(computation);
   }
 
-  /** See `StoredSchema`. While that can still change, the answer depends on the record of the schema. */
+  /** For mixed nodes of 0.6.0: see `StoredSchema`. While that can still change, the answer depends on the record of the schema. */
   get hasFormerTexts(): boolean {
     const stored = this.storedSchema();
     if (stored === null) this.#options.reader.readsMore();
     if (stored?.hasFormerTexts !== true) return false;
     this.#options.reader.noteRead([dependencyOnKey({ kind: 'entity', id: schemaEntityId })]);
     return true;
-  }
-
-  /** The form by which the cluster sorts and compares values now. */
-  get sortForm(): FormOf {
-    return this.hasFormerTexts ? formerSortForm : sortForm;
   }
 
   /** Calls `act` only once per operation, however often the operation is run: for a mutation, or a request to another node. */

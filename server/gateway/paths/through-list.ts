@@ -7,7 +7,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from '#server/graph/opaque-text.ts';
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
-import { formsOf } from '#server/graph/query/property-indexes.ts';
+import { formsOf, sortForm } from '#server/graph/query/property-indexes.ts';
 import { compareInDirection, directionMark, directions } from '#server/graph/query/directions.ts';
 import { indexedValue } from '#server/graph/query/scan.ts';
 import { ordersIn, type Filterable } from '#server/graph/query/where.ts';
@@ -124,7 +124,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const asked = filterableOf(context, schema, { type, association: null });
     const properties = withEdgeOrders(asked.properties);
     this.#where = statedConditions(context, asked, args.where ?? {});
-    this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], context.sortForm);
+    this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], sortForm);
     if (this.#where.length > 0 || !this.#orders.every(edgeFieldOf)) this.#asked = asked;
   }
 

@@ -3,6 +3,7 @@ import type { GraphQLResolveInfo } from 'graphql';
 import { fieldsIn, filterableIn, type FilteredList } from '#server/declarations/filterable.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { mayBeShortened } from '#server/graph/query/sorted-text.ts';
+import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfType } from './arguments.ts';
@@ -29,11 +30,11 @@ export function filterableOf(
 
 /** The conditions of a client. The answer is marked as partial if they compare with more of a text than an index holds. */
 export function statedConditions(
-  context: Pick<OperationContext, 'markPartial' | 'sortForm'>,
+  context: Pick<OperationContext, 'markPartial'>,
   asked: Filterable,
   where: Where,
 ): Conditions {
-  const conditions = conditionsOf(asked, where, context.sortForm);
+  const conditions = conditionsOf(asked, where, sortForm);
   if (hasShortenedBound(conditions)) context.markPartial('where');
   return conditions;
 }

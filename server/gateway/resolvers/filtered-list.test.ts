@@ -124,6 +124,15 @@ test('while the index of an order is built, lists are sorted by the values, and 
   expect(await after.errors(next)).toEqual(['DATABASE_BEHIND tools.nodes']);
 });
 
+test('while the index of the order of a text is built, its values neither sort nor compare', async () => {
+  const own = await withTools();
+  // The leader has the index of the values, but not that of the order of a text.
+  const asked = new TestGateway(schemaWith(tools.replace('state: State', 'state: String')), own.node);
+  for (const args of ['orderBy: { state: ASC }', 'where: { state: { startsWith: "u" } }'])
+    expect(await asked.errors(`{ tools(${args}) { nodes { name } } }`)).toEqual(['DATABASE_BEHIND tools.nodes']);
+  expect((await namesOf(asked, 'where: { state: { eq: "USED" } }')).names).toEqual(['Spade', 'Zange']);
+});
+
 test('a cursor is refused in a list with another order', async () => {
   const data = await gateway.data('{ pictures(first: 1, orderBy: { size: ASC }) { pageInfo { endCursor } } }');
   const cursor = textAt(data, 'pictures', 'pageInfo', 'endCursor');

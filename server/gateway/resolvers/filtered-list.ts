@@ -15,7 +15,15 @@ import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/quer
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
 import { compareInDirection } from '#server/graph/query/directions.ts';
 import { isScattered } from '#server/graph/query/operators.ts';
-import { edgeTime, formsOf, indexValue, listOrder, numberOf, valueForm } from '#server/graph/query/property-indexes.ts';
+import {
+  edgeTime,
+  formsOf,
+  indexValue,
+  isTextOrder,
+  listOrder,
+  numberOf,
+  valueForm,
+} from '#server/graph/query/property-indexes.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
@@ -174,8 +182,8 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   }
 
   /**
-   * For stored data of 0.1.0: it sorts texts and enums by their values. So does this list while the index of their order is not built, and for a
-   * cursor from before that.
+   * An enum is sorted by its values while the index of its order is not built. A text is not, since comparisons would then heed its case. For clients
+   * of 0.1.0: both are sorted by their values after a cursor of that release.
    */
   #ask(queryOf: (plan: ListPlan) => StoreQuery, start: IndexCursor | null): MaybePromise<Answer> {
     const sorted = this.#plan;
@@ -187,7 +195,10 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
       );
     const ask = (plan: ListPlan): MaybePromise<Answer> =>
       andThen(resultOf(plan), (result) =>
-        result.kind === 'index-missing' && plan === sorted && start?.order === undefined
+        result.kind === 'index-missing' &&
+        !isTextOrder(result.property) &&
+        plan === sorted &&
+        start?.order === undefined
           ? ask(byValue())
           : { result: available(result, plan.asked), plan },
       );

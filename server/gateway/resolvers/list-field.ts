@@ -54,17 +54,14 @@ const noEdges: readonly Association[] = [];
 export function listFieldOf(
   type: string,
 ): (args: ListArguments, context: OperationContext, info: FieldInfo) => ListField {
-  const prepare = (args: ListArguments, context: OperationContext, info: FieldInfo): ListField => {
+  return oncePerRun((args: ListArguments, context: OperationContext, info: FieldInfo): ListField => {
     const association = declaredAssociation(context.declarations, type);
     return new ListField(
       context,
       association,
       planList(context, { type: association.toType, association }, args, info),
     );
-  };
-  const prepareOnce = oncePerRun(prepare);
-  // While the order of texts may still change, each cached part must depend on that.
-  return (args, context, info) => (context.hasFormerTexts ? prepare : prepareOnce)(args, context, info);
+  });
 }
 
 export class ListField {

@@ -9,7 +9,7 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
-import { valueOfEntity } from '#server/graph/query/property-indexes.ts';
+import { sortForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
@@ -101,7 +101,7 @@ export function planList(
     if (shared.isPartial) context.markPartial('where');
     return { withForm, ...shared.plan };
   };
-  return withForm(context.sortForm);
+  return withForm(sortForm);
 }
 
 function keyOfArguments({ where, orderBy, thenBy, since, until, words }: ListArguments): string {

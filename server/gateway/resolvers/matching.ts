@@ -7,6 +7,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import { isOutdated } from '#server/graph/evaluation/changed-matches.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Where } from '#server/graph/query/where.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
 import type { OperationContext } from '../context/operation-context.ts';
@@ -58,7 +59,7 @@ export function matchingMutation(
       for (let attempt = 1; ; attempt++) {
         const { value, index } = await context.readLatest(async (latest) => {
           const where = await withCaller(input.where, latest);
-          const conditions = conditionsOf(asked, where, latest.sortForm, { isStrict: true });
+          const conditions = conditionsOf(asked, where, sortForm, { isStrict: true });
           return { conditions, found: await find(latest, { name, where, info }) };
         });
         const { conditions, found } = value;

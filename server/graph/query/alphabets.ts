@@ -47,7 +47,6 @@ const pairs = alphabets.flatMap((letters) =>
 
 /** Turns a folded text into one whose code points sort by the alphabet. */
 export const encodeAlphabets = exchanging(pairs);
-export const decodeAlphabets = exchanging(pairs.map(([letter, code]) => [code, letter]));
 
 /** Nearly every letter of a text may change, so a table is faster than `replaceAll`. */
 function exchanging(letters: readonly (readonly [from: string, to: string])[]): (text: string) => string {

@@ -120,7 +120,7 @@ const digits = Object.fromEntries(
   zeros.flatMap((zero) => Array.from('0123456789', (digit, nth) => [String.fromCodePoint(zero + nth), digit] as const)),
 );
 
-/** Folds a result of `foldLetters` further. It is a step of its own because 0.4.0 lacked it (`former-texts.ts`). */
+/** Folds a result of `foldLetters` further. It is a step of its own because cursors of 0.4.0 lack it (`former-texts.ts`). */
 export const foldVariants = replacing({ ...variantLetters, ...digits });
 /** The same for a search, which also joins some letters that are sorted apart. */
 export const foldSearchVariants = replacing({ ...variantLetters, ...digits, ...keyboardLetters });

@@ -13,7 +13,7 @@ export interface IndexCondition {
   readonly operator: IndexOperator;
   /** One; for `=` also several, of which one must be the entity's. */
   readonly values: readonly string[];
-  /** For stored data of 0.4.0, in a rule: the same condition on the former order of texts (`former-texts.ts`). */
+  /** In a rule: the same condition on the order of texts of 0.4.0. It is only for digests (`former-texts.ts`). */
   readonly former?: IndexCondition;
 }
 

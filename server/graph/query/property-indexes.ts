@@ -10,7 +10,7 @@ import { formerTextOrder, textOrder, type TextOrder } from './sorted-text.ts';
 
 /**
  * How an index holds a property. Texts and enums have two indexes: one with their values, by which they are found, and one by which they are
- * sorted. So they can be found while a changed order is built. For stored data of 0.1.0: it has only the first, which sorts until the second is built.
+ * sorted. So they can be found while a changed order is built. Meanwhile an enum is sorted by the first.
  */
 export interface IndexForm {
   /** Where the values are stored: the name of the property, or for a separate order a name that no property can have. */
@@ -130,7 +130,7 @@ export function declaredIndex(
 
 /** The orders come first: lists are sorted by the values only while the order of an index from earlier is built. */
 export function formsOf(property: PropertyDeclaration): readonly IndexForm[] {
-  return [...new Set([formerSortForm(property), sortForm(property), valueForm(property)])];
+  return [...new Set([sortForm(property), valueForm(property)])];
 }
 
 /** The form by which values are found. */
@@ -152,10 +152,10 @@ export const sortForm = oncePer((property: PropertyDeclaration): IndexForm => {
   };
 });
 
-/** For stored data of 0.4.0: its `sortForm`. See `former-texts.ts`. */
-export const formerSortForm = oncePer((property: PropertyDeclaration): IndexForm =>
-  sortForm(property).textOrder === undefined ? sortForm(property) : textForm(property, formerTextOrder),
-);
+/** The `sortForm` that a text had in 0.4.0. It is only for digests (`former-texts.ts`). */
+export function formerTextForm(property: PropertyDeclaration): IndexForm {
+  return textForm(property, formerTextOrder);
+}
 
 function textForm(property: PropertyDeclaration, order: TextOrder): IndexForm {
   return {
@@ -182,6 +182,11 @@ function asText(value: JsonValue): string {
 
 /** How the keys of all indexes with this order end. */
 export const textOrderSuffix = oncePer(({ version }: TextOrder) => digestOf([version, null]).slice(0, 8));
+
+/** Whether this is the key of an index that sorts a text. */
+export function isTextOrder(key: string): boolean {
+  return key.endsWith(textOrderSuffix(textOrder));
+}
 
 /** How the keys begin under which a property has been sorted, in whichever order. It has the same length for all names. */
 export function orderPrefix(name: string): string {

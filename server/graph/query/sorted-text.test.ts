@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { formerTextOrder, textOrder } from './sorted-text.ts';
+import { formerTextOrder, fromFormerOrder, textOrder } from './sorted-text.ts';
 import { alphabets } from './alphabets.ts';
 
 const compare = (one: string, other: string): number =>
@@ -139,14 +139,11 @@ test('Latin letters that Unicode does not decompose are sorted with their plain 
   expect(sorted(names)).toEqual(names.toSorted(collator.compare));
 });
 
-test('a position is converted between the order of 0.4.0 and the present one', () => {
+test('a position is converted from the order of 0.4.0 to the present one', () => {
   const long = fc.constantFrom('z!'.repeat(200), 'Ärmel, '.repeat(20), 'Євген '.repeat(50), 'Андрій '.repeat(8));
   fc.assert(
     fc.property(fc.oneof(text, long), (each) => {
-      const [former, present] = [formerTextOrder.sortedText(each), textOrder.sortedText(each)];
-      expect(textOrder.converted(former, formerTextOrder)).toBe(present);
-      // Variants of letters, such as other digits, cannot be told from the present position.
-      if (!/[ـ٢ם]/.test(each)) expect(formerTextOrder.converted(present, textOrder)).toBe(former);
+      expect(fromFormerOrder(formerTextOrder.sortedText(each))).toBe(textOrder.sortedText(each));
     }),
   );
 });

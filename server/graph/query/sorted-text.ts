@@ -1,6 +1,6 @@
 /** How lists are sorted by texts: as people look names up, without regard to case and accents. Every node and database sorts alike. */
 import { normalized } from '../key-text.ts';
-import { decodeAlphabets, encodeAlphabets } from './alphabets.ts';
+import { encodeAlphabets } from './alphabets.ts';
 import { apostrophe, foldingVersion, foldLetters, foldVariants } from './fold-letters.ts';
 
 /** As many as fit into the column of an index. Texts that are the same so far are sorted by id. */
@@ -17,11 +17,8 @@ const encoder = new TextEncoder();
 /** Unicode composes these of a letter and a mark, but they have their own place in their alphabets. */
 const ownLetters = /([йЙآئ])/;
 
-interface Letters {
-  /** The letters by which a text is sorted. `folded`: its `foldedForSorting`, if that is at hand. */
-  readonly encode: (text: string, folded?: string) => string;
-  readonly decode: (letters: string) => string;
-}
+/** Returns the letters by which a text is sorted. `folded`: its `foldedForSorting`, if that is at hand. */
+type Letters = (text: string, folded?: string) => string;
 
 export class TextOrder {
   /** Raise it if `sortedText` changes for any text: the indexes are then built again. */
@@ -35,7 +32,7 @@ export class TextOrder {
 
   /** The whole text without case and accents, in which `contains` looks. */
   lettersOf(text: string): string {
-    return this.#letters.encode(text);
+    return this.#letters(text);
   }
 
   /**
@@ -44,7 +41,7 @@ export class TextOrder {
    */
   sortedText(text: string): string {
     const [folded, accents] = [foldedForSorting(text), text.toLowerCase()];
-    const letters = this.#letters.encode(text, folded);
+    const letters = this.#letters(text, folded);
     return shortened(`${letters}${lettersEnd}${accents === folded ? '' : accents}${lettersEnd}${withSmallFirst(text)}`);
   }
 
@@ -59,33 +56,27 @@ export class TextOrder {
     const beginning = this.lettersOf(text);
     return encoder.encode(beginning).length <= soughtBytesMax ? beginning : null;
   }
-
-  /** Converts a `sortedText` of another order. Where that was cut, its accents are lost, and its letters must do. */
-  converted(sorted: string, from: TextOrder): string {
-    const [letters = '', accents = ''] = sorted.split(lettersEnd);
-    const rest = from.#letters.decode(letters.slice(from.lettersOf(accents).length));
-    const text = accents + rest.replaceAll(/!(.)/gu, '$1');
-    return shortened(this.lettersOf(text) + sorted.slice(letters.length));
-  }
 }
 
-export const textOrder = new TextOrder(2, {
-  encode: (text, folded) => {
-    if (/^[ -~]*$/.test(text)) return folded ?? foldedForSorting(text);
-    const parts = normalized(text, 'NFC').split(ownLetters);
-    const foldPart = (part: string, nth: number) => (nth % 2 === 0 ? foldedForSorting(part) : part.toLowerCase());
-    return encodeAlphabets(
-      foldVariants(parts.length === 1 && folded !== undefined ? folded : parts.map(foldPart).join('')),
-    );
-  },
-  decode: decodeAlphabets,
+export const textOrder = new TextOrder(2, (text, folded) => {
+  if (/^[ -~]*$/.test(text)) return folded ?? foldedForSorting(text);
+  const parts = normalized(text, 'NFC').split(ownLetters);
+  const foldPart = (part: string, nth: number) => (nth % 2 === 0 ? foldedForSorting(part) : part.toLowerCase());
+  return encodeAlphabets(
+    foldVariants(parts.length === 1 && folded !== undefined ? folded : parts.map(foldPart).join('')),
+  );
 });
 
-/** For stored data of 0.4.0: it sorted folded letters by their code points. */
-export const formerTextOrder = new TextOrder(1, {
-  encode: (text, folded) => folded ?? foldedForSorting(text),
-  decode: (letters) => letters,
-});
+/** For clients of 0.4.0: it sorted folded letters by their code points (`former-texts.ts`). */
+export const formerTextOrder = new TextOrder(1, (text, folded) => folded ?? foldedForSorting(text));
+
+/** Converts a `sortedText` of the former order. Where that was cut, its accents are lost, and its letters must do. */
+export function fromFormerOrder(sorted: string): string {
+  const [letters = '', accents = ''] = sorted.split(lettersEnd);
+  const rest = letters.slice(formerTextOrder.lettersOf(accents).length);
+  const text = accents + rest.replaceAll(/!(.)/gu, '$1');
+  return shortened(textOrder.lettersOf(text) + sorted.slice(letters.length));
+}
 
 /** The most bytes of a folded text that is looked for. It then lies within two pieces of a long text. */
 const soughtBytesMax = 250;

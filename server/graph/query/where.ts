@@ -12,7 +12,7 @@ import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexO
 import {
   absentValue,
   entityTimes,
-  formerSortForm,
+  formerTextForm,
   lastCharacter,
   sortedCharactersMax,
   sortForm,
@@ -138,7 +138,7 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
 interface WhereOptions {
   /** A part that states no condition is refused. In a query it asks for nothing, like an empty field of a form. */
   readonly isStrict?: boolean;
-  /** A rule is read only once, so its conditions are made for both orders of texts. */
+  /** The conditions of a rule may have more steps, and those on texts also have their `former` form. */
   readonly isRule?: boolean;
 }
 
@@ -228,7 +228,7 @@ class WhereReader {
         operator === 'contains' && form.textOrder === undefined ? sortForm(property) : form,
       );
       if (!this.#isRule || form.textOrder === undefined) return conditions;
-      return conditionsOn(formerSortForm(property)).map((former, nth) => ({ ...former, ...conditions[nth], former }));
+      return conditionsOn(formerTextForm(property)).map((former, nth) => ({ ...former, ...conditions[nth], former }));
     });
   }
 
