@@ -1,13 +1,17 @@
 // Goal: a newcomer finds a friend, talks, leaves with her data and comes back with it. Method: one walk in a real browser, in which each new screen is
 // checked in every look. The other person acts through the API.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Page } from 'playwright-core';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { startSteadyCluster } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { chooseFile, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
 import { checkEveryLook } from './every-look.ts';
+import { savedFile } from './saved-file.ts';
 import { serveSuite, startBoundMs } from './served-client.ts';
 
 const picture = fileURLToPath(new URL('../../web/pictures/person.png', import.meta.url));
@@ -156,12 +160,12 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await expectFocus('section');
   });
 
-  it('deletes her account with her statuses, and imports them here and elsewhere', async () => {
+  it('deletes her account with her statuses, and imports a file of 0.6.0 with them here and elsewhere', async () => {
     const all =
       '{ statuses { nodes { text pictures author { handle picture } inReplyTo { text } likedBy { totalCount } } } }';
     const before = await suite.graph.query(all);
-    const [download] = await Promise.all([page.waitForEvent('download'), press('Download your data')]);
-    const file = await download.path();
+    const file = join(testFolder(), 'ada.json');
+    writeFileSync(file, JSON.stringify(await savedFile(suite.cluster.urls[0] ?? '', 'ada', { hasAccounts: true })));
     await chooseFile(page, 'Import a file', file);
     await page.getByText('Nothing new').waitFor();
     await page.getByLabel('Also delete my statuses').check();

@@ -1,10 +1,10 @@
 // Goal: posts lead to people and to other posts, reach whom they mention, and can be shared and deleted. Method: two readers, each in a browser of their own.
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { writeBatch } from '../support/load/write-batch.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { actAs, axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { savedFile } from './saved-file.ts';
 import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -101,27 +101,9 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('and all other data of a person can be saved as a file, and read again', async () => {
+  it('and all other data of a person are read from a file that 0.6.0 has saved', async () => {
     const { page, troubles, close } = await openAs(4, `/u/${suite.graph.people[4]?.id}?view=props`);
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByRole('button', { name: 'Download your data' }).click(),
-    ]);
-    const text = readFileSync(await download.path(), 'utf8');
-    const saved = JSON.parse(text) as { User: object[]; Status: object[] };
-    expect(download.suggestedFilename()).toBe('leslie.lamport.json');
-    expect(saved).toMatchObject({
-      User: [
-        {
-          handle: 'leslie.lamport',
-          name: 'Leslie Lamport',
-          properties: { field: 'computing', works: [1, 2, 3] },
-          friends: ['ada.lovelace'],
-          likes: [15, 9, 3].map((nth) => ({ text: `Status ${nth} of Edsger Dijkstra`, author: 'edsger.dijkstra' })),
-        },
-      ],
-      Status: [4, 10, 16].map((nth) => ({ text: `Status ${nth} of Leslie Lamport`, author: 'leslie.lamport' })),
-    });
+    const text = JSON.stringify(await savedFile(suite.cluster.urls[0] ?? '', 'leslie.lamport'));
 
     const read = async (content: string): Promise<void> => {
       const [chooser] = await Promise.all([

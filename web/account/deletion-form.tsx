@@ -4,7 +4,6 @@ import { askForPasskey, canUsePasskeys } from '../connection/passkeys.ts';
 import { DeleteStatusDocument, OwnStatusesDocument } from '../generated/later/graphql.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { deleteLater } from '../social/actions/deletions.ts';
-import { allOf } from '../social/actions/own-data.ts';
 import { AccountForm, deleteAccount, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
 import { providerButtons, useConnected } from './open-id.tsx';
 
@@ -26,7 +25,7 @@ export function DeletionForm({ user }: { readonly user: string | null }): ReactN
   );
   if (graph.session === null && user !== null) {
     const remove = async (): Promise<void> => {
-      for (const { id } of takesStatuses ? await allOf(OwnStatusesDocument, user) : [])
+      for (const id of takesStatuses ? await statusesOf(user) : [])
         await graph.mutate(DeleteStatusDocument, { input: { id } });
       deleteLater({ kind: 'profile', id: user });
     };
@@ -50,4 +49,13 @@ export function DeletionForm({ user }: { readonly user: string | null }): ReactN
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
     </AccountForm>
   );
+}
+
+/** The ids of a person's statuses, from a cursor on. */
+async function statusesOf(id: string, after: string | null = null): Promise<readonly string[]> {
+  const { user } = await graph.query(OwnStatusesDocument, { id, after });
+  if (!user?.statuses) return [];
+  const { nodes, pageInfo } = user.statuses;
+  const rest = pageInfo.hasNextPage ? await statusesOf(id, pageInfo.endCursor) : [];
+  return [...nodes.flatMap((node) => node?.id ?? []), ...rest];
 }

@@ -598,36 +598,13 @@ export type MentionsQueryVariables = Exact<{
 
 export type MentionsQuery = { searchStatuses: { nodes: Array<{ __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null> } | null };
 
-export type OwnProfileQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type OwnProfileQuery = { user: { handle: string, properties: Record<string, unknown> } | null };
-
-export type OwnFriendsQueryVariables = Exact<{
-  id: string;
-  after?: string | null | undefined;
-}>;
-
-
-export type OwnFriendsQuery = { user: { list: { nodes: Array<{ handle: string } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
-
 export type OwnStatusesQueryVariables = Exact<{
   id: string;
   after?: string | null | undefined;
 }>;
 
 
-export type OwnStatusesQuery = { user: { list: { nodes: Array<{ id: string, properties: Record<string, unknown>, createdAt: string } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
-
-export type OwnLikesQueryVariables = Exact<{
-  id: string;
-  after?: string | null | undefined;
-}>;
-
-
-export type OwnLikesQuery = { user: { list: { nodes: Array<{ id: string, createdAt: string, text: string, author: { handle: string } | null } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type OwnStatusesQuery = { user: { statuses: { nodes: Array<{ id: string } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type FriendPathQueryVariables = Exact<{
   from: string;
@@ -1372,36 +1349,12 @@ export const MentionsDocument = gql`
 }
     ${NoticedStatusFragmentDoc}
 ${PersonLineFragmentDoc}` as unknown as DocumentNode<MentionsQuery, MentionsQueryVariables>;
-export const OwnProfileDocument = gql`
-    query OwnProfile($id: ID!) {
-  user(id: $id) {
-    handle
-    properties
-  }
-}
-    ` as unknown as DocumentNode<OwnProfileQuery, OwnProfileQueryVariables>;
-export const OwnFriendsDocument = gql`
-    query OwnFriends($id: ID!, $after: String) {
-  user(id: $id) {
-    list: friends(first: 1000, after: $after) {
-      nodes {
-        handle
-      }
-      pageInfo {
-        ...NextPage
-      }
-    }
-  }
-}
-    ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnFriendsQuery, OwnFriendsQueryVariables>;
 export const OwnStatusesDocument = gql`
     query OwnStatuses($id: ID!, $after: String) {
   user(id: $id) {
-    list: statuses(first: 1000, after: $after) {
+    statuses(first: 1000, after: $after) {
       nodes {
         id
-        properties
-        createdAt
       }
       pageInfo {
         ...NextPage
@@ -1410,25 +1363,6 @@ export const OwnStatusesDocument = gql`
   }
 }
     ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnStatusesQuery, OwnStatusesQueryVariables>;
-export const OwnLikesDocument = gql`
-    query OwnLikes($id: ID!, $after: String) {
-  user(id: $id) {
-    list: likes(first: 1000, after: $after) {
-      nodes {
-        id
-        createdAt
-        text
-        author {
-          handle
-        }
-      }
-      pageInfo {
-        ...NextPage
-      }
-    }
-  }
-}
-    ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnLikesQuery, OwnLikesQueryVariables>;
 export const FriendPathDocument = gql`
     query FriendPath($from: ID!, $to: ID!, $maxLength: Int!) {
   friendPath(from: $from, to: $to, maxLength: $maxLength) {

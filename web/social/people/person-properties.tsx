@@ -3,14 +3,14 @@ import { OwnProperties, Properties } from '../../chunks.tsx';
 import type { PersonHeadFragment } from '../../generated/graphql.ts';
 import { useActingPerson } from '../actions/acting-person.ts';
 import { updatePerson, type EntityChange } from '../actions/own-updates.ts';
-import { OwnFiles } from '../actions/own-files.tsx';
+import { FileImport } from '../actions/file-import.tsx';
 import { useSeesEngine } from '../../parts/use-sees-engine.ts';
 import { formatTime } from '../../parts/format.ts';
 
 const TEXTS: ReadonlySet<string> = new Set(['name', 'handle', 'bio']);
 const NEEDED: ReadonlySet<string> = new Set(['name', 'handle']);
 
-/** The details of a person. Readers can change their own, and have files with them. */
+/** The details of a person. Readers can change their own, and import a file. */
 export function PersonProperties({ person }: { readonly person: PersonHeadFragment }): ReactNode {
   const me = useActingPerson();
   const plain = useSeesEngine() ? null : <p>Joined on {formatTime(person.createdAt)}.</p>;
@@ -19,7 +19,7 @@ export function PersonProperties({ person }: { readonly person: PersonHeadFragme
   return (
     <>
       {plain ?? <OwnProperties entity={person} texts={TEXTS} needed={NEEDED} update={update} />}
-      <OwnFiles id={person.id} handle={person.handle} />
+      <FileImport />
     </>
   );
 }
