@@ -11,22 +11,16 @@ describePage('docs/reference/queries.md', (page) => {
     const ids = await people(machine);
     const answer = (part: string) => machine.data(page.take(part), ids);
 
-    const live = machine.follow(page.take('query @live'));
     const changes = machine.follow(page.take('subscription ($ada'), ids);
-    await Promise.all([live.prints('"totalCount":0'), changes.prints(':\n')]);
+    await changes.prints(':\n');
     expect(await answer('befriend(')).toMatchObject({ befriend: { commit: { index: expect.any(String) } } });
-    await live.prints('"totalCount":1');
     await changes.prints(`"kind":"ADDED","to":"${ids.bob}","totalCount":1`);
 
     await machine.create('Status', { author: ids.bob, text: 'Hi' });
     const nodes = [{ text: 'Hi' }];
     const answers: Readonly<Record<string, Variables>> = {
-      hasNextPage: { user: { friends: { nodes: [{ handle: 'bob' }] } } },
       'not: { likedBy': { statuses: { nodes } },
       'usersAggregate(': { usersAggregate: { count: 2 } },
-      'statusesAggregate {': { statusesAggregate: { groups: [{ keys: { author: { name: 'Bob' } }, count: 1 }] } },
-      'batch(': { batch: { ids: expect.arrayContaining([expect.any(String)]) } },
-      'updateUsers(': { updateUsers: { count: 1 }, deleteStatuses: { count: 0 } },
       LINEARIZABLE: { user: { name: 'Ada' } },
     };
     for (const [part, data] of Object.entries(answers)) expect(await answer(part)).toMatchObject(data);

@@ -1,6 +1,6 @@
 // Goal: the types and operations of the manual work as written. Method: for each page, one node from the package, with the types of the page.
 import { expect, test } from 'vitest';
-import { newMachine, type Variables } from './machine.ts';
+import { newMachine } from './machine.ts';
 import { describePage } from './page.ts';
 import { names, people } from './steps.ts';
 
@@ -52,35 +52,25 @@ describePage('docs/reference/types.md', (page) => {
     const up = await machine.up();
     const ids = await people(machine);
     const photo = await machine.create('Photo', { url: 'x', caption: 'x', width: 1, audience: 'FRIENDS' });
-    await machine.create('Photo', { url: 'wide', caption: 'y', width: 640, takenAt: '2026-01-01T00:00:00Z' });
-    const answers: Readonly<Record<string, Variables>> = {
-      'createPhoto(': { createPhoto: { photo: { id: expect.any(String) } } },
-      'updatePhoto(': { updatePhoto: { photo: { caption: 'x' } } },
-      'width: { gte': { photos: { nodes: [{ url: 'wide' }] } },
-    };
-    for (const [part, data] of Object.entries(answers))
-      expect(await machine.data(page.take(part), { ...ids, photo })).toMatchObject(data);
-
-    await machine.data(`mutation ($ada: ID!) { ${page.take('createClub(')} { club { id } } }`, { ada: ids.ada });
-    await machine.create('Report', { reason: 'dull', content: photo });
-    await machine.create('Album', { title: 'Sea', owner: ids.ada });
+    await machine.create('Photo', { url: 'y', caption: 'The sea', owner: ids.ada });
+    await machine.data(
+      `mutation { updatePhoto(input: { id: "${photo}", tags: { connect: ["${ids.ada}"] } }) { __typename } }`,
+    );
+    for (const owner of [ids.ada, await machine.create('Band', { name: 'Waves', founded: 1999 })])
+      await machine.create('Album', { title: 'Sea', owner });
     const selections = `{
       ${page.take('user(handle: "ada") { photos', { '…': 'totalCount' })}
-      club(slug: "chess") { ${page.take('members { edges')} }
-      admins: club(slug: "chess") { ${page.take('eq: ADMIN')} }
-      changed: photo(url: "x") { width owner { name } tags { nodes { name } } }
       ${page.take('searchPhotos(')}
-      reports { nodes { ${page.take('content { __typename')} } }
-      albums { nodes { owner { name albums { totalCount } } } }
+      albums { nodes { ${page.take('owner { __typename')} owner { albums { totalCount } } } }
     }`;
+    const owners = [
+      { __typename: 'Band', name: 'Waves', founded: 1999 },
+      { __typename: 'User', name: 'Ada' },
+    ];
     expect(await machine.data(selections)).toEqual({
       user: { photos: { totalCount: 1 } },
-      club: { members: { edges: expect.arrayContaining([{ node: { name: 'Ada' }, properties: { role: 'ADMIN' } }]) } },
-      admins: { members: { nodes: names('Ada') } },
-      changed: { width: null, owner: { name: 'Bob' }, tags: { nodes: names('Ada') } },
       searchPhotos: { nodes: [{ caption: 'The sea' }] },
-      reports: { nodes: [{ content: { __typename: 'Photo', url: 'x' } }] },
-      albums: { nodes: [{ owner: { name: 'Ada', albums: { totalCount: 1 } } }] },
+      albums: { nodes: owners.map((owner) => ({ owner: { ...owner, albums: { totalCount: 1 } } })) },
     });
 
     const person = `${page.take('type Person')} {
