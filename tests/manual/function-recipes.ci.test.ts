@@ -1,4 +1,4 @@
-// Goal: the recipes for an inbox, places and limits keep their promises. Method: an embedded graph for each, with its blocks as written.
+// Goal: the recipes for moderation, an inbox, places and limits keep their promises. Method: an embedded graph for each, with its blocks as written.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,12 +10,12 @@ import { Page } from './page.ts';
 
 const page = new Page('docs/recipes.md');
 
-async function startRecipe(chapter: string) {
+async function startRecipe(chapter: string, base = { types: page.take('type Person @entity'), functions: '' }) {
   countOnlyProcessorTime();
   const [types, ...documents] = page.takeAll(chapter, 'graphql');
-  const functions = page.take('import type { Functions') + page.takeAll(chapter, 'ts').join('');
+  const functions = page.take('import type { Functions') + base.functions + page.takeAll(chapter, 'ts').join('');
   const options = { memory: true, accounts: true, social: false };
-  const { folder, graph, lines } = await appWith(page.take('type Person @entity') + types, functions, options);
+  const { folder, graph, lines } = await appWith(base.types + types, functions, options);
   expect(lines.filter((line) => line.includes('SCHEMA_WARNING'))).toEqual([]);
   await typesCommand({ schema: join(folder, 'instaface.graphql'), accounts: '1', social: '0' });
   const compilerOptions = { strict: true, noEmit: true, allowImportingTsExtensions: true, lib: ['es2022'], types: [] };
@@ -49,13 +49,56 @@ async function shows<Data>(
   }
 }
 
+test('a moderator hides a reported post, and the audit log keeps that', async () => {
+  const [withoutPost] = page.take('type Person @entity').split('type Post');
+  const { ada, bob, cleo, graph } = await startRecipe('Moderation: reports, hiding and an audit log', {
+    types: withoutPost + page.take('isModerator: Boolean!'),
+    functions: page.take('const setBanned'),
+  });
+  await batch(graph, { updatePerson: { id: ada.id, isModerator: true } });
+  const counts = (list: string) =>
+    Promise.all(
+      [ada, bob, cleo, graph.as(null)].map(
+        async (who) =>
+          (await who.query<{ list: { totalCount: number } }>(`{ list: ${list} { totalCount } }`)).list.totalCount,
+      ),
+    );
+  const post = await batch(bob, { createPost: { text: 'Spam', author: bob.id } });
+  const createReport = { post, reason: 'Spam', reporter: cleo.id };
+  const report = await batch(cleo, { createReport });
+  expect(await codeOf(batch(cleo, { createReport }))).toBe('CONFLICT');
+  expect(await counts('reports')).toEqual([1, 0, 1, 0]);
+
+  const setHidden = (who: typeof ada, isHidden: boolean) =>
+    change(who, `{ setHidden(post: "${post}", isHidden: ${isHidden}) { id } }`);
+  expect(await codeOf(setHidden(cleo, true))).toBe('FORBIDDEN');
+  await setHidden(ada, true);
+  expect(await counts('posts')).toEqual([1, 1, 0, 0]);
+  expect(await codeOf(batch(bob, { updatePost: { id: post, isHidden: false } }))).toBe('FORBIDDEN');
+  await batch(ada, { deleteReport: { id: report } });
+  await setHidden(ada, false);
+  expect(await counts('posts')).toEqual([1, 1, 1, 1]);
+
+  await batch(bob, { deletePost: { id: post } });
+  expect(await counts('auditEntries')).toEqual([2, 0, 0, 0]);
+  type Log = { auditEntries: { nodes: [{ id: string }] } };
+  const { nodes } = (await ada.query<Log>('{ auditEntries { nodes { id action text moderator { handle } } } }'))
+    .auditEntries;
+  expect(nodes).toMatchObject(
+    ['show', 'hide'].map((action) => ({ action, text: 'Spam', moderator: { handle: 'ada' } })),
+  );
+  const { id } = nodes[0];
+  for (const operation of [{ deleteAuditEntry: { id } }, { updateAuditEntry: { id, moderator: null } }])
+    expect(await codeOf(batch(ada, operation))).toBe('FORBIDDEN');
+});
+
 test('the inbox follows messages, marks and members', async () => {
   const {
     ada,
     bob,
     cleo,
     documents: [query = '', mark = ''],
-  } = await startRecipe('An inbox');
+  } = await startRecipe('Chat inbox with unread counts');
   type Inbox = { inbox: { unread: number; chat: { messages: { nodes: { text: string }[]; pageInfo: object } } }[] };
   const rows = ({ inbox }: Inbox) => inbox.map(({ chat, unread }) => `${chat.messages.nodes[0]?.text} ${unread}`);
   const live = ada.live<Inbox>(query);
@@ -86,7 +129,7 @@ test('the nearest places are found among many, across the date line and at a pol
     ada,
     graph,
     documents: [query = ''],
-  } = await startRecipe('What is nearby');
+  } = await startRecipe('Nearby places by geo distance');
   type Nearby = { nearby: { metres: number; place: { name: string } }[] };
   const rows = ({ nearby }: Nearby) => nearby.map(({ metres, place }) => `${place.name} ${Math.round(metres)}`);
   const place = (name: string, lat: number, lon: number) => ({ createPlace: { name, lat, lon, author: ada.id } });
@@ -116,7 +159,7 @@ test('the nearest places are found among many, across the date line and at a pol
 });
 
 test('neither a batch nor a deletion gives a sixth post, but time does', async () => {
-  const { ada, bob, graph } = await startRecipe('At most five posts an hour');
+  const { ada, bob, graph } = await startRecipe('Rate limit for an action');
   const post = (who: typeof ada, length = 1) =>
     batch(who, ...Array.from({ length }, () => ({ createPost: { text: 'Hi', author: who.id } })));
   await expect(post(ada, 6)).rejects.toMatchObject({ code: 'REFUSED', reason: 'TOO_OFTEN' });

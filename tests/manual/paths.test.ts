@@ -1,12 +1,13 @@
 // Goal: the types and operations of the manual work as written. Method: for each page, one node from the package, with the types of the page.
 import { expect, test } from 'vitest';
+import { startApp } from './embedded-app.ts';
 import { newMachine } from './machine.ts';
-import { describePage } from './page.ts';
+import { describePage, Page } from './page.ts';
 
 describePage('docs/reference/paths.md', (page) => {
   test('reads a feed, notices and suggestions', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Person'));
+    machine.write('instaface.graphql', page.take('type Person @entity'));
     await machine.up();
     const cyd = await machine.create('Person', { name: 'cyd' });
     const bob = await machine.create('Person', { name: 'bob', following: [cyd] });
@@ -25,5 +26,32 @@ describePage('docs/reference/paths.md', (page) => {
     });
     const roots = await machine.data(`{ posts { nodes { thread(where: { replyOf: null }) { nodes { text } } } } }`);
     expect(roots).toEqual({ posts: { nodes: [0, 1].map(() => ({ thread: { nodes: [{ text: 'Hi' }] } })) } });
+  });
+
+  test('muting boosts is secret, and keeps the posts that arrive in another way', async () => {
+    const { person } = await startApp(
+      new Page('docs/recipes.md').take('type Person @entity') + page.take('mutedBoosters: ['),
+    );
+    const [ada, bob, friend, stranger] = [
+      await person('ada'),
+      await person('bob'),
+      await person('cleo'),
+      await person('dan'),
+    ];
+    const post = (who: typeof ada, text: string) => who.create('Post', { text, author: who.id });
+    const home = async () => (await ada.query<{ me: { home: object } }>('{ me { home { nodes { text } } } }')).me.home;
+    await ada.updateSelf({ following: { connect: [bob.id, friend.id] } });
+    await bob.updateSelf({
+      boosts: { connect: [await post(friend, 'of a friend'), await post(stranger, 'of a stranger')] },
+    });
+    await post(bob, 'of Bob');
+    await ada.updateSelf({ mutedBoosters: { connect: [bob.id] } });
+    expect(await home()).toEqual({ nodes: [{ text: 'of Bob' }, { text: 'of a friend' }] });
+    for (const list of ['mutedBoosters', 'boosters', 'home'])
+      expect(await bob.query(`{ person(handle: "ada") { ${list} { nodes { id } } } }`)).toEqual({
+        person: { [list]: { nodes: [] } },
+      });
+    await ada.updateSelf({ mutedBoosters: { disconnect: [bob.id] } });
+    expect(await home()).toEqual({ nodes: expect.arrayContaining([{ text: 'of a stranger' }]) });
   });
 });

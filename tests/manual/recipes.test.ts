@@ -102,27 +102,16 @@ describePage('docs/recipes.md', (page) => {
     expect((await ask(readUpTo)).feed.unread).toBe(1);
   });
 
-  test('leaves the recipes with live queries and limits to a test in one process', () => {
-    for (const chapter of ['An inbox', 'What is nearby', 'At most five posts an hour']) {
+  test('leaves the recipes for moderation, live queries and limits to a test in one process', () => {
+    for (const chapter of [
+      'Moderation: reports, hiding and an audit log',
+      'Chat inbox with unread counts',
+      'Nearby places by geo distance',
+      'Rate limit for an action',
+    ]) {
       expect(readFileSync(join(root, 'tests/manual/function-recipes.ci.test.ts'), 'utf8')).toContain(chapter);
       for (const language of ['graphql', 'ts']) page.takeAll(chapter, language);
     }
-  });
-
-  test('muting boosts is secret, and keeps the posts that arrive in another way', async () => {
-    const { machine, ada, bob } = await startRecipe(page, 'mutedBoosters: [');
-    const [friend, stranger] = [await signUp(machine, 'cleo'), await signUp(machine, 'dan')];
-    await ada.update({ following: { connect: [friend.id] } });
-    await bob.update({ boosts: { connect: [await friend.post('of a friend'), await stranger.post('of a stranger')] } });
-    await bob.post('of Bob');
-    await ada.update({ mutedBoosters: { connect: [bob.id] } });
-    expect(await ada.texts('home')).toEqual(['of Bob', 'of a friend']);
-    for (const list of ['mutedBoosters', 'boosters', 'home'])
-      expect(await bob.send(`{ person(handle: "ada") { ${list} { nodes { id } } } }`)).toEqual({
-        person: { [list]: { nodes: [] } },
-      });
-    await ada.update({ mutedBoosters: { disconnect: [bob.id] } });
-    expect(await ada.texts('home')).toContain('of a stranger');
   });
 
   test('only its author publishes a draft, once, at the top of the feed', async () => {
