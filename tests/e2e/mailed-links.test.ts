@@ -1,5 +1,5 @@
 // Goal: each mailed link works on another device, and brings its reader to the app, signed in. Method: a browser with a
-// phone's screen, one node, and an app made of the components in docs/reference/accounts.md.
+// phone's screen, one node, and an app made of the components in docs/accounts.md.
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
@@ -24,25 +24,25 @@ const main = `
   import { createRoot } from 'react-dom/client';
   import { useLive } from 'instaface/react';
   import { graph } from './graph.ts';
-  import { SignIn } from './sign-in.tsx';
+  import { MagicLink } from './sign-in.tsx';
   import { Welcome } from './welcome.tsx';
   function App() {
     const me = useLive(graph, '{ me { name } }').data?.me;
-    return me ? <h1>Hello {me.name}</h1> : <SignIn />;
+    return me ? <h1>Hello {me.name}</h1> : <MagicLink />;
   }
   window.graph = graph;
   createRoot(document.querySelector('main')).render(location.pathname === '/welcome' ? <Welcome /> : <App />);`;
 
 async function buildApp(root: string): Promise<void> {
-  const manual = join(programFolder, 'docs/reference/accounts.md');
+  const manual = join(programFolder, 'docs/accounts.md');
   const files = {
     'index.html': '<!doctype html><main></main><script type="module" src="/main.tsx"></script>',
     'main.tsx': main,
     'graph.ts': `import { connect } from 'instaface/client'; export const graph = connect(window.node, { storage: sessionStorage });`,
     'form.tsx': codeBlocks(join(programFolder, 'docs/tutorial.md')).find(({ text }) => text.includes('function Form('))
       ?.text,
-    'sign-in.tsx': codeBlocks(manual, { chapter: 'Sign in by a link', language: 'tsx' })[0]?.text,
-    'welcome.tsx': codeBlocks(manual, { chapter: 'Where links lead', language: 'tsx' })[0]?.text,
+    'sign-in.tsx': codeBlocks(manual, { chapter: 'Magic link', language: 'tsx' })[0]?.text,
+    'welcome.tsx': codeBlocks(manual, { chapter: 'The page that links lead to', language: 'tsx' })[0]?.text,
   };
   for (const [name, text = ''] of Object.entries(files)) writeFileSync(join(root, name), text);
   symlinkSync(join(programFolder, 'node_modules'), join(root, 'node_modules'));

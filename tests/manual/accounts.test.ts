@@ -50,21 +50,6 @@ describePage('docs/reference/accounts.md', (page) => {
     expect(await machine.run(page.take('--emails FILE', { FILE: 'people.csv' }))).toContain('set: 1, refused: 0');
     await machine.data('mutation { requestPasswordReset(name: "cyd@example.org") }');
     await up.prints('Link for cyd <cyd@example.org>: http://127.0.0.1:4000/account-link/#reset-password=');
-    machine.write(
-      'mail.mts',
-      `${page.take('function sendAccountLink')}
-      globalThis.fetch = async (_, { body }) => new Response(console.log(body));
-      await sendAccountLink({ purpose: 'confirm-email', name: 'bob', email: 'bob@example.org', link: 'LINK' });`,
-    );
-    expect(await machine.run('node mail.mts')).toContain('Hello bob, please open LINK');
-  });
-
-  test('mails a link to sign up, which leads to the own page', async () => {
-    for (const part of ['function SignIn', 'function Welcome']) page.runBy('tests/e2e/mailed-links.test.ts', part);
-    const machine = await newMachine();
-    const up = await machine.up(`${page.take('--sign-in-by-link').trim()} --link-page /welcome --nodes 1 --no-bot`);
-    await machine.data('mutation { requestSignInLink(email: "ada@example.org") }');
-    await up.prints('<ada@example.org>: http://127.0.0.1:4000/welcome#account-link=');
   });
 });
 

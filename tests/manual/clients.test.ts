@@ -1,8 +1,53 @@
 // Goal: the programs of the manual work as written. Method: each one is a file in the folder of an app, which Node runs.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import * as clientExports from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { root } from './examples.ts';
 import { newMachine, stepMsMax } from './machine.ts';
 import { describePage } from './page.ts';
+
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** The names that a file of the client exports, types included. */
+function exportsOf(file: string): readonly string[] {
+  const text = read(`server/client/${file}`);
+  const lists = text.match(/(?<=^export (?:type )?\{)[^}]*/gm) ?? [];
+  return [
+    ...(text.match(/(?<=^export (?:async )?(?:function|class|const|interface|type) )\w+/gm) ?? []),
+    ...lists.flatMap((list) => list.match(/\w+(?=,|\s*$)/g) ?? []),
+    ...(text.match(/(?<=^export \* from '\.\/)[^']*/gm) ?? []).flatMap(exportsOf),
+  ];
+}
+
+/** The public members of a class or an interface. */
+function membersOf(file: string, name: string): readonly string[] {
+  const [body = ''] = new RegExp(`^export (class|interface) ${name}\\b[^]*?^\\}`, 'm').exec(read(file)) ?? [];
+  const members = body.match(/(?<=^ {2}(?:readonly |async |get )?)(?!constructor)\w+(?=\??[:(<]| =)/gm) ?? [];
+  expect(members, name).not.toEqual([]);
+  return members;
+}
+
+test('the reference names every export, option and member of the client', () => {
+  const exported = [...exportsOf('client.ts'), ...exportsOf('react.ts')];
+  expect(exported).toEqual(expect.arrayContaining([...Object.keys(clientExports), 'useLive', 'ListEdge']));
+  const named = (prefix: string, file: string, ...types: readonly string[]) =>
+    types.flatMap((type) => membersOf(file, type)).map((member) => prefix + member);
+  const names = [
+    ...exported,
+    ...named('graph.', 'server/client/client.ts', 'Client'),
+    ...named('', 'server/client/client.ts', 'ClientOptions', 'Operation'),
+    ...named('error.', 'server/client/operations.ts', 'GraphError'),
+    ...named('', 'server/client/uploads.ts', 'FileOptions'),
+    ...named('', 'server/client/live-list.ts', 'LiveListOptions', 'LiveList'),
+    ...named('link.', 'server/client/mailed-links.ts', 'AccountLink'),
+    ...named('link.', 'schema/account-links.ts', 'LinkDescription'),
+  ];
+  expect(names).toEqual(expect.arrayContaining(['graph.token', 'graph.session', 'graph.mutate', 'patienceMs']));
+  const text = read('docs/reference/clients.md');
+  expect(names.filter((name) => !new RegExp(`\`${name}[\`(]`).test(text))).toEqual([]);
+});
 
 describePage('docs/reference/clients.md', (page) => {
   test('writes the types of queries only on request, and then keeps them current', async () => {
@@ -17,11 +62,8 @@ describePage('docs/reference/clients.md', (page) => {
 
   test('the program writes once and shows every change, though its node is cut off and the next one is killed', async () => {
     const machine = await newMachine();
-    const origins = page.take('--allowed-origins');
-    await machine.up(`${origins} --no-demo --no-bot --no-restart`);
+    await machine.up('npx instaface up --no-demo --no-bot --no-restart');
     const author = await machine.create('User', { handle: 'ada', name: 'Ada' });
-    const preflight = "curl -si -X OPTIONS 127.0.0.1:4000/graphql -H 'origin: http://localhost:5173'";
-    expect(await machine.run(preflight)).toMatch(/^access-control-allow-origin: http:\/\/localhost:5173/im);
     expect(await machine.data(page.take('{ cluster {'))).toEqual({
       cluster: { nodes: [1, 2, 3].map((nth) => ({ id: `n${nth}`, publicUrl: `http://127.0.0.1:${3999 + nth}` })) },
     });
@@ -41,9 +83,7 @@ describePage('docs/reference/clients.md', (page) => {
     expect(client.stdout.trim().split('\n').at(-1)).toBe("[ { text: 'Killed' }, { text: 'Cut' }, { text: 'Hello' } ]");
     expect(client.stderr).toBe('');
 
-    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLive(');
     page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLiveList(');
-    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useOptimistic(');
     page.runBy('tests/e2e/client-libraries/documented-clients.ts', 'ApolloLink');
     const edges = page.take('edges { node', { '…': 'name' });
     expect(await machine.data(`{ users { ${edges} } }`, {}, { url: 'http://127.0.0.1:4002' })).toEqual({

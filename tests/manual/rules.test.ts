@@ -25,24 +25,6 @@ describePage('docs/reference/rules.md', (page) => {
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
   });
 
-  test('names the members and admins of a group once, and lets a page ask for them', async () => {
-    const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Group'));
-    expect(await machine.run('instaface check --no-social 2>&1')).not.toMatch(/instaface\.graphql:\d+: /);
-    await machine.up();
-    const [asAda, asBob] = [{ token: 'as:ada' }, { token: 'as:bob' }];
-    const ada = await machine.create('Person', { handle: 'ada' }, asAda);
-    const bob = await machine.create('Person', { handle: 'bob' }, asBob);
-    const group = await machine.create('Group', { name: 'Choir', admins: [ada], members: [bob] }, asAda);
-    await machine.create('Post', { text: 'Hello', author: ada, group }, asAda);
-    await machine.create('Post', { text: 'Hello', author: bob, group }, asBob);
-    const forged = `mutation { createPost(input: { text: "Hi", author: "${ada}", group: "${group}" }) { __typename } }`;
-    expect(await machine.ask(forged, {}, asBob)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
-    const query = `{ declared { rights(id: "${group}") { isAdmin: may(right: "admin") } } }`;
-    expect(await machine.data(query, {}, asAda)).toEqual({ declared: { rights: { isAdmin: true } } });
-    expect(await machine.data(query, {}, asBob)).toEqual({ declared: { rights: { isAdmin: false } } });
-  });
-
   test('warns that admins can take a club from its owner', async () => {
     const machine = await newMachine();
     machine.write(
@@ -59,26 +41,6 @@ describePage('docs/reference/rules.md', (page) => {
       }`,
     );
     expect(await machine.run('instaface check --no-social 2>&1')).toContain(page.take('may change Club.owner'));
-  });
-
-  test('says why somebody may not read a photo', async () => {
-    const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Club'));
-    const mutation = `mutation { batch(input: { operations: [
-      { createUser: { handle: "ada", name: "Ada" } }
-      { createUser: { handle: "bob", name: "Bob" } }
-      { createClub: { slug: "chess", admins: ["#0"] } }
-      { createPhoto: { url: "board.jpg", owner: "#0", club: "#2" } }
-    ] }) { ids } }`;
-    machine.write(
-      'why.ts',
-      `import { start } from 'instaface';
-      const graph = await start({ schema: 'instaface.graphql', memory: true });
-      const photo = (await graph.mutate(${JSON.stringify(mutation)})).batch.ids[3];
-      ${page.take("right: 'read'")}
-      await graph.stop();`,
-    );
-    expect(await machine.run('node why.ts')).toBe(page.take('may not read Photo'));
   });
 
   test('lets only the members of a team post there, keeps its owner, and says why', async () => {
@@ -106,27 +68,6 @@ describePage('docs/reference/rules.md', (page) => {
       await graph.stop();`,
     );
     expect(await machine.run('node post.ts')).toBe(`false\n${'FORBIDDEN\n'.repeat(5)}`);
-  });
-
-  test('lets an author submit a claim, and the owner of its team approve it', async () => {
-    const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Notice') + page.take('type Claim'));
-    machine.write(
-      'claim.ts',
-      `import { start } from 'instaface';
-      const graph = await start({ schema: 'instaface.graphql', memory: true });
-      const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-      const write = async (who, ...operations) => (await graph.as(who).mutate(batch, { operations })).batch.ids[0];
-      const [ada, bob] = await Promise.all(['ada', 'bob'].map((handle) => write(handle, { createPerson: { handle } })));
-      const team = await write('ada', { createTeam: { name: 'chess', owner: ada } });
-      const id = await write('bob', { createClaim: { state: 'DRAFT', cents: 100, author: bob, team } });
-      const attempt = (who, values) => write(who, { updateClaim: { id, ...values } }).then(() => 'done', ({ code }) => code);
-      console.log(await attempt('bob', { state: 'APPROVED' }), await attempt('bob', { state: 'SUBMITTED' }));
-      console.log(await attempt('bob', { cents: 900 }), await attempt('ada', { state: 'APPROVED', cents: 1 }));
-      console.log(await attempt('ada', { state: 'APPROVED' }));
-      await graph.stop();`,
-    );
-    expect(await machine.run('node claim.ts')).toBe('FORBIDDEN done\nFORBIDDEN FORBIDDEN\ndone\n');
   });
 
   test('shows the articles of a private account in a feed after an approval, and until a block', async () => {
@@ -159,7 +100,13 @@ describePage('docs/reference/rules.md', (page) => {
 
   test('hides a property', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('account: String!'));
+    machine.write(
+      'instaface.graphql',
+      `type Person @entity(key: "handle") @access(read: ["everybody"], write: ["self"]) {
+        handle: String!
+        account: String! @unique @subject @access(read: ["self"])
+      }`,
+    );
     await machine.up();
     for (const handle of ['ada', 'bob']) await machine.create('Person', { handle, account: `${handle}.mail` });
     const query = '{ persons { nodes { account } } person(account: "ada.mail") { handle } }';

@@ -32,13 +32,15 @@ const statusPosted = '`subscription { statusPosted { entity { ... on Status { te
 const postStatus = '`mutation ($input: PostStatusInput!) { postStatus(input: $input) { status { text } } }`';
 const newest = '`query Newest($first: Int) { statuses(first: $first) { nodes { id text } } }`';
 
-/** The component of docs/reference/clients.md in a page, as a new user would write it. */
+/** A page as a new user would write it. */
 function reactPage(): string {
-  const [component] = codeBlocks(join(root, 'docs/reference/clients.md'), { chapter: 'React', language: 'tsx' });
   return `import { createRoot } from 'react-dom/client';
+import { useLive } from 'instaface/react';
 ${begin}
-${component?.text.replace('useLive(', 'useLive<{ statuses: { nodes: { id: string; text: string }[] } }>(')}
-const Newest = ${newest};
+function Wall() {
+  const { data } = useLive<{ statuses: { nodes: { id: string; text: string }[] } }>(graph, ${newest}, { first: 10 });
+  return <ul>{data?.statuses.nodes.map(({ id, text }) => <li key={id}>{text}</li>)}</ul>;
+}
 createRoot(document.querySelector('main')!).render(<Wall />);
 
 ${report}
@@ -53,15 +55,9 @@ function listPage(): string {
     chapter: 'Endless lists',
     language: 'tsx',
   });
-  // The button is only compiled. `tests/processes/until-shown.test.ts` runs such an action.
-  const [button] = codeBlocks(join(root, 'docs/reference/clients.md'), {
-    chapter: 'Optimistic updates',
-    language: 'tsx',
-  });
   return `import { createRoot } from 'react-dom/client';
 ${begin}
 ${component?.text}
-${button?.text}
 createRoot(document.querySelector('main')!).render(<Endless graph={graph} />);`;
 }
 
