@@ -42,30 +42,26 @@ const emptyMachines =
 /** More than the logs of the three machines keep. */
 const noteCount = 40;
 const urlAt = (port = 0): string => `http://127.0.0.1:${port}`;
-const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
-  codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
+const blocks = (only: Parameters<typeof codeBlocks>[1], page = 'deploying.md') =>
+  codeBlocks(join(root, 'docs', page), only).map(({ text }) => text);
 const [create = ''] = blocks({ chapter: 'Create the app', language: 'sh' });
 const [up = '', status = '', doctor = ''] = blocks({ chapter: 'One machine', language: 'sh' });
 const [pagesLine = ''] = blocks({ chapter: 'Serve your pages', language: 'text' });
-const [build = '', replace = ''] = blocks({ chapter: 'Change the app', language: 'sh' });
-const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
-const [back = ''] = blocks({ chapter: 'Go back to the last image', language: 'sh' });
+const [tls = ''] = blocks({ chapter: 'HTTPS and your domain', language: 'nginx' });
+const [override = ''] = blocks({ chapter: 'HTTPS and your domain', language: 'yaml' });
+const [restartProxy = ''] = blocks({ chapter: 'HTTPS and your domain', language: 'sh' });
+const [secretLine = ''] = blocks({ chapter: 'Secrets and settings', language: 'text' });
+const [build = '', replace = ''] = blocks({ chapter: 'Update the app', language: 'sh' });
+const [warning = ''] = blocks({ chapter: 'Update the app', language: 'text' });
+const [back = ''] = blocks({ chapter: 'Roll back', language: 'sh' });
 const [restoreDatabase = '', backUp = '', restore = ''] = blocks({ chapter: 'Back up and restore', language: 'sh' });
 const [bucket = ''] = blocks({ chapter: 'Three machines', language: 'text' });
-const [
-  folders = '',
-  script = '',
-  first = '',
-  again = '',
-  allBack = '',
-  remoteRestoreDatabase = '',
-  remoteBackUp = '',
-  restoreScript = '',
-  remoteRestore = '',
-] = blocks({
-  chapter: 'Three machines',
-  language: 'sh',
-});
+const threeMachines = blocks({ chapter: 'Three machines', language: 'sh' });
+const [folders = '', script = '', first = '', again = '', allBack = ''] = threeMachines;
+const [remoteRestoreDatabase = '', remoteBackUp = '', restoreScript = '', remoteRestore = ''] = blocks(
+  { chapter: 'Back up and restore three machines', language: 'sh' },
+  'reference/deploying.md',
+);
 
 const reason = await dockerMissing();
 const services = reason === null ? findS3Server() : ({ kind: 'none', reason } as const);
@@ -91,7 +87,8 @@ type App = Awaited<ReturnType<typeof newApp>>;
 async function onOneMachine(app: App): Promise<void> {
   const { folder, ports, run, site } = app;
   await ensureNginxImage(/nginx:\S+/.exec(await run('docker compose config --images'))?.[0] ?? '');
-  appendFileSync(join(folder, 'secrets/app.env'), `WEBHOOK_SECRET='${webhookSecret}'\nINSTAFACE_NODES_PER_MACHINE=4\n`);
+  const secret = secretLine.replace('…', () => webhookSecret);
+  appendFileSync(join(folder, 'secrets/app.env'), `${secret}INSTAFACE_NODES_PER_MACHINE=4\n`);
   appendFileSync(
     join(folder, 'instaface.graphql'),
     'type Essay @entity { text: String! @constraint(maxLength: 260000) }',
@@ -181,25 +178,16 @@ async function loseRemoteDatabase({ run }: App, urls: readonly string[], ada: Cl
   await areReady(urls, []);
 }
 
-/** The manual gives these changes in sentences. */
 async function servePagesWithTls({ folder, run }: App): Promise<void> {
-  const manual = readFileSync(join(root, 'docs', 'deploying.md'), 'utf8');
-  const quoted = (start: string): string =>
-    manual.split('`').find((text) => text.startsWith(start)) ?? expect.unreachable(`the manual lacks ${start}`);
-  const [tls] = codeBlocks(join(root, 'docs', 'operating.md'), { language: 'nginx' });
   const [port] = await freePorts(1);
   const site = `https://127.0.0.1:${port}`;
   const file = join(folder, 'nginx.conf');
-  writeFileSync(file, readFileSync(file, 'utf8').replace('listen 8080;', tls?.text ?? ''));
-  const volumes = [quoted('./secrets/tls:')];
-  const ports = [quoted('0.0.0.0:443').replace('0.0.0.0:443', `127.0.0.1:${port}`)];
-  writeFileSync(
-    join(folder, 'docker-compose.override.yml'),
-    JSON.stringify({ services: { proxy: { volumes, ports } } }),
-  );
+  writeFileSync(file, readFileSync(file, 'utf8').replace('listen 8080;', tls));
+  expect(override).toContain('0.0.0.0:443');
+  writeFileSync(join(folder, 'docker-compose.override.yml'), override.replace('0.0.0.0:443', `127.0.0.1:${port}`));
   await run(`mkdir secrets/tls
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=site -addext subjectAltName=IP:127.0.0.1 -keyout secrets/tls/site.key -out secrets/tls/site.crt
-    docker compose up --detach --no-deps --wait proxy`);
+    ${restartProxy}`);
   const curl = (path: string, options = ''): Promise<string> =>
     run(`curl -fsS --cacert secrets/tls/site.crt ${options} ${site}${path}`);
   await expect.poll(() => curl('/photos/1'), { timeout: stepMsMax }).toBe('my page');

@@ -128,8 +128,8 @@ export class Machine {
   }
 
   /** Prints the answers to a subscription or live query as server-sent events. */
-  follow(query: string, variables: Variables = {}): Terminal {
-    return this.#post({ query, variables }, { accept: 'text/event-stream' });
+  follow(query: string, variables: Variables = {}, options: RequestOptions = {}): Terminal {
+    return this.#post({ query, variables }, { ...options, accept: 'text/event-stream' });
   }
 
   /** Creates an entity with the mutation of its type, and returns its id. */

@@ -82,20 +82,34 @@ describePage('docs/reference/configuration.md', (page) => {
 
 describePage('docs/deploying.md', (page) => {
   test('has its blocks run with Docker', () => {
-    for (const { text } of codeBlocks(join(root, 'docs/deploying.md')))
-      page.runBy('tests/e2e/deploying.test.ts', text.trim());
-    page.notRun('needs an app of an older version', 'docker compose up --detach proxy');
+    for (const { chapter, language, text } of codeBlocks(join(root, 'docs/deploying.md')))
+      if (chapter !== 'Serve your pages' || language === 'text') page.runBy('tests/e2e/deploying.test.ts', text.trim());
   });
 
-  test('starts the new app without Docker', async () => {
+  test('starts the new app without Docker, and serves its pages', async () => {
     const machine = await newMachine();
-    await machine.run('instaface init');
-    await machine.up('npm run start -- --nodes 1');
-    const signUp = 'mutation { signUp(input: { handle: "ada" }, password: "correct horse battery") { token } }';
-    const { signUp: session } = await machine.data<{ signUp: { token: string } }>(signUp);
-    expect(await machine.data('mutation { addNote(text: "Hi") { text } }', {}, session)).toEqual({
-      addNote: { text: 'Hi' },
-    });
+    await machine.run(`instaface init && ${page.take('scripts.build')}`);
+    expect(JSON.parse(machine.read('package.json')).scripts.build).toBe('vite build web');
+    await machine.run('mkdir -p web/dist && printf page > web/dist/index.html');
+    await machine.up('npm run start -- --pages web/dist');
+    expect(await machine.run("curl -s -H 'accept: text/html' http://127.0.0.1:4000/notes/1")).toBe('page');
+    machine.write(
+      'page.js',
+      `import { connect, sessionFields } from 'instaface/client';
+      const location = new URL('http://127.0.0.1:4000/notes/1');
+      ${page.take('location.origin')}
+      await graph.signInWith(\`mutation { signUp(input: { handle: "ada" }, password: "correct horse battery") { \${sessionFields} } }\`);
+      console.log((await graph.mutate('mutation { addNote(text: "Hi") { text } }')).addNote.text);`,
+    );
+    expect(await machine.run('node page.js')).toBe('Hi\n');
+  });
+});
+
+describePage('docs/reference/deploying.md', (page) => {
+  test('has its blocks run with Docker', () => {
+    for (const { text } of codeBlocks(join(root, 'docs/reference/deploying.md')))
+      page.runBy('tests/e2e/deploying.test.ts', text.trim());
+    page.notRun('needs an app of an older version', 'docker compose up --detach proxy');
   });
 });
 
