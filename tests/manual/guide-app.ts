@@ -17,7 +17,7 @@ type Texts = Readonly<Record<string, string>>;
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const pagePackages = ['react', 'react-dom', 'vite', '@types/react', '@types/react-dom', '@simplewebauthn/browser'];
 
-/** Returns the folder of the app. It has the tutorial's `index.html`, `graph.ts` and `form.tsx`, unless `files` replace them. */
+/** Returns the folder of the app. It has the tutorial's HTML page, client and form, unless `files` replace them. */
 export async function buildGuideApp(files: Texts): Promise<string> {
   const folder = testFolder();
   mkdirSync(join(folder, 'web'));
