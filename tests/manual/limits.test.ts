@@ -346,7 +346,7 @@ test.each<[string, string, number]>([
   ['types', 'a list with more than # entries', checkedEntriesMax],
   ['types', 'fit into # MiB when', stored.keptItemsBytesMax / 2 ** 20],
   ['types', 'more than # associations', stored.smallDeletionEdgesMax],
-  ['limits', '(pictures.md) | # MiB', largePictureBytesMax / 2 ** 20],
+  ['limits', '(files.md) | # MiB', largePictureBytesMax / 2 ** 20],
   ['limits', '# MiB by default; `maxBytes`', defaultFileBytesMax / 2 ** 20],
   ['limits', 'may allow up to # GiB', stored.fileBytesMax / 2 ** 30],
   ['limits', '# megapixels', picturePixelsMax / 1e6],
@@ -361,7 +361,7 @@ test.each<[string, string, number]>([
   ['limits', '`first`, `last` | #', stored.listLengthMax],
   ['limits', 'in a `batch` | #', stored.operationsMax],
   ['limits', 'a mutation | # changes', stored.operationsMax],
-  ['limits', 'words has over #', wordCandidatesMax],
+  ['limits', 'each of several words | #', wordCandidatesMax],
   ['limits', 'friends in `feed` | #', widthMax],
   ['limits', 'one commit together | # ms', functionMsMax],
 ])('%s: %s is the constant', (page, phrase, constant) => {
