@@ -130,6 +130,12 @@ test.each([
   expect(read).toThrow(`schema:${line}:`);
 });
 
+test('an unknown argument is not taken for a bound', () => {
+  const read = (): unknown => readNodeSchema({}, 'type City @entity { name: String @constraint(pattern: "a") }');
+  expect(read).toThrow('Unknown argument "pattern"');
+  expect(read).not.toThrow('is for numbers');
+});
+
 test('values from before the constraint stay, and do not hinder other changes', async () => {
   const before = new TestGateway(schemaWith(types.replaceAll(/@constraint\(.*?\)/g, '')));
   const make = async (mutation: string): Promise<string> =>

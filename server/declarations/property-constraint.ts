@@ -72,11 +72,12 @@ function problemOf(
   const hasFiles = property.reference !== undefined && kind.endsWith('File');
   if (ofFile !== undefined && !hasFiles)
     return `${ofFile.name.value} is for properties of the type File or PrivateFile`;
-  const misplaced = ofValues.find(
-    (argument) => !ofFiles.has(argument.name.value) && !(argument.name.value.endsWith('Length') ? isText : isNumber),
+  const misplaced = constraintBounds.find(
+    (bound) =>
+      ofValues.some((argument) => argument.name.value === bound) && !(bound.endsWith('Length') ? isText : isNumber),
   );
   if (misplaced !== undefined)
-    return `${misplaced.name.value} is for ${misplaced.name.value.endsWith('Length') ? 'texts' : 'numbers'}, and this is ${values === undefined ? kind : 'an enum'}`;
+    return `${misplaced} is for ${misplaced.endsWith('Length') ? 'texts' : 'numbers'}, and this is ${values === undefined ? kind : 'an enum'}`;
   if (hasFiles) return fileProblemOf(constraint);
   const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, minLength = 0, maxLength } = constraint;
   const isEmpty = kind === 'Int' ? Math.ceil(min) > Math.floor(max) : min > max;

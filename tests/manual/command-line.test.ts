@@ -192,7 +192,7 @@ describePage('docs/reference/command-line.md', (page) => {
 describePage('docs/moving-data.md', (page) => {
   test('seeds, imports tables, and copies the graph to a second cluster', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Photo'));
+    machine.write('instaface.graphql', page.take('type Photo @entity'));
     machine.write('seed.json', page.take('"User": ['));
     machine.write('photos.csv', page.take('Taken At'));
     machine.write('tags.csv', page.take('from,to\n'));

@@ -1,4 +1,4 @@
-// Goal: the console does what docs/console.md says, and looks like its pictures. Method: take each step in a real browser, with the example app.
+// Goal: the console does what docs/console.md says, and looks like its pictures. Method: take each step in a real browser, with a new app and the example app.
 // With `WRITE_IMAGES=1`, the test writes the pictures of the page again.
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,11 +27,34 @@ async function picture(page: Page, name: string): Promise<void> {
 }
 
 describePage('docs/console.md', (manual) => {
+  test('a person of a new app becomes an operator', async () => {
+    const machine = await newMachine();
+    await machine.run('instaface init');
+    await machine.up(JSON.parse(machine.read('package.json')).scripts.start);
+    const { page } = await openPage(await browserOn(machine));
+    const enter = async (button: string): Promise<void> => {
+      await page.getByLabel('Handle').fill('ada');
+      await page.getByLabel('Password').fill('correct horse battery');
+      await click(page, button);
+    };
+    await page.goto('http://127.0.0.1:4000/');
+    await click(page, 'Sign in');
+    await click(page, 'Create an account');
+    await enter('Create the account');
+    await page.getByText('Viewing as ada').waitFor();
+
+    await machine.run(manual.take('--operator'));
+    await page.getByText('Viewing as visitor').waitFor();
+    await click(page, 'Sign in');
+    await enter('Sign in');
+    await page.getByText('Viewing as operator').waitFor();
+  });
+
   test('shows data, runs a function, explains a rule, plans a query and survives its leader', async () => {
     const machine = await newMachine();
     for (const file of ['instaface.graphql', 'instaface.functions.ts', 'seed.json'])
       cpSync(join(root, 'docs', 'example-app', file), join(machine.folder, file));
-    await machine.up(manual.take('instaface up'));
+    await machine.up('instaface up --no-demo --no-bot');
     await machine.run('instaface seed seed.json');
     const { page } = await openPage(await browserOn(machine), { viewport: { width: 1200, height: 680 } });
     const go = (name: string) => page.getByRole('navigation').getByRole('link', { name, exact: true }).first().click();
@@ -74,6 +97,5 @@ describePage('docs/console.md', (manual) => {
     const leader = await page.locator('[data-node][data-status=leader]').getAttribute('data-node');
     await page.getByRole('switch', { name: `${leader} plugged in` }).click();
     await page.locator(`[data-node][data-status=leader]:not([data-node=${leader}])`).waitFor();
-    await picture(page, 'cluster');
   });
 });

@@ -92,7 +92,7 @@ test('a moderator hides a reported post, and the audit log keeps that', async ()
     expect(await codeOf(batch(ada, operation))).toBe('FORBIDDEN');
 });
 
-test('the inbox follows messages, marks and members', async () => {
+test('the inbox follows messages, marks and participants', async () => {
   const {
     ada,
     bob,
@@ -103,7 +103,7 @@ test('the inbox follows messages, marks and members', async () => {
   const rows = ({ inbox }: Inbox) => inbox.map(({ chat, unread }) => `${chat.messages.nodes[0]?.text} ${unread}`);
   const live = ada.live<Inbox>(query);
   await shows(live, rows, '');
-  const open = (who: typeof ada) => batch(who, { createChat: { members: [who.id, ada.id] } });
+  const open = (who: typeof ada) => batch(who, { createChat: { participants: [who.id, ada.id] } });
   const say = (who: typeof ada, chat: string, text: string) =>
     batch(who, { createMessage: { chat, text, sender: who.id } });
   const [one, two] = [await open(bob), await open(cleo)];
@@ -120,7 +120,7 @@ test('the inbox follows messages, marks and members', async () => {
   expect(rows(await bob.query<Inbox>(query))).toEqual(['c 0']);
   expect(await codeOf(say(cleo, one, 'e'))).toBe('NOT_FOUND');
   expect(await codeOf(batch(cleo, { updatePerson: { id: cleo.id, chats: { connect: [one] } } }))).toBe('NOT_FOUND');
-  await batch(ada, { updateChat: { id: two, members: { disconnect: [ada.id] } } });
+  await batch(ada, { updateChat: { id: two, participants: { disconnect: [ada.id] } } });
   await shows(live, rows, 'c 1');
 });
 

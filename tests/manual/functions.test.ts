@@ -80,6 +80,7 @@ async function acceptOneOffer(machine: Machine, listing: string): Promise<string
   expect((await machine.ask(make(10), {}, bob)).errors).toMatchObject([
     { message: 'offer at least half of the price', extensions: { code: 'REFUSED', reason: 'TOO_LOW', field: 'cents' } },
   ]);
+  await expect(offerBy(ada, 100)).rejects.toThrow('your own listing');
   await setPrice(120);
   const [low, best, other] = [await offerBy(cyd, 60), await offerBy(bob, 90), await offerBy(cyd, 80)];
   await expect(setPrice(130)).rejects.toThrow('the price cannot rise');

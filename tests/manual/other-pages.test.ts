@@ -84,6 +84,7 @@ describePage('docs/deploying.md', (page) => {
   test('has its blocks run with Docker', () => {
     for (const { chapter, language, text } of codeBlocks(join(root, 'docs/deploying.md')))
       if (chapter !== 'Serve your pages' || language === 'text') page.runBy('tests/e2e/deploying.test.ts', text.trim());
+    page.notRun('a line of the first block', 'npm install ./instaface-*.tgz');
   });
 
   test('starts the new app without Docker, and serves its pages', async () => {

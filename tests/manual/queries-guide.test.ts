@@ -1,5 +1,6 @@
 // Goal: the operations of the guide do what it says. Method: people send them to an embedded graph with the marketplace of docs/types.md.
 import { randomUUID } from 'node:crypto';
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { codeOf, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
 import { marketplaceOf, startApp } from './embedded-app.ts';
@@ -87,6 +88,23 @@ describePage('docs/queries.md', (page) => {
     const byPrice = { 'orderBy: RELEVANCE': 'sortBy: { cents: ASC }' };
     await finds('bike', ['Battery', 'Racing bike'], byPrice);
     await finds('batery', [], byPrice);
+  });
+
+  test('finds singular and plural once their endings are cut', async () => {
+    const { bob, sell } = await startMarket();
+    const withoutPlurals = runInNewContext(`${page.take('const withoutPlurals')} withoutPlurals`);
+    const search = page.take('query Search', { 'orderBy: RELEVANCE': 'sortBy: { cents: ASC }' });
+    for (const [nth, title] of ['Batteries', 'Box', 'Dresses', 'Keyboard'].entries()) await sell(title, 1_000 + nth);
+    const found = {
+      batteries: ['Battery', 'Batteries'],
+      battery: ['Battery', 'Batteries'],
+      'Racing BIKES': ['Racing bike'],
+      boxes: ['Box'],
+      dress: ['Dresses'],
+      key: ['Keyboard'],
+    };
+    for (const [text, all] of Object.entries(found))
+      expect(await bob.query(search, { text: withoutPlurals(text) }), text).toEqual({ searchListings: titles(...all) });
   });
 
   test('creates, updates and deletes, as the seller only', async () => {
