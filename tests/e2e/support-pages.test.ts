@@ -174,6 +174,8 @@ describeWithService('the pages for support', findChromium(), (chromium: Chromium
       { type: 'Member', properties: { badge: 'B-Cyd' } },
       { type: 'paid', toKey: 'R-7' },
       { type: 'Receipt', properties: { title: 'Running shoes' } },
+      { kind: 'file', type: 'image/jpeg' },
+      { kind: 'file', name: 'sum.txt', data: btoa('42 euros') },
       { kind: 'end' },
     ]);
     expect(await (await fetch(lines[3].properties.attachments[0])).text()).toBe('42 euros');
