@@ -16,3 +16,12 @@ test('a small cache forgets the requests whose responses it would have evicted b
   expect(recognisedBy(small)).toBeLessThan(50);
   expect(recognisedBy(large)).toBeGreaterThan(800);
 });
+
+test.for([2_000, 1_000_000])('a request is still recognised after a resize to %i entries', (entries) => {
+  const seen = new SeenRequests();
+  seen.resize(10_000);
+  const hashes = Array.from({ length: 10 }, (_, nth) => mix(nth + 1));
+  for (const hash of hashes) seen.ask(hash);
+  seen.resize(entries);
+  expect(hashes.filter((hash) => seen.ask(hash))).toEqual(hashes);
+});

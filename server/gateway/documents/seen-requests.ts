@@ -12,7 +12,12 @@ export class SeenRequests {
 
   /** For a cache with space for about so many entries. What comes again only after more others would be evicted before its first hit. */
   resize(entries: number): void {
-    this.#mask = 2 ** Math.ceil(Math.log2(Math.min(hashesMax, Math.max(hashesMin, entries)))) - 1;
+    const mask = 2 ** Math.ceil(Math.log2(Math.min(hashesMax, Math.max(hashesMin, entries)))) - 1;
+    if (mask === this.#mask) return;
+    const remembered = this.#hashes.filter((hash) => hash !== 0);
+    this.#hashes.fill(0);
+    this.#mask = mask;
+    for (const hash of remembered) this.ask(hash);
   }
 
   /** Whether this hash was asked before. If not, it is remembered now. */
