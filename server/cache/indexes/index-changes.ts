@@ -9,8 +9,9 @@ import type { EffectHead } from '#server/graph/payload/log-payload.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { edgesShape, keyOfTime, type IndexedValues } from './index-shapes.ts';
-import { charactersPerStep, type InvertedIndex } from './inverted-index.ts';
-import { stepsFor, type OrderedIndex } from './ordered-index.ts';
+import type { InvertedIndex } from './inverted-index.ts';
+import type { OrderedIndex } from './ordered-index.ts';
+import { charactersPerStep, stepsFor, stepsForTexts } from './steps.ts';
 
 /** The most work for one entry. Indexes that it changes beyond that are dropped, since the consensus waits meanwhile. */
 const stepsMax = bound(20_000, { small: 200 });
@@ -109,6 +110,7 @@ export class IndexChanges {
     if (after === undefined || this.#steps > stepsMax) return false;
     if (index.trueSince === null) index.changed.add(id);
     else if (isListed === wasListed && !isRelinked && areEqual(before, after)) return true;
+    this.#steps += stepsForTexts(before ?? []) + stepsForTexts(after ?? []);
     const { table } = index.definition.shape;
     if (table !== undefined) {
       const cells = entity && table.cellsOf(entity, edge ?? null, listsIn(valueOf));

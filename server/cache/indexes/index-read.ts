@@ -11,15 +11,14 @@ import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts
 import { thresholds, type Thresholds } from '#server/graph/query/thresholds.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { positionOfColumn, tableShape, type ColumnName, type Holders, type IndexShape } from './index-shapes.ts';
-import { defineIndex, stepsFor, type IndexDefinition, type IndexScope, type OrderedIndex } from './ordered-index.ts';
+import { defineIndex, type IndexDefinition, type IndexScope, type OrderedIndex } from './ordered-index.ts';
+import { stepsFor, stepsForTexts } from './steps.ts';
 
 /** The most work for one plan of a query. It cannot pause. */
 const stepsMax = bound(4_000, { small: 40 });
 
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 8;
-/** The same for splitting a text into words. */
-const charactersPerStep = 20;
 
 /** Where the candidates of a list come from, as operators read it. */
 export const sources = {
@@ -241,8 +240,8 @@ export class IndexRead implements ScannedGraph {
     return id === null ? [] : [id];
   }
 
-  maySplit(characters: number): boolean {
-    return this.charge(characters / charactersPerStep);
+  maySplit(texts: readonly string[]): boolean {
+    return this.charge(stepsForTexts(texts));
   }
 
   askDatabase(): Truth {

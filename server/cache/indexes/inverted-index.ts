@@ -8,6 +8,7 @@ import { byNewest, type Document, type DocumentSet } from './document-set.ts';
 import { keptLists, keptNearWords, KeptValues } from './kept-values.ts';
 import { PostingLists } from './posting-lists.ts';
 import { SortedRows } from './sorted-rows.ts';
+import { stepsForTexts } from './steps.ts';
 
 interface DocumentWithTexts extends Document {
   texts: readonly Text[];
@@ -33,8 +34,6 @@ export interface Visitor {
 
 const gone = -1;
 
-/** Splitting so many characters into words is one step. */
-export const charactersPerStep = 20;
 /** Beside the rows and the postings. */
 const bytesOf = { word: 48, document: 278, number: 10, longText: 220 };
 /** Fewer postings of former texts are not worth a new build. */
@@ -171,7 +170,7 @@ export class InvertedIndex {
     const words = new WordCounts(this.#searched);
     for (const section of sectionsOf(content)) {
       words.addSection(section, text.reference.weight);
-      yield section.length / charactersPerStep;
+      yield stepsForTexts([section]);
     }
     yield* this.#add(text, words);
     this.unread.delete(text);

@@ -1,7 +1,5 @@
 import { dependencyOnRows, type Dependency, type OnDependency } from '#server/graph/dependencies.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { unparsedProperties } from '#server/graph/payload/large-properties.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { marksOf } from '#server/graph/query/near-words.ts';
 import { ColumnTable, type Cell } from './column-table.ts';
@@ -44,11 +42,6 @@ export function defineIndex(shape: IndexShape, scope: IndexScope): IndexDefiniti
 
 export function listName({ from, association }: IndexedList): string {
   return `${from} ${association}`;
-}
-
-/** Work on indexes is counted in steps of a microsecond or two. Reading an entity or an edge is one, and more if its properties are large. */
-export function stepsFor(holder: Entity | Association | null | undefined): number {
-  return 1 + ((holder && unparsedProperties(holder)?.length) ?? 0) / 200;
 }
 
 /**

@@ -10,6 +10,9 @@ import type { OrderedIndex } from './ordered-index.ts';
 import { rangeOfPrefix, sortKey } from './sort-keys.ts';
 import { compareRows, isWithin, narrowed, type Range, type Row, type Walk } from './sorted-rows.ts';
 
+/** Texts of up to so many steps are counted with the reading of their entity. */
+const shortTextSteps = 5;
+
 /** The rows of one range. Their keys can be compared with those of all other ranges of the query. */
 export interface RowsOfRange {
   rows(keeps?: Walk['keeps']): IteratorObject<Row>;
@@ -63,7 +66,9 @@ export class SortedRanges {
     const { shape, groups } = this;
     const rows: Row[] = [];
     for (const { id, edge } of entries) {
-      const [key] = keysIn(shape, this.#read.entity(id) ?? null, edge);
+      const { keys, steps } = keysIn(shape, this.#read.entity(id) ?? null, edge);
+      this.#read.charge(Math.max(0, steps - shortTextSteps));
+      const [key] = keys;
       if (key === undefined) continue;
       const row = { key, id: shape.sign * id };
       const group = groups.find(({ range }) => isWithin(range, row));

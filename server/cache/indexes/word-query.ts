@@ -107,7 +107,7 @@ function sourcesOf(
 function wordsOf(read: IndexRead, { hasParts }: FindQuery, searched: SearchedType, id: EntityId) {
   const entity = read.entity(id);
   const texts = entity?.type === searched.type ? searchedTexts(searched, entity) : [];
-  read.maySplit(texts.reduce((sum, text) => sum + text.length, 0));
+  read.maySplit(texts);
   const words = searchedWords(searched, texts);
   const parts = hasParts === true ? indexParts(words, searched) : [];
   return { words: words.toSorted(compareValues), parts: parts.toSorted(compareValues) };

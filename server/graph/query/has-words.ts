@@ -21,13 +21,13 @@ export function hasWords(
   entity: Entity,
   graph: {
     entity(id: EntityId): Entity | null | undefined;
-    maySplit?(characters: number): boolean;
+    maySplit?(texts: readonly string[]): boolean;
   },
 ): boolean | undefined {
   const stored = longTextsOf(searched, entity).map(({ id }) => graph.entity(id));
   if (stored.includes(undefined)) return undefined;
   const [own, long] = [searchedTexts(searched, entity), stored.map(textIn)];
-  if (graph.maySplit?.([...own, ...long].reduce((sum, { length }) => sum + length, 0)) === false) return undefined;
+  if (graph.maySplit?.([...own, ...long]) === false) return undefined;
   const words =
     searched.isRanked === true
       ? [...wordsInEntity(searched, entity).counts.keys(), ...searchedWords(searched, long)]

@@ -39,8 +39,8 @@ export interface ScannedGraph {
   once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
   askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
-  /** Asked before texts of this length are split into words. False: that is too much work, so the condition stays undecided. */
-  maySplit?(characters: number): boolean;
+  /** Asked before these texts are split into words. False: that is too much work, so the condition stays undecided. */
+  maySplit?(texts: readonly string[]): boolean;
 }
 
 /** Stands for properties of the past that are no longer known. Conditions on them stay undecided. */
