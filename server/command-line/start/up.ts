@@ -132,9 +132,9 @@ function sayReady(supervisor: Supervisor, dataFolder: string, pages: string | un
   for (const node of supervisor.nodes)
     say(`  ${node.options.id}  ${node.url}  (process ${node.pid}, log ${join(node.folder, 'node.log')})`);
   if (pages !== undefined) say(`  open ${first?.url}/ for the pages in ${pages}`);
-  const client = `${first?.url}/${pages === undefined ? '' : '_/'}`;
+  const consoleUrl = `${first?.url}/${pages === undefined ? '' : '_/'}`;
   say(
-    `  open ${client} for the client and ${client}playground for the playground; data in ${resolve(dataFolder)}; Ctrl-C stops`,
+    `  open ${consoleUrl} for the console and ${consoleUrl}playground for the playground; data in ${resolve(dataFolder)}; Ctrl-C stops`,
   );
 }
 
