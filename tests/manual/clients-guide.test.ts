@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { holdOperation } from '#tests/e2e/chromium.ts';
+import { batchIds } from './embedded-app.ts';
 import { buildGuideApp, serveGuideApp } from './guide-app.ts';
 import { newMachine, stepMsMax } from './machine.ts';
 import { describePage, testMsMax } from './page.ts';
@@ -50,9 +51,7 @@ describePage('docs/clients.md', (page) => {
     const { graph, onNewDevice } = await serveGuideApp(folder);
     const tab = await onNewDevice();
     const me = await tab.evaluate<string>(`app.graph.signInWith('${signUp}').then(({ person }) => person.id)`);
-    const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-    const write = async (...operations: readonly object[]): Promise<readonly string[]> =>
-      (await graph.mutate<{ batch: { ids: string[] } }>(batch, { operations })).batch.ids;
+    const write = (...operations: readonly object[]) => batchIds(graph, ...operations);
     const show = (component: string, props = {}) => tab.evaluate(`show(app.${component}, ${JSON.stringify(props)})`);
     return { graph, me, show, tab, write };
   }

@@ -1,14 +1,10 @@
 // Goal: the programs of the manual work as written. Method: each one is a file in the folder of an app, which Node runs.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import * as clientExports from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { root } from './examples.ts';
+import { read } from './examples.ts';
 import { newMachine, stepMsMax } from './machine.ts';
 import { describePage } from './page.ts';
-
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 /** The names that a file of the client exports, types included. */
 function exportsOf(file: string): readonly string[] {

@@ -1,12 +1,12 @@
 // An app with the type `Person` of `instaface init`, in the process of the test.
 import { expect } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
-import { appWith, change } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#server/embedded/testing/app-with-functions.ts';
 import type { Page } from './page.ts';
 
 /** Its schema must have no warnings. */
 export async function startApp(schema: string, functions: Parameters<typeof appWith>[1] = {}) {
-  const { graph, lines } = await appWith(schema, functions, { memory: true, accounts: true, social: false });
+  const { folder, graph, lines } = await appWith(schema, functions, { memory: true, accounts: true, social: false });
   expect(lines.filter((line) => line.includes('SCHEMA_WARNING'))).toEqual([]);
   const operator = writer(graph);
   async function person(handle: string) {
@@ -15,20 +15,30 @@ export async function startApp(schema: string, functions: Parameters<typeof appW
     const writes = writer(client);
     return { ...client, ...writes, id, updateSelf: (input: object) => writes.update('Person', { id, ...input }) };
   }
-  return { graph, operator, person };
+  return { folder, graph, operator, person };
 }
 
-function writer(client: Pick<Graph, 'mutate'>) {
-  /** Resolves to the first id. */
-  async function batch(...operations: readonly object[]): Promise<string> {
-    const text = '($input: BatchInput!) { batch(input: $input) { ids } }';
-    return (await change<{ batch: { ids: [string] } }>(client, text, { input: { operations } })).batch.ids[0];
-  }
+type Writer = Pick<Graph, 'mutate'>;
+
+export const batchMutation =
+  'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+
+/** Resolves to the ids of what the operations create or change. */
+export async function batchIds(client: Writer, ...operations: readonly object[]): Promise<readonly string[]> {
+  return (await client.mutate<{ batch: { ids: string[] } }>(batchMutation, { operations })).batch.ids;
+}
+
+/** Resolves to the first id. */
+export async function batch(client: Writer, ...operations: readonly object[]): Promise<string> {
+  return (await batchIds(client, ...operations))[0] ?? '';
+}
+
+function writer(client: Writer) {
   return {
-    batch,
-    create: (type: string, input: object) => batch({ [`create${type}`]: input }),
-    update: (type: string, input: object) => batch({ [`update${type}`]: input }),
-    delete: (type: string, id: string) => batch({ [`delete${type}`]: { id } }),
+    batch: (...operations: readonly object[]) => batch(client, ...operations),
+    create: (type: string, input: object) => batch(client, { [`create${type}`]: input }),
+    update: (type: string, input: object) => batch(client, { [`update${type}`]: input }),
+    delete: (type: string, id: string) => batch(client, { [`delete${type}`]: { id } }),
   };
 }
 

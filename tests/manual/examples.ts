@@ -1,9 +1,12 @@
 // What counts as an example of the manual.
-import { globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { codeBlocks, codeSpans } from '#tests/support/docs-blocks.ts';
 
 export const root = resolve(import.meta.dirname, '../..');
+
+/** `path`: from the root of the project. */
+export const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 export const pages = ['README.md', ...globSync('docs/**/*.md', { cwd: root, exclude: ['**/node_modules'] })];
 

@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { typesCommand } from '#server/command-line/check-command.ts';
-import { appWith, change, codeOf, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { change, codeOf, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { batch, startApp } from './embedded-app.ts';
 import { root } from './examples.ts';
 import { Page } from './page.ts';
 
@@ -14,9 +15,7 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
   countOnlyProcessorTime();
   const [types, ...documents] = page.takeAll(chapter, 'graphql');
   const functions = page.take('import type { Functions') + base.functions + page.takeAll(chapter, 'ts').join('');
-  const options = { memory: true, accounts: true, social: false };
-  const { folder, graph, lines } = await appWith(base.types + types, functions, options);
-  expect(lines.filter((line) => line.includes('SCHEMA_WARNING'))).toEqual([]);
+  const { folder, graph, person } = await startApp(base.types + types, functions);
   await typesCommand({ schema: join(folder, 'instaface.graphql'), accounts: '1', social: '0' });
   const compilerOptions = { strict: true, noEmit: true, allowImportingTsExtensions: true, lib: ['es2022'], types: [] };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
@@ -24,17 +23,7 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
     stdout: '',
     status: 0,
   });
-  const person = async (handle: string) => ({
-    ...graph.as(handle),
-    id: await batch(graph, { createPerson: { handle } }),
-  });
   return { graph, documents, ada: await person('ada'), bob: await person('bob'), cleo: await person('cleo') };
-}
-
-/** Resolves to the first id. */
-async function batch(who: Parameters<typeof change>[0], ...operations: readonly object[]): Promise<string> {
-  const text = '($input: BatchInput!) { batch(input: $input) { ids } }';
-  return (await change<{ batch: { ids: [string] } }>(who, text, { input: { operations } })).batch.ids[0];
 }
 
 /** Takes answers until one is as expected. */

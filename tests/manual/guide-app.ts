@@ -1,6 +1,6 @@
 // An app made of the examples of a guide: it is checked, compiled and built with the package, and one node serves its pages.
 import { execFile } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page as Tab } from 'playwright-core';
@@ -9,12 +9,11 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { findChromium, launch, openPage } from '#tests/e2e/chromium.ts';
 import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
-import { root } from './examples.ts';
+import { read } from './examples.ts';
 import { edits } from './tutorial-app.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const pagePackages = ['react', 'react-dom', 'vite', '@types/react', '@types/react-dom', '@simplewebauthn/browser'];
 
 /** Returns the folder of the app. It has the tutorial's HTML page, client and form, unless `files` replace them. */

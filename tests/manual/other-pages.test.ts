@@ -1,15 +1,13 @@
 // Goal: no page is without a test, and what cannot be run is right as far as that can be checked. Method: pages without tests of their own
 // must have no examples. The options and scripts that any page names are looked up.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { globSync, readFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { codeBlocks, codeSpans } from '#tests/support/docs-blocks.ts';
-import { commands, examplesOf, pages, root, scriptOfClone } from './examples.ts';
+import { commands, examplesOf, pages, read, root, scriptOfClone } from './examples.ts';
 import { newMachine } from './machine.ts';
 import { describePage } from './page.ts';
-
-const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 /** Each line of code in the manual. */
 const lines = pages.flatMap((page) => [

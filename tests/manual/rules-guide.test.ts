@@ -7,20 +7,19 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { batch, batchMutation } from './embedded-app.ts';
 import { root } from './examples.ts';
 import { newMachine } from './machine.ts';
 import { describePage, testMsMax } from './page.ts';
 import { functionParts, marketplace, schemaParts } from './rules-app.ts';
 
-const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
 const forbidden = { code: 'FORBIDDEN' };
 
 describePage('docs/rules.md', (page) => {
   let graph: Graph;
   let [ada, bob, eve, max] = ['', '', '', ''];
 
-  const write = async (who: string, operation: object): Promise<string> =>
-    (await graph.as(who).mutate<{ batch: { ids: string[] } }>(batch, { operations: [operation] })).batch.ids[0] ?? '';
+  const write = (who: string, operation: object) => batch(graph.as(who), operation);
   const refuses = (who: string, operation: object, error = forbidden) =>
     expect(write(who, operation)).rejects.toMatchObject(error);
   /** Those who can read the entity. */
@@ -40,7 +39,7 @@ describePage('docs/rules.md', (page) => {
     graph = await startPatiently({ schema, memory: true, accounts: true, social: false, port: 0 });
     const arrive = (handle: string) => write(handle, { createPerson: { handle } });
     [ada, bob, eve, max] = await Promise.all([arrive('ada'), arrive('bob'), arrive('eve'), arrive('max')]);
-    await graph.mutate(batch, { operations: [{ updatePerson: { id: max, isModerator: true } }] });
+    await batch(graph, { updatePerson: { id: max, isModerator: true } });
     return () => graph.stop();
   }, testMsMax);
 
@@ -106,7 +105,7 @@ describePage('docs/rules.md', (page) => {
     const report = await write('bob', { createReport: { reason: 'Stolen', reporter: bob, listing: id } });
     expect(await readers('report', report)).toBe('bob max');
     await refuses('ada', { updateListing: { id, isHidden: true } });
-    await graph.mutate(batch, { operations: [{ updateListing: { id, isHidden: true } }] });
+    await batch(graph, { updateListing: { id, isHidden: true } });
     expect(await readers('listing', id)).toBe('');
   });
 
@@ -184,7 +183,7 @@ describePage('docs/rules.md', (page) => {
       'why.ts',
       `import { start } from 'instaface';
       const graph = await start({ memory: true, accounts: true, social: false });
-      const savedSearch = (await graph.mutate('${batch}', ${JSON.stringify({ operations })})).batch.ids[2];
+      const savedSearch = (await graph.mutate('${batchMutation}', ${JSON.stringify({ operations })})).batch.ids[2];
       ${page.take('graph.why')}
       await graph.stop();`,
     );
