@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { LongestFirst } from './tests/support/longest-first.ts';
 import { tierOf, tiers } from './tests/support/tiers.ts';
 
 const chosenTiers: readonly string[] = process.env['TEST_TIERS']?.split(',') ?? tiers;
@@ -56,6 +57,7 @@ export default defineConfig({
     environment: 'node',
     globalSetup: support('build-program.ts'),
     pool: 'forks',
+    sequence: { sequencer: LongestFirst },
     // Node runs the sources itself. Through Vite, every use of an import is a call, and the tests take up to twice as long.
     experimental: { viteModuleRunner: false },
     setupFiles: [support('compile-cache.ts'), support('default-runs.ts')],

@@ -1,0 +1,23 @@
+import { relative } from 'node:path';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** Files that take many minutes at full length, the longest first. */
+const longFiles = [
+  'tests/product/product.test.ts',
+  'tests/databases/product.test.ts',
+  'tests/processes/product.test.ts',
+  'tests/product/real-bounds.test.ts',
+  'tests/simulation/cluster/mutants.test.ts',
+  'tests/simulation/cluster/cluster-simulation.test.ts',
+];
+
+/** In a new clone, Vitest starts the largest files first. The longest tests have small files, and would run alone at the end. */
+export class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification): number => {
+      const rank = longFiles.indexOf(relative(this.ctx.config.root, moduleId));
+      return rank === -1 ? longFiles.length : rank;
+    };
+    return (await super.sort(files)).sort((a, b) => rankOf(a) - rankOf(b));
+  }
+}
