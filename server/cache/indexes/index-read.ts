@@ -19,6 +19,8 @@ const stepsMax = bound(4_000, { small: 40 });
 
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 8;
+/** Folding a text of up to so many steps is counted with the reading of its entity. */
+const shortTextSteps = 5;
 
 /** Where the candidates of a list come from, as operators read it. */
 export const sources = {
@@ -242,6 +244,10 @@ export class IndexRead implements ScannedGraph {
 
   maySplit(texts: readonly string[]): boolean {
     return this.charge(stepsForTexts(texts));
+  }
+
+  mayFold(values: readonly unknown[]): boolean {
+    return this.charge(Math.max(0, stepsForTexts(values) - shortTextSteps));
   }
 
   askDatabase(): Truth {

@@ -12,7 +12,6 @@ import { searchedTexts, searchedValue, wordsAndParts, type SearchedType } from '
 import { valueIn } from '#server/graph/schema-names.ts';
 import { noEnd, type Cell } from './column-table.ts';
 import { sortKey, wordKey } from './sort-keys.ts';
-import { stepsForTexts } from './steps.ts';
 
 export type IndexedValues = readonly (JsonValue | undefined)[];
 
@@ -67,11 +66,9 @@ export interface IndexShape {
   keysOf(values: IndexedValues): readonly string[];
 }
 
-/** The keys of an entity, and the steps that their texts take. It has none if it is gone or of another type. */
-export function keysIn(shape: IndexShape, entity: Entity | null, edge: Association | null) {
-  if (entity === null || !isOneOf(shape.type, entity.type)) return { keys: [], steps: 0 };
-  const values = shape.valuesOf(entity, edge);
-  return { keys: shape.keysOf(values), steps: stepsForTexts(values) };
+/** Null if the entity is gone or of another type, so it has no rows. */
+export function rowValues(shape: IndexShape, entity: Entity | null, edge: Association | null): IndexedValues | null {
+  return entity !== null && isOneOf(shape.type, entity.type) ? shape.valuesOf(entity, edge) : null;
 }
 
 /** Whose properties are meant: those of an entity type, or of the association by which its entities are listed. */

@@ -5,13 +5,10 @@ import { ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { Condition, IndexCondition, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { operators } from '#server/graph/query/operators.ts';
 import { reasons, type IndexRead } from './index-read.ts';
-import { keysIn, sortedShape, type Holders, type IndexShape } from './index-shapes.ts';
+import { rowValues, sortedShape, type Holders, type IndexShape } from './index-shapes.ts';
 import type { OrderedIndex } from './ordered-index.ts';
 import { rangeOfPrefix, sortKey } from './sort-keys.ts';
 import { compareRows, isWithin, narrowed, type Range, type Row, type Walk } from './sorted-rows.ts';
-
-/** Texts of up to so many steps are counted with the reading of their entity. */
-const shortTextSteps = 5;
 
 /** The rows of one range. Their keys can be compared with those of all other ranges of the query. */
 export interface RowsOfRange {
@@ -66,9 +63,8 @@ export class SortedRanges {
     const { shape, groups } = this;
     const rows: Row[] = [];
     for (const { id, edge } of entries) {
-      const { keys, steps } = keysIn(shape, this.#read.entity(id) ?? null, edge);
-      this.#read.charge(Math.max(0, steps - shortTextSteps));
-      const [key] = keys;
+      const values = rowValues(shape, this.#read.entity(id) ?? null, edge);
+      const [key] = values !== null && this.#read.mayFold(values) ? shape.keysOf(values) : [];
       if (key === undefined) continue;
       const row = { key, id: shape.sign * id };
       const group = groups.find(({ range }) => isWithin(range, row));

@@ -1,7 +1,7 @@
-import { edgesShape, keyOfTime, keysIn } from '#server/cache/indexes/index-shapes.ts';
+import { edgesShape, keyOfTime, rowValues } from '#server/cache/indexes/index-shapes.ts';
 import type { InvertedIndex, LongText } from '#server/cache/indexes/inverted-index.ts';
 import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
-import { stepsFor } from '#server/cache/indexes/steps.ts';
+import { stepsFor, stepsForTexts } from '#server/cache/indexes/steps.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
@@ -272,10 +272,12 @@ export class IndexBuilds {
     edge: Association | null | undefined,
   ): void {
     if (entity === undefined || edge === undefined) throw interrupted();
-    const { keys, steps } = keysIn(rows.index.definition.shape, entity, edge);
+    const { shape } = rows.index.definition;
+    const values = rowValues(shape, entity, edge);
+    const keys = values === null ? [] : shape.keysOf(values);
     this.#options.cache.indexes.expect(rows.index, id);
     for (const key of keys) rows.add(key, id);
-    this.#turns.steps += stepsFor(entity) + steps + keys.length;
+    this.#turns.steps += stepsFor(entity) + stepsForTexts(values ?? []) + keys.length;
     this.#gatherCells(rows.index, entity, edge);
     const { words } = rows.index;
     if (words !== null && entity !== null)

@@ -41,6 +41,8 @@ export interface ScannedGraph {
   askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
   /** Asked before these texts are split into words. False: that is too much work, so the condition stays undecided. */
   maySplit?(texts: readonly string[]): boolean;
+  /** The same before the texts among these values are folded. */
+  mayFold?(values: readonly unknown[]): boolean;
 }
 
 /** Stands for properties of the past that are no longer known. Conditions on them stay undecided. */
@@ -72,17 +74,11 @@ export function indexedValue(
   const { property, isOfAssociation = false } = asked;
   const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
   const index = declaredIndex(declarations, { type, property, isOfAssociation });
-  return index && valueInIndex(index, entity, edge, asked);
+  return index && comparedForm(index.form, asked.operator)(storedValue(index, entity, edge, asked));
 }
 
-function valueInIndex(
-  { form, property }: IndexedProperty,
-  entity: Entity,
-  edge: Association | null,
-  asked: AskedValue,
-): string {
-  const value = asked.isOfAssociation ? valueIn(property, edge?.properties ?? {}) : valueOfEntity(property, entity);
-  return comparedForm(form, asked.operator)(value);
+function storedValue({ property }: IndexedProperty, entity: Entity, edge: Association | null, asked: AskedValue) {
+  return asked.isOfAssociation ? valueIn(property, edge?.properties ?? {}) : valueOfEntity(property, entity);
 }
 
 /** Whether an entity of the type meets the condition if it has no value of the property. */
@@ -269,7 +265,12 @@ function checkOfValue(condition: IndexCondition): Check {
     if (last.index === undefined) return false;
     let known = earlier;
     while (known !== null && known.key !== key) known = known.earlier;
-    known ??= candidate.values = { key, value: valueInIndex(last.index, entity, edge, condition), earlier };
+    if (known === null) {
+      const { form } = last.index;
+      const stored = storedValue(last.index, entity, edge, condition);
+      if (form.textOrder !== undefined && graph.mayFold?.([stored]) === false) return undefined;
+      known = candidate.values = { key, value: comparedForm(form, operator)(stored), earlier };
+    }
     return isInRange(known.value, condition);
   };
 }
