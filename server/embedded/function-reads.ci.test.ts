@@ -192,8 +192,10 @@ test('an index answers for a long list, together with the changes that it does n
     [100, 200],
     [2_500, 2_400],
   ]);
+  // They are looked up beforehand, since a function has little time.
+  const ids = await operator(`Array.from({ length: 70 }, (_, nth) => note(250 + nth).id)`);
   const changed = `graph.deleteNote({ id: note(100) }); graph.updateNote({ id: note(200), number: 9000 });
-    for (let number = 250; number < 320; number++) graph.updateNote({ id: note(number), mood: number === 300 ? 'GOOD' : 'BAD' });
+    ${JSON.stringify(ids)}.forEach((id, nth) => graph.updateNote({ id, mood: 250 + nth === 300 ? 'GOOD' : 'BAD' }));
     graph.createNote({ club, number: 0, mood: 'BAD' }); [${bad}.count, numbers(${sorted}, 3)]`;
   expect(await operator(changed)).toEqual([93, [0, 250, 251]]);
   expect(await operator(`numbers(graph.club(club).notes.orderBy({ number: 'DESC' }), 250).slice(-2)`)).toEqual([
