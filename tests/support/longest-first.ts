@@ -1,14 +1,13 @@
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Files that take many minutes at full length, the longest first. */
+/** Small files that take many minutes at full length, the longest first. */
 const longFiles = [
   'tests/product/product.test.ts',
-  'tests/databases/product.test.ts',
   'tests/processes/product.test.ts',
-  'tests/product/real-bounds.test.ts',
-  'tests/simulation/cluster/mutants.test.ts',
   'tests/simulation/cluster/cluster-simulation.test.ts',
+  'tests/processes/large-queries.test.ts',
+  'tests/databases/product.test.ts',
 ];
 
 /** In a new clone, Vitest starts the largest files first. The longest tests have small files, and would run alone at the end. */
