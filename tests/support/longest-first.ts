@@ -1,9 +1,10 @@
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Small files that take many minutes at full length, the longest first. */
+/** Files that take many minutes at full length, the longest first. */
 const longFiles = [
   'tests/product/product.test.ts',
+  'tests/product/rules.test.ts',
   'tests/processes/product.test.ts',
   'tests/simulation/cluster/cluster-simulation.test.ts',
   'tests/processes/large-queries.test.ts',
