@@ -138,8 +138,6 @@ function buildWriting(
     ...common,
     deletions,
     indexes,
-    // For mixed nodes of 0.6.0.
-    hasFormerMember: () => monitor().isTrueOfOthers((other) => !other.version.startsWith('0.6.')) === false,
     deduplicator,
     raft,
     retention,

@@ -106,7 +106,6 @@ export type StoreQuery =
       readonly kind: 'search';
       readonly type: EntityType;
       readonly text: string;
-      readonly isFormer?: boolean;
       readonly length: number;
     }
   | {

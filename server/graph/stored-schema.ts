@@ -30,7 +30,7 @@ import type { KeyedCombination, KeyedProperty } from './query/indexed-query.ts';
 export const schemaEntityId = 0 as EntityId;
 export const schemaEntityType: EntityType = '__Schema';
 
-/** For mixed nodes of 0.6.0: without this in the record, they sort and search texts as 0.4.0 did. */
+/** For mixed nodes of 0.7.0: without this in the record, they search in the words of 0.4.0. */
 const textsVersion = 2;
 
 /** An association type as it was declared when its newest inverse was recorded. */
@@ -73,11 +73,6 @@ export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
   /** By entity type; for a further unique property or a combination by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
-  /**
-   * For mixed nodes of 0.6.0: the record lacks `textsVersion`, so a leader of that release may still search in the
-   * words of 0.4.0. A later leader writes the record again, which ends that.
-   */
-  readonly hasFormerTexts?: boolean;
   /** The progress of each backfill (`backfillsOf`), and a mark for each combination (`withMarkedCombinations`). */
   readonly computed: Progresses;
   readonly guards: readonly Guard[];
@@ -104,7 +99,6 @@ export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): Store
   return {
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
-    ...(entity.properties['texts'] === undefined && { hasFormerTexts: true }),
     computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
     guards: Object.values(membersOf<Guard>(guards)),
     defaults: new Map(Object.entries(membersOf<JsonValue>(defaults))),

@@ -1,5 +1,5 @@
 // Goal: a node of 0.5.0 never takes a later form of rule for a wider one. Method: its original program reads each form.
-// Then 0.6.0 leads a cluster in which a node of this version has other rules, and follows that node.
+// Then the former release leads a cluster in which a node of this version has other rules, and follows that node.
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { ownProgram } from '#server/config/program-folder.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
-import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -65,13 +65,13 @@ test('0.5.0 refuses a schema with any later form of rule', () => {
   }
 }, 120_000);
 
-test('beside nodes of 0.6.0 with the former rules, a node reads by its new ones, and both understand orders and upserts', async () => {
+test('beside nodes of the former release with other rules, a node reads by its new ones, and both understand orders and upserts', async () => {
   const settingsWith = (ofClub: string) => {
     const file = join(testFolder(), 'instaface.graphql');
     writeFileSync(file, schemaWith({ ofClub }));
     return { INSTAFACE_SCHEMA: file, INSTAFACE_SOCIAL: '0', ...sqlOnly };
   };
-  const { program } = unpackProgram(readFixture('files').program);
+  const { program } = unpackProgram(readFixture(formerRelease).program);
   const cluster = await startSteadyCluster({ program, env: settingsWith('@access(read: ["seats.person"])') });
   onTestFinished(() => cluster.stop());
   const leader = await cluster.leader();

@@ -16,7 +16,7 @@ import {
   startSteadyCluster,
   type TestCluster,
 } from '#tests/support/cluster/cluster-process.ts';
-import { readFixture, type DataFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { fixtureNames, readFixture, type DataFixture } from '#tests/support/stored-data/data-fixture.ts';
 import {
   albumQuery,
   bearing,
@@ -29,6 +29,7 @@ import {
 } from '#tests/support/stored-data/fixture-app.ts';
 import { emails, guide, papers } from '#tests/support/stored-data/fixture-files.ts';
 import { sides } from '#tests/support/stored-data/fixture-gallery.ts';
+import { messagesOfHall, roomsQuery, type Rooms } from '#tests/support/stored-data/fixture-rooms.ts';
 
 const envOf = (fixture: DataFixture) => ({ ...fixture.env, INSTAFACE_ACCOUNTS: '1' });
 
@@ -64,6 +65,8 @@ describe.each([
   ['backup file and archive of 0.5.0', 'strict', fromBackup],
   ['data folder of 0.6.0', 'files', fromFolder],
   ['backup file and archive of 0.6.0', 'files', fromBackup],
+  ['data folder of 0.7.0', 'triggers', fromFolder],
+  ['backup file and archive of 0.7.0', 'triggers', fromBackup],
 ] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
@@ -97,7 +100,7 @@ describe.each([
   test('a picture has the same bytes', async () => {
     const { cover } = await album((await signIn(url(), 'noor')).token);
     // In a strict app, only operators get the original.
-    const sent = await (fixture === 'strict' || fixture === 'files'
+    const sent = await (fixtureNames.indexOf(fixture) >= fixtureNames.indexOf('strict')
       ? fetch(`${url()}/pictures/export?address=${cover}`, {
           method: 'POST',
           ...bearing((await signIn(url(), 'mira')).token),
@@ -185,5 +188,27 @@ describe.each([
     expect(await Promise.all(texts)).toEqual(await Promise.all([guide, ...papers].map((file) => file.text())));
     expect(binder.guideDetails).toEqual({ name: guide.name });
     for (const paper of binder.papers) expect((await fetch(`${url()}/${paper.split('?')[0]}`)).ok).toBe(false);
+  });
+
+  if (fixture === 'files') return;
+
+  const rooms = () => askUntilAnswered<Rooms>(url(), roomsQuery);
+
+  test('associations with derived names lead both ways', async () => {
+    expect((await rooms()).porch).toEqual({
+      pinned: { text: 'Welcome' },
+      messages: { nodes: [{ text: 'Welcome', room: { name: 'Porch' } }] },
+    });
+  });
+
+  if (start === fromBackup) return;
+
+  test('the pending triggers of a deletion each take effect once', async () => {
+    const left = () => askUntilAnswered(url(), '{ messages { totalCount } }');
+    await expect.poll(left, { timeout: 60_000 }).toEqual({ messages: { totalCount: 1 } });
+    await expect.poll(rooms, { timeout: 60_000 }).toMatchObject({ hall: null, tally: { deleted: messagesOfHall } });
+    const { early } = (await rooms()).tally;
+    expect(early).toBeGreaterThan(0);
+    expect(early).toBeLessThan(messagesOfHall);
   });
 });

@@ -32,6 +32,7 @@ const statuses = {
   pictures: 610,
   strict: 624,
   files: 614,
+  triggers: 630,
 } as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {

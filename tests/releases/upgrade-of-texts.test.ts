@@ -1,12 +1,10 @@
 // Goal: the indexes of texts that 0.4.0 has built are rebuilt, and its cursors still work. Method: its program writes,
-// and this version goes on with the data, at once or after 0.6.0 has begun the rebuild.
+// and this version goes on with the data.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
-import { ask, askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
@@ -114,28 +112,4 @@ test('texts of 0.4.0 get the present order and words, and cursors outlast that',
   });
   onTestFinished(() => cluster.stop());
   for (const url of cluster.urls) await expectPresentTexts(url, before);
-}, 240_000);
-
-test('nodes of 0.6.0 that still serve the order of 0.4.0 change over when this version leads', async () => {
-  const { former, before } = await writeAsFormer();
-  const { program } = unpackProgram(readFixture('files').program);
-  const [one, other, present] = former.nodes.map(({ options }, nth) => {
-    const node = new NodeProcess({ ...options, program: nth < 2 ? program : ownProgram });
-    onTestFinished(() => node.stop(10_000));
-    return node;
-  });
-  if (!one || !other || !present) expect.fail('a cluster has three nodes');
-  const start = async (node: NodeProcess): Promise<void> => {
-    node.start();
-    await waitFor('a ready node', async () => (await node.health(1_000))?.ready === true, stepMsMax);
-  };
-  // They change over only when all members run their version.
-  await Promise.all([start(one), start(other)]);
-  expect(textsIn(await read(one.url))).toEqual(textsIn(before));
-  await start(present);
-  expect(textsIn(await read(present.url))).toMatchObject({ sorted: inOrder, year: inOrder.slice(0, 2) });
-
-  await askUntilAnswered(one.url, `mutation { transferLeadership(to: "${present.options.id}") { term } }`);
-  await waitFor('the new order', async () => textsIn(await read(one.url))['sorted']?.[3] === 'Євген', stepMsMax);
-  for (const { url } of [present, one, other]) await expectPresentTexts(url, before);
 }, 240_000);

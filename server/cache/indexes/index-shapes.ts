@@ -37,8 +37,6 @@ export type ShapeRecipe = { readonly type: string } & (
       readonly groups: readonly IndexOrder[];
       readonly order: IndexedQuery['order'];
       readonly isOldestFirst: boolean;
-      /** For mixed nodes of 0.6.0: they skip a recipe without it. Nothing reads it. */
-      readonly carried?: readonly [];
     }
   | { readonly kind: 'table'; readonly association: AssociationType; readonly columns: readonly ColumnName[] }
 );
@@ -106,7 +104,7 @@ export function sortedShape(
   for (const each of ordersOf(sorted)) add(each, directionMark(each));
   return {
     name,
-    recipe: { kind: 'sorted', type, association, groups, order, isOldestFirst, carried: [] },
+    recipe: { kind: 'sorted', type, association, groups, order, isOldestFirst },
     type,
     groupedBy: groups.length,
     sign,

@@ -39,7 +39,6 @@ interface LeaderQueueOptions
   extends Pick<NodeCore, 'self' | 'raftStatus' | 'log' | 'ended'>, Omit<CommandPreparationOptions, 'isCurrent'> {
   readonly raft: Pick<RaftNode, 'status' | 'propose'>;
   readonly deletions: Pick<LargeDeletions, 'isUnderWay' | 'mayHave' | 'noteSender'>;
-  readonly hasFormerMember?: LeaderState['hasFormerMember'];
   readonly indexes?: LeaderState['indexes'];
   readonly retention: LogRetention;
   readonly storeReads: StoreReads;
@@ -312,7 +311,7 @@ export class LeaderQueue {
   }
 
   #add(pending: PendingCommand, batch: Batch): ReturnType<Batch['add']> {
-    const { cache, clock, deletions, hasFormerMember, indexes, schema } = this.#options;
+    const { cache, clock, deletions, indexes, schema } = this.#options;
     const { key, pinned, progress, request } = pending;
     progress.leader = leaderState(clock, {
       appliedIndex: cache.appliedIndex,
@@ -320,7 +319,6 @@ export class LeaderQueue {
       indexes,
       isDeleting: deletions.isUnderWay || this.#begun.index > cache.appliedIndex,
       deletionsBegun: this.#begun.count,
-      hasFormerMember,
       isReadyFor: (command, view) => schema.isReadyFor(command, view),
       changesAfter: batch.changesAfter,
     });

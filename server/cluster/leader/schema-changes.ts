@@ -95,7 +95,7 @@ export class SchemaChanges implements OwnEntries {
     const { stored } = schema;
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
     const recorded = recordDefaults(recordTypes(stored, declarations), declarations);
-    if (recorded !== stored || stored.upgradeIndex === undefined || stored.hasFormerTexts === true) {
+    if (recorded !== stored || stored.upgradeIndex === undefined) {
       this.#logChangedDefaults(stored, recorded);
       return this.#encode(entry, { upgradeIndex: entry.index, ...recorded }, []);
     }

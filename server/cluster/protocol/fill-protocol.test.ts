@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.6.0 understand each other's fills. Method: they are compared with the forms that 0.6.0 has.
+// Goal: nodes of this version and of 0.7.0 understand each other's fills. Method: they are compared with the forms that 0.7.0 has.
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -36,15 +36,6 @@ test('an answer is sent and read with labels and stretches', () => {
   const sent = { values: [{ kind: 'list', stretch: prefix }], label: 4, results: [], resultsLabel: 2, statements: 1 };
   expect(sentFillAnswer(answer)).toEqual(sent);
   expect(readFillAnswer(sent, request)).toEqual(answer);
-});
-
-test('a query is also read inside the kind in which 0.6.0 sends it', () => {
-  const order = { property: 'name', isDescending: false, isMissingGreatest: true };
-  const query = { kind: 'indexed', type: 'User', within: null, where, order, after: null, length: 3 };
-  expect(readFillRequest({ ...nothing, queries: [{ kind: 'later', query }] })).toEqual({
-    ...nothing,
-    queries: [query],
-  });
 });
 
 test('nested conditions are read, unless one is unknown', () => {

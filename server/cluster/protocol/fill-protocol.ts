@@ -137,15 +137,11 @@ export const isMaterializedNotice = is.variants('kind', {
 });
 export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
-const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
-
-/** For mixed nodes of 0.6.0: they send some sorted queries inside this kind. */
-const isLaterQuery = is.variants('kind', { later: { query: is.record } });
+const hasWait = is.fields({ waitMs: is.number });
 
 export function readFillRequest(payload: unknown): FillRequest {
-  if (hasQueries(payload)) {
-    const queries = payload.queries.map((each) => (isLaterQuery(each) ? each.query : each));
-    const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
+  if (hasWait(payload)) {
+    const request: unknown = { ...payload, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
     if (isRequest(request)) return request;
   }
   throw new GraphError('BAD_INPUT', 'this version does not understand the request for values');

@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.6.0 understand each other's commands and answers. Method: they are compared with the forms that 0.6.0 has.
+// Goal: nodes of this version and of 0.7.0 understand each other's commands and answers. Method: they are compared with the forms that 0.7.0 has.
 import { expect, test } from 'vitest';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { forOtherNode, readCommandAnswer, readForwardRequest, sentForm } from './forward-protocol.ts';
@@ -27,12 +27,4 @@ test('what the leader finds invalid, and the node that was asked does not, is a 
   expect(readCommandAnswer(forOtherNode(answer))).toEqual(reported);
   const ofClock = { ...answer, message: 'the key is from the future', details: { logTimeMs: 7 } };
   expect([forOtherNode(ofClock), readCommandAnswer(ofClock)]).toEqual([ofClock, ofClock]);
-});
-
-test('an operation is sent as it is, and also read inside the kind in which 0.6.0 sends it', () => {
-  const operation = { kind: 'create-entity', type: 'Status', properties: {}, createdAt: 0 } as const;
-  const plain = asked({ operations: [operation, ...operations] });
-  const command = { operations: [{ kind: 'combined', operation }, ...operations] };
-  expect(sentForm(plain)).toEqual(plain);
-  expect(readForwardRequest({ ...plain, request: { idempotencyKey: 'k', hash: 'h', command } })).toEqual(plain);
 });

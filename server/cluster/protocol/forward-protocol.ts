@@ -1,6 +1,6 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
-import type { CommandRequest, Operation } from '#server/graph/evaluation/command.ts';
+import type { CommandRequest } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode, type RecordedDetails } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
@@ -39,19 +39,6 @@ export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
   const { intent: _, ...command } = asked.request.command;
   return { ...asked, request: { ...asked.request, command } };
-}
-
-/** For mixed nodes of 0.6.0: they send an upsert by a combination inside this kind. `validateCommand` checks the inner operation. */
-const isWrapper = is.variants('kind', { combined: { operation: is.recordOf<Operation>() } });
-
-function withoutWrappers(request: CommandRequest): CommandRequest {
-  const { command } = request;
-  if (!Array.isArray(command.operations) || !command.operations.some(isWrapper)) return request;
-  const inner = (sent: unknown): Operation | null => (isWrapper(sent) ? sent.operation : null);
-  return {
-    ...request,
-    command: { ...command, operations: command.operations.map((each: Operation) => inner(each) ?? each) },
-  };
 }
 
 const isSender = is.fields({
@@ -126,12 +113,7 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
   if (matches !== undefined && !isMatches(matches))
     throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
   const requestId = payload.requestId?.slice(0, shortCharactersMax) ?? null;
-  return {
-    ...payload,
-    request: withoutWrappers(payload.request),
-    requestId,
-    waitMs,
-  };
+  return { ...payload, requestId, waitMs };
 }
 
 export function readCommandAnswer(payload: unknown): CommandAnswer {

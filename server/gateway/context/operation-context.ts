@@ -29,8 +29,6 @@ import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
 import type { RulesInForce } from './rules-in-force.ts';
 import { andThen, type MaybePromise } from './maybe-promise.ts';
-import { dependencyOnKey } from '#server/graph/dependencies.ts';
-import { schemaEntityId } from '#server/graph/stored-schema.ts';
 import { reuses, type Reuse } from './reuse.ts';
 
 /** An outcome that must be the same in every run. */
@@ -363,15 +361,6 @@ export class OperationContext {
   /** Whether every entity has its value of a computed property. Until then reading it fails, and answers with errors are not cached. */
   isComputed(computation: Computation): boolean {
     return this.#options.service.isComputed(computation);
-  }
-
-  /** For mixed nodes of 0.6.0: see `StoredSchema`. While that can still change, the answer depends on the record of the schema. */
-  get hasFormerTexts(): boolean {
-    const stored = this.storedSchema();
-    if (stored === null) this.#options.reader.readsMore();
-    if (stored?.hasFormerTexts !== true) return false;
-    this.#options.reader.noteRead([dependencyOnKey({ kind: 'entity', id: schemaEntityId })]);
-    return true;
   }
 
   /** Calls `act` only once per operation, however often the operation is run: for a mutation, or a request to another node. */

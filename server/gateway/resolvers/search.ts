@@ -38,7 +38,7 @@ interface Sought {
   readonly where: Conditions;
   readonly asked: Filterable | null;
   readonly ofPosts?: boolean;
-  readonly isFormer: boolean;
+  readonly isFormer?: boolean;
 }
 
 interface WantedPage extends Sought {
@@ -59,7 +59,7 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       // The type may be stored under a former name.
       const { type } = declaredEntity(context.declarations, name);
       const { ofPosts = false, isRanked = false } = searchedType(context.declarations, type) ?? {};
-      const words = { type, text: args.text, ofPosts, isFormer: context.hasFormerTexts };
+      const words = { type, text: args.text, ofPosts };
       if (isQueryCut(args.text, words)) context.markPartial(field);
       if (isSorted(args)) {
         const sorted = { ...args, orderBy: args.sortBy ?? null, words: { kind: 'words', ...words, isRanked } } as const;
@@ -101,8 +101,7 @@ type ReadPage = (length: number) => MaybePromise<FoundPage>;
 function byWords(context: OperationContext, sought: Sought, cursor: string | null): ReadPage {
   const after = cursor === null ? null : decodeFindCursor(cursor);
   // For clients of 0.4.0: a search goes on by the words with which it began.
-  const isFormer =
-    sought.isFormer || (after !== null && !isAtWord(after, sought) && isAtWord(after, { ...sought, isFormer: true }));
+  const isFormer = after !== null && !isAtWord(after, sought) && isAtWord(after, { ...sought, isFormer: true });
   return (length) => findPage(context, { ...sought, isFormer, after, length });
 }
 
@@ -223,7 +222,7 @@ type Asked =
 /** Fails with DATABASE_BEHIND while the words of some entities are not in the index. */
 function askIndex(
   { reader }: OperationContext,
-  { type, text, where, asked, isFormer, ofPosts = false }: Sought,
+  { type, text, where, asked, isFormer = false, ofPosts = false }: Sought,
   query: Asked,
 ): MaybePromise<StoreResult> {
   const words = { ...query, type, text, isFormer, ...(ofPosts ? { ofPosts } : { hasParts: true }) };

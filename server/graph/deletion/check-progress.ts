@@ -20,8 +20,6 @@ export interface LeaderState {
   readonly isDeleting: boolean;
   /** How many commands have begun a large deletion at this leader. */
   readonly deletionsBegun: number;
-  /** For mixed nodes of 0.6.0: whether a member runs it. As the next leader, it would drop deferred triggers. */
-  readonly hasFormerMember?: (() => boolean) | undefined;
   /** Whether the record of the schema allows these operations now. Those of a trigger are not known before. */
   readonly isReadyFor?: (command: Command, view: GraphView) => boolean;
   /** The effects after an index, up to the end of the log. Undefined: they are not known. */
@@ -74,7 +72,7 @@ export class CheckProgress {
 
   /** Call it if the command is too large or too slow for one commit. Returns whether another evaluation may succeed. */
   deferTriggers(): boolean {
-    if (this.defersTriggers || !this.hasDeletionTriggers || this.leader?.hasFormerMember?.() === true) return false;
+    if (this.defersTriggers || !this.hasDeletionTriggers) return false;
     this.defersTriggers = true;
     return true;
   }

@@ -199,7 +199,7 @@ export interface CommandRequest {
 
 /**
  * The client that is charged for what a command takes of the leader: a person, a token, or a visitor's IP address. The
- * cluster's own commands have an empty name. Nodes of 0.6.0 and some modules name no sender, so the command tells it.
+ * cluster's own commands have an empty name. Some modules name no sender, so the command tells it.
  */
 export function senderOf({ client, command: { actor, session }, sender }: CommandRequest): string {
   if (sender !== undefined) return sender;

@@ -110,9 +110,8 @@ test('only triggers that change something count towards the bound', () => {
   expect(annAndBob(deletionWritersMax + 1, () => 1).deleteAnn(unhurried)).toEqual(['pending', 1]);
 });
 
-test('beyond the bound, triggers are deferred, but not beside a member of 0.6.0', () => {
+test('beyond the bound, triggers are deferred', () => {
   const { deleteAnn, progress } = annAndBob(deletionWritersMax + 1, (lost) => lost + 1);
-  expect([deleteAnn({ hasFormerMember: () => true }), progress.deferTriggers()]).toEqual([['TOO_LARGE', 0], false]);
   expect([deleteAnn(), progress.deferTriggers()]).toEqual([['TOO_LARGE', 0], true]);
   expect([deleteAnn(), progress.deferTriggers()]).toEqual([['pending', 0], false]);
 });

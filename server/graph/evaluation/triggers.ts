@@ -406,11 +406,11 @@ export class Triggers {
       stopRepeating(walk, id);
       return kept.set(id, jobs.map(keptJob));
     }
-    // The leader then defers the triggers. For mixed nodes of 0.6.0: beside them, the client gets this refusal.
+    // The leader then defers the triggers.
     if (++this.#deletionWriters > deletionWritersMax)
       throw new Refusal(
         'TOO_LARGE',
-        `more than ${deletionWritersMax} triggers would change something for this deletion: finish the upgrade of all nodes`,
+        `more than ${deletionWritersMax} triggers would change something for this deletion`,
       );
     repeated.add(id);
     if (jobs.length > 0) this.#options.shown.addJobs(jobs);

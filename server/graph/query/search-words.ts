@@ -55,7 +55,7 @@ export interface WordOptions {
 }
 
 export interface QueryOptions extends WordOptions {
-  /** For clients of 0.4.0, and for `StoredSchema.hasFormerTexts`: the text is split into the words of that release. */
+  /** For clients of 0.4.0: the text is split into the words of that release. */
   readonly isFormer?: boolean;
 }
 

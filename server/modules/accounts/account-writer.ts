@@ -65,8 +65,7 @@ export class AccountWriter {
 
   /** If the commit is `replayed`, it may hold the change of an earlier attempt instead of this one. */
   commit(caller: Caller, id: EntityId, change: AccountChange): Promise<Commit> {
-    const name = change.removedEmail ? 'remove-account-email' : 'change-account';
-    return this.#send(caller, { kind: 'module', name, input: { id, change } }, change.renames);
+    return this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } }, change.renames);
   }
 
   /** Rules and triggers apply. The person goes last, so that they can send this again if it is interrupted. */

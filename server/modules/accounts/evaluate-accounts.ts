@@ -41,9 +41,7 @@ const accountChange: ModuleOperation = {
 
 export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
   'change-account': accountChange,
-  // For mixed nodes of 0.6.0: they send this name for a change of an email address or an identity.
-  'change-account-keys': accountChange,
-  // For mixed nodes of 0.6.0: as leaders they refuse this name. They would ignore `removedEmail`.
+  // For mixed nodes of 0.7.0: they send this name for a change with `removedEmail`.
   'remove-account-email': accountChange,
   'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {

@@ -62,7 +62,7 @@ export class MailedLinks {
     const send: FirstLink['send'] = async (find) => {
       const isSettled = async (): Promise<boolean> => {
         const person = await find().catch(() => null);
-        if (person !== null && hasCode(person, hash)) await this.#welcome(caller, person, link, secret);
+        if (person !== null && hasCode(person, hash)) this.#welcome(caller, person, link, secret);
         return person !== null;
       };
       const keepLooking = async (): Promise<void> => {
@@ -121,16 +121,10 @@ export class MailedLinks {
     return returnPage(origin, null, this.#options);
   }
 
-  async #welcome(caller: Caller, person: Entity, link: Link, secret: string): Promise<void> {
-    const { limits, service } = this.#options;
+  #welcome(caller: Caller, person: Entity, link: Link, secret: string): void {
     // Signing up goes on without the link, or strangers could prevent it by asking for links to this email address.
-    if (!limits.takeRecipient({ address: caller.address, email: link.email })) return;
-    const code = codeOf(person.id, secret);
-    // For mixed nodes of 0.6.0: they know a code only by the hash of all of it. The others take it even if this fails.
-    // A member that has not reported yet has no version.
-    if (service.clusterState().members.some(({ report: { version } }) => version === '' || version.startsWith('0.6.')))
-      await this.#store({ ...caller, session: null, idempotency: undefined }, person, link, code).catch(() => null);
-    this.deliver(caller, person, link, code);
+    if (this.#options.limits.takeRecipient({ address: caller.address, email: link.email }))
+      this.deliver(caller, person, link, codeOf(person.id, secret));
   }
 
   async #send(caller: Caller, person: Entity, link: Link): Promise<void> {

@@ -26,8 +26,6 @@ export type CodeChange = {
   readonly newCode?: Omit<StoredCode, 'untilMs'>;
   /** Beyond the limit, the new code is left out instead of refused. */
   readonly ifRoom?: boolean;
-  /** For mixed nodes of 0.6.0, which add the first code after the sign-up: it is left out if the account has one. */
-  readonly ifFirst?: boolean;
   /** The hash of a code that must still be valid. The other codes end, but a sign-in leaves those of other purposes. */
   readonly usedCode?: string;
 };
@@ -76,7 +74,7 @@ export function findCode(holder: Holder | null, code: string, purpose: Purpose |
 /** The leader calls it on the latest state, so a code is used once in the whole cluster. Throws GraphError. */
 export function changedCodes(
   holder: Holder,
-  { ifFirst = false, ifRoom = false, newCode: added, usedCode }: CodeChange,
+  { ifRoom = false, newCode: added, usedCode }: CodeChange,
   nowMs: number,
 ): readonly StoredCode[] {
   const valid = validCodes(holder, nowMs);
@@ -87,7 +85,7 @@ export function changedCodes(
     // A reset through another email address leaves the name unconfirmed, so its owner's codes stay.
     return used.purpose === 'reset-password' && !used.claims ? valid.filter(({ claims }) => claims) : [];
   }
-  if (added === undefined || (ifFirst && valid.length > 0)) return valid;
+  if (added === undefined) return valid;
   const isFull = valid.filter(({ purpose }) => purpose === added.purpose).length >= codesMax;
   if (isFull && ifRoom) return valid;
   if (isFull)

@@ -10,8 +10,6 @@ const refusals: ReadonlySet<string> = new Set([
   'NOT_FOUND',
   'PICTURES_UNAVAILABLE',
 ]);
-/** Only operators may keep paths. For mixed nodes of 0.6.0: they lack the mutation, or its operation. */
-const notKept: ReadonlySet<string> = new Set(['FORBIDDEN', 'BAD_INPUT', 'SCHEMA_DIFFERS']);
 
 export interface LeftOutFile {
   readonly address: string;
@@ -64,8 +62,8 @@ export class RescuedFiles {
     try {
       return (await this.#client.mutate<{ missing: string[] }>(document, { addresses })).missing;
     } catch (error) {
-      if (!(error instanceof GraphError) || !notKept.has(error.code)) throw error;
-      // The cluster then refuses the entities of these files, like any other that it cannot take.
+      if (!(error instanceof GraphError) || error.code !== 'FORBIDDEN') throw error;
+      // Only operators may keep paths. The cluster then refuses the entities of these files.
       return addresses.filter((address) => this.#refusals.has(address));
     }
   }

@@ -8,8 +8,7 @@ export async function askForMarks(client: Client) {
     try {
       return (await client.query<{ found: (string | null)[] }>(document, variables)).found;
     } catch (error) {
-      // For mixed nodes of 0.6.0: they lack the fields.
-      if (error instanceof GraphError && ['FORBIDDEN', 'BAD_INPUT'].includes(error.code)) return null;
+      if (error instanceof GraphError && error.code === 'FORBIDDEN') return null;
       throw error;
     }
   };

@@ -58,9 +58,8 @@ function random(
 function searchUsers(context: OperationContext, { text, first }: QuerySearchArgs): MaybePromise<readonly Entity[]> {
   const type = 'User';
   const length = pageLength(first);
-  const isFormer = context.hasFormerTexts;
-  if (isQueryCut(text, { isFormer })) context.markPartial('search');
-  const ids = andThen(context.reader.query({ kind: 'search', type, text, isFormer, length }), (result) => {
+  if (isQueryCut(text, {})) context.markPartial('search');
+  const ids = andThen(context.reader.query({ kind: 'search', type, text, length }), (result) => {
     if (result.kind !== 'ids') return [];
     if (result.isPartial === true) {
       context.markPartial('search');
@@ -69,7 +68,7 @@ function searchUsers(context: OperationContext, { text, first }: QuerySearchArgs
     const missing = length - result.ids.length;
     if (missing === 0) return result.ids;
     const isAlone = result.ids.length === 0;
-    const sought = { type, text, isFormer, where: [], asked: null };
+    const sought = { type, text, where: [], asked: null };
     return andThen(findNear(context, { ...sought, after: null, length: missing }, { isAlone }), (near) => {
       if (near.isPartial) context.markPartial('search');
       return [...result.ids, ...near.places.map(({ id }) => id)];

@@ -1,5 +1,5 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/files
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/triggers
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
 // That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded
@@ -22,6 +22,7 @@ import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
 import { writeApp, writeLostEssay } from './fixture-app.ts';
 import { writeFilesAndEmails } from './fixture-files.ts';
 import { listsOfPrints, readPrints, writeGallery } from './fixture-gallery.ts';
+import { beginDeletingHall, writeRooms } from './fixture-rooms.ts';
 import { unpackProgram } from './program-copy.ts';
 
 /** Each is posted and liked by the user to be deleted, which makes the deletion take five commits. */
@@ -54,11 +55,17 @@ if (target === undefined) throw new Error('usage: write-fixture FOLDER');
 
 const old = unpackProgram(join(target, 'program.tar.gz'));
 const archive = testFolder();
-const env = { ...settingsOfApp(target), INSTAFACE_ARCHIVE: archive, INSTAFACE_RETAINED_ENTRIES: '20' };
+const env = {
+  ...settingsOfApp(target),
+  INSTAFACE_ARCHIVE: archive,
+  INSTAFACE_RETAINED_ENTRIES: '20',
+  WRITES_FIXTURE: '1',
+};
 const cluster = await startWithApp();
 try {
   await writeGraph(cluster);
   const [url = ''] = cluster.urls;
+  await writeRooms(url);
   await untilMaterialized(url);
   const backup = ['backup', join(target, 'backup.db'), '--overwrite', '--data', cluster.folder, '--url', url];
   execFileSync(process.execPath, [old.program, ...backup], { stdio: 'inherit' });
@@ -73,6 +80,7 @@ try {
   writeFileSync(join(target, 'cursors.json'), `${JSON.stringify(cursors, null, 1)}\n`);
   const leaving = await addLeavingUser(url);
   await untilMaterialized(url);
+  await beginDeletingHall(url);
   await killInDeletion(cluster, [...cluster.nodes, learner], leaving);
   closeDatabase(join(cluster.folder, 'graph.db'));
   rmSync(join(target, 'data'), { recursive: true, force: true });
