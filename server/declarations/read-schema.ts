@@ -41,6 +41,8 @@ export interface SchemaOptions {
   readonly functions?: boolean;
   /** Errors name files relative to this folder. */
   readonly workingFolder?: string;
+  /** Changes each definition of the app after it is parsed. So advice is tried on a copy, and the files stay as they are. */
+  readonly edit?: (definition: DefinitionNode) => DefinitionNode;
 }
 
 /**
@@ -49,12 +51,14 @@ export interface SchemaOptions {
  */
 export function parseSchema(options: SchemaOptions = {}) {
   const { folder = engineFolder, modules = [], path = null, text = null, workingFolder = process.cwd() } = options;
-  const own = withOwnDirectives([
+  const written = [
     ...(path === null || isSame(path, folder) ? [] : filesIn(path)).map((file) =>
       readAndParse(relative(workingFolder, file), file),
     ),
     ...(text === null ? [] : [parseFile('schema', text)]),
-  ]);
+  ];
+  const { edit = (definition) => definition } = options;
+  const own = withOwnDirectives(written.map((file) => ({ ...file, definitions: file.definitions.map(edit) })));
   const { first, later } = builtInFiles(options, own);
   const files = withLater([...first, ...withoutTakenNames(first, own, modules)], later);
   const broken = new Set(files.flatMap((file) => file.broken));
