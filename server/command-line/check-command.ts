@@ -16,6 +16,7 @@ import { triggeredBy, type TriggerOf } from '#server/declarations/escalations/tr
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { describeExposure } from './describe-exposure.ts';
 import { describeRules } from './describe-rules.ts';
+import { terminalColumns } from './fitted-table.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { queryTypes } from '#server/node/query-types.ts';
@@ -72,6 +73,7 @@ export async function checkCommand(
   const own = new Set(
     schema.path === null ? [] : schemaFilesIn(schema.path).map((file) => relative(schema.workingFolder, file)),
   );
+  const columns = terminalColumns();
   const isCompared = data !== null || urls !== null;
   const stored =
     isCompared && findings.every(({ code }) => code === 'RENAMED' || code === 'RULE_WIDENED')
@@ -87,8 +89,8 @@ export async function checkCommand(
       ...warnings,
       ...findings.map(describeFinding),
       leftOutOf(schema) ?? [],
-      describeRules({ declarations, functionFields }),
-      exposure === null ? [] : describeExposure(exposure),
+      describeRules({ declarations, functionFields }, columns),
+      exposure === null ? [] : describeExposure(exposure, columns),
     ]
       .flat()
       .join('\n'),

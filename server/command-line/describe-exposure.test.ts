@@ -10,7 +10,7 @@ function summaryOf(
   { triggerOf = () => undefined, stepsMax }: { triggerOf?: TriggerOf; stepsMax?: number } = {},
 ): string {
   const schema = readNodeSchema({ social: false, functions: '', isQuiet: true }, withPeople(sdl));
-  return describeExposure(exposureOf({ ...schema, triggerOf }, stepsMax)).join('\n');
+  return describeExposure(exposureOf({ ...schema, triggerOf }, stepsMax), 120).join('\n');
 }
 
 const clubs = `

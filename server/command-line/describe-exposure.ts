@@ -1,9 +1,7 @@
 import { changesMax, verbs, type Ability, type Exposure } from '#server/declarations/escalations/exposure.ts';
 
-const lineCharactersMax = 120;
-
 /** Says what people without any role can do with other people's data, as lines of text. */
-export function describeExposure({ visitor, stranger, cutAtChanges }: Exposure): readonly string[] {
+export function describeExposure({ visitor, stranger, cutAtChanges }: Exposure, columns: number): readonly string[] {
   const all = [...visitor, ...stranger];
   const notes = [
     stranger.some(({ field }) => field !== null) && "A field in parentheses leads to another person's entity.",
@@ -15,10 +13,10 @@ export function describeExposure({ visitor, stranger, cutAtChanges }: Exposure):
   return [
     '',
     `With other people's data, a visitor can${visitor.length === 0 ? ' do nothing.' : ''}`,
-    ...linesOf(visitor),
+    ...linesOf(visitor, columns),
     `A signed-in stranger can${stranger.length === 0 ? ` do nothing more, even after ${changesMax} changes of their own.` : visitor.length === 0 ? '' : ' also'}`,
-    ...linesOf(stranger),
-    ...(notes.length === 0 ? [] : wrapped('', notes.join(' ').split(' '))),
+    ...linesOf(stranger, columns),
+    ...(notes.length === 0 ? [] : wrapped('', notes.join(' ').split(' '), columns)),
     ...(hasTrigger ? ['* A trigger may refuse this change.'] : []),
     ...(cutAtChanges === null
       ? []
@@ -29,12 +27,12 @@ export function describeExposure({ visitor, stranger, cutAtChanges }: Exposure):
 }
 
 /** What needs the same changes and conditions stands together, below a line that names them. */
-function linesOf(abilities: readonly Ability[]): readonly string[] {
+function linesOf(abilities: readonly Ability[], columns: number): readonly string[] {
   const ordered = abilities.toSorted(
     (a, b) => a.after.length - b.after.length || a.conditions.length - b.conditions.length,
   );
   return [...Map.groupBy(ordered, headingOf)].flatMap(([heading, group]) => [
-    ...(heading === '' ? [] : wrapped('  ', `${heading}:`.split(' '))),
+    ...(heading === '' ? [] : wrapped('  ', `${heading}:`.split(' '), columns)),
     ...verbs.flatMap((verb) => {
       const places = [
         ...Map.groupBy(
@@ -49,7 +47,7 @@ function linesOf(abilities: readonly Ability[]): readonly string[] {
       const isAll = heading === '' && ['read', 'update', 'delete'].includes(verb);
       return items.length === 0
         ? []
-        : wrapped(`${heading === '' ? '  ' : '    '}${verb} ${isAll ? 'every ' : ''}`, items);
+        : wrapped(`${heading === '' ? '  ' : '    '}${verb} ${isAll ? 'every ' : ''}`, items, columns);
     }),
   ]);
 }
@@ -62,11 +60,11 @@ function headingOf({ after, conditions }: Ability): string {
 }
 
 /** Further lines begin below the first word. */
-function wrapped(prefix: string, words: readonly string[]): readonly string[] {
+function wrapped(prefix: string, words: readonly string[], columns: number): readonly string[] {
   const lines: string[] = [];
   for (const word of words) {
     const longer = `${lines.at(-1)} ${word}`;
-    if (lines.length > 0 && longer.length <= lineCharactersMax) lines.splice(-1, 1, longer);
+    if (lines.length > 0 && longer.length <= columns) lines.splice(-1, 1, longer);
     else lines.push((lines.length === 0 ? prefix : ' '.repeat(prefix.length)) + word);
   }
   return lines;

@@ -5,7 +5,7 @@ import { describeRules } from './describe-rules.ts';
 const own = { path: null, workingFolder: '.', social: true };
 
 test('a schema without rules has no table', () => {
-  expect(describeRules(readNodeSchema(own))).toEqual([]);
+  expect(describeRules(readNodeSchema(own), 120)).toEqual([]);
 });
 
 test('the table names everybody who may do something, as the schema calls them', () => {
@@ -13,7 +13,7 @@ test('the table names everybody who may do something, as the schema calls them',
     extend type User @subject @access(write: ["self"]) @access(field: "friends", add: ["self"], remove: ["self", "target"])
     extend type Status @access(read: [], write: ["author"])
   `;
-  expect(describeRules(readNodeSchema(own, types))).toEqual([
+  expect(describeRules(readNodeSchema(own, types), 120)).toEqual([
     '',
     'Clients act as the User whose handle is the subject of their token. Operators may do everything.',
     '',
@@ -38,7 +38,7 @@ test('conditions and denials have lines of their own, and properties and lists t
       open: Boolean @index
       by: Person @association(type: "by")
     }`;
-  const lines = describeRules(readNodeSchema({ ...own, social: false }, types));
+  const lines = describeRules(readNodeSchema({ ...own, social: false }, types), 120);
   expect(lines.slice(3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
     'type | read | create | update | delete',
     'Person | everybody | every Person | every Person | every Person',
@@ -63,7 +63,7 @@ test('every function has a row, with the denials of all changes', () => {
     extend type User @subject { isBanned: Boolean @index }
     extend type Query { weather: String @async @visitors }
     extend type Mutation @deny(caller: { isBanned: { eq: true } }) { expel: Boolean }`;
-  const lines = describeRules(readNodeSchema({ ...own, functions: '' }, types));
+  const lines = describeRules(readNodeSchema({ ...own, functions: '' }, types), 120);
   expect(lines.slice(-3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
     'Query.weather | everybody',
     'Mutation.expel | everybody who may write',
@@ -76,7 +76,7 @@ test('named rights have a table, and the rules that use them keep their texts', 
     extend type User @subject @right(name: "close", who: ["self", "friends"]) @access(read: ["may(close)"])
     extend type Status @access(read: [], create: ["author and may(close, author)"], update: [], delete: [])
   `;
-  expect(describeRules(readNodeSchema(own, types)).map((line) => line.replaceAll(/ {2,}/g, ' | '))).toEqual(
+  expect(describeRules(readNodeSchema(own, types), 120).map((line) => line.replaceAll(/ {2,}/g, ' | '))).toEqual(
     expect.arrayContaining([
       'named right | who has it',
       'close of User | self, friends',

@@ -11,7 +11,7 @@ import {
 import type { AccessRules, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { ruleOfAction } from '#server/graph/rules/actions.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { textTable } from './text-table.ts';
+import { fittedTable } from './fitted-table.ts';
 
 /** A type, a property or an association, with its rules in the order of the columns. */
 interface Row {
@@ -21,13 +21,24 @@ interface Row {
   readonly widest?: string;
 }
 
-/** Describes the access rules of a schema as lines with tables. Empty if there are no rules. */
-export function describeRules({
-  declarations,
-  functionFields,
-}: Pick<SchemaDeclarations, 'declarations' | 'functionFields'>): readonly string[] {
+/** Describes the access rules of a schema as tables for a terminal with so many columns. Empty if there are no rules. */
+export function describeRules(
+  { declarations, functionFields }: Pick<SchemaDeclarations, 'declarations' | 'functionFields'>,
+  columns: number,
+): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
+  const table = (head: readonly string[], rows: readonly Row[], writers: string) =>
+    rows.length === 0
+      ? []
+      : [
+          '',
+          ...fittedTable(
+            head,
+            rows.map((row) => cellsOf(row, writers)),
+            columns,
+          ),
+        ];
   const { subject, types, properties, associations, lists } = rules;
   const nameOf = (type: string, name: string): string => {
     const property = entities.get(type)?.properties.get(name);
@@ -108,14 +119,8 @@ function reserved(declarations: Declarations, { types }: AccessRules): string {
 }
 
 /** The first right is `read`. `writers`: who has the others if no grant is stated. A rule with conditions or denials takes several lines. */
-function table(head: readonly string[], rows: readonly Row[], writers: string): readonly string[] {
-  const lines = rows.flatMap(({ name, rules, widest = 'everybody' }) => {
-    const cells = [[name], ...rules.map((rule, position) => linesOf(rule, position === 0 ? widest : writers))];
-    return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, line) =>
-      cells.map((cell) => cell[line] ?? ''),
-    );
-  });
-  return rows.length === 0 ? [] : ['', ...textTable([head, ...lines])];
+function cellsOf({ name, rules, widest = 'everybody' }: Row, writers: string): readonly (readonly string[])[] {
+  return [[name], ...rules.map((rule, position) => linesOf(rule, position === 0 ? widest : writers))];
 }
 
 function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[] {
@@ -126,11 +131,5 @@ function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[
     return [plain.join(', '), ...others].filter(Boolean);
   };
   const granted = grants === null ? [byDefault] : grants.length === 0 ? ['nobody'] : grouped(grants);
-  return [...granted, ...grouped(denials).map((text) => `but not ${text}`)].flatMap(wrapped);
-}
-
-/** Breaks a long rule between its words, after at most 60 characters. */
-function wrapped(text: string): readonly string[] {
-  const lines = text.match(/\S.{0,59}(?= |$)|\S+/g) ?? [];
-  return lines.map((line, nth) => (nth === 0 ? line : `  ${line}`));
+  return [...granted, ...grouped(denials).map((text) => `but not ${text}`)];
 }
