@@ -1,5 +1,6 @@
 import type { DocumentNode, NameNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
+import { recipes } from './advice/recipes.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf } from './type-nodes.ts';
@@ -40,7 +41,7 @@ export function warnOfOpenFunctions(
     if (!isForVisitors && !rule?.grants && !rule?.openedBy)
       errors.warn(
         name,
-        `no rule says who may call ${name.value}, so everybody who may write can: state it with @access, even if it is call: ["${rules.subject ? 'signedIn' : 'everybody'}"]`,
+        `no rule says who may call ${name.value}, so everybody who may write can: see ${recipes.functions}`,
       );
   }
 }

@@ -1,7 +1,8 @@
 /** Derives the model of the graph from the schema files. Every error is reported with file and line, before anything is started. */
 import { basename } from 'node:path';
-import type { GraphQLError, DocumentNode } from 'graphql';
+import { GraphQLError, type DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
+import type { ReadEdited } from './advice/adviser.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
 import { functionFieldsIn, warnOfOpenFunctions, type FunctionField } from './function-fields.ts';
@@ -17,7 +18,7 @@ import { withComputed } from './computed-properties.ts';
 import { withNullableProperties, readRules } from './read-rules.ts';
 import { withCombinations } from './read-combinations.ts';
 import { readThrough } from './read-through.ts';
-import { SchemaErrors } from './schema-errors.ts';
+import { SchemaError, SchemaErrors } from './schema-errors.ts';
 
 export interface SchemaDeclarations {
   /** The schema as clients see it. */
@@ -60,8 +61,11 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   for (const { at, message } of warnings) late.warn(at, message);
   warnOfIdleDirectives(document, { sources, calls, errors: late });
   warnOfOpenFunctions(functionFields, declared.declarations, late);
+  const readEdited: ReadEdited = (edit) => declarationsIfValid({ ...options, edit });
   const isSearched = sources.size > 0 && !options.isQuiet;
-  const escalations = isSearched ? warnOfEscalations(document, declared.declarations, late) : new Map();
+  const escalations = isSearched
+    ? warnOfEscalations(document, declared.declarations, { errors: late, readEdited })
+    : new Map();
   return {
     typeDefs,
     ownDefinitions,
@@ -70,6 +74,15 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
     escalations,
     warnings: [...declared.warnings, ...late.warnings],
   };
+}
+
+function declarationsIfValid(options: ReadOptions): Declarations | null {
+  try {
+    return readDeclarations({ ...options, isQuiet: true }).declarations;
+  } catch (error) {
+    if (error instanceof SchemaError || error instanceof GraphQLError) return null;
+    throw error;
+  }
 }
 
 /** Throws SchemaError, which also lists `reported`: those that GraphQL itself has found in the document. */

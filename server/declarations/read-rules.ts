@@ -16,6 +16,7 @@ import {
 } from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { recipes } from './advice/recipes.ts';
 import { CallerReader, statementsOfActions, typesOfActions } from './read-callers.ts';
 import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -265,7 +266,7 @@ class RuleReader {
       if (name === 'deny' || right === 'read')
         errors.warn(
           directive,
-          `${shared}, so this @${name}(${right}:) restricts it too: state it for both, or use two types`,
+          `${shared}, so this @${name}(${right}:) restricts it too: see ${recipes.sharedAssociations}`,
         );
       else if (!granted.has(right))
         errors.warn(directive, `${shared}, and no @access(${right}:) of its own: only operators may ${right} it there`);

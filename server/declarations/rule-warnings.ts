@@ -3,6 +3,7 @@ import type { ASTNode } from 'graphql';
 import { isNever, withoutIds } from '#server/graph/rules/logic.ts';
 import { conditionsIn, entityRights, isForAll, noRule, type AccessRules } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { recipes } from './advice/recipes.ts';
 import { clauseKey } from './digest.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { RuleContext } from './rule-paths.ts';
@@ -38,10 +39,10 @@ function omissionIn(stated: Stated, name: string, isStrict: boolean): string | n
   const omitted = entityRights.filter((right) => stated.ruleOfType(right, isStrict).grants === null);
   if (stated.isBuiltIn || omitted.length === 0) return null;
   if (!isStrict)
-    return `no rule says who may ${inWords(omitted)} ${name}, so everybody may: state it with @access, even if it is "everybody", or add \`extend schema @strict\``;
+    return `no rule says who may ${inWords(omitted)} ${name}, so everybody may: see ${recipes.withoutStrict}`;
   // A refused change names its missing rule, but a hidden entity is just not there.
   return omitted.includes('read')
-    ? `no rule says who may read ${name}, so only operators may: state it with @access, even if it is read: []`
+    ? `no rule says who may read ${name}, so only operators may: see ${recipes.statedRules}`
     : null;
 }
 
@@ -50,7 +51,7 @@ function compareWithWrite(stated: Stated, right: string, name: string, { errors,
   const [at, own = [], write = []] = [stated.lists.get(right), stated.grants.get(right), stated.grants.get('write')];
   const lacking = inWords(notCovered(write, own).map(({ clause }) => clause.text));
   if (at === undefined || isBuiltIn(at) || lacking === '') return;
-  const advice = 'state create, update and delete instead of write';
+  const advice = `see ${isStrict ? recipes.rights : recipes.withoutStrict}`;
   if (!isStrict && own.length > 0)
     errors.warn(at, `${right} of ${name} replaces write, and takes that right from ${lacking}: ${advice}`);
   if (isStrict && notCovered(own, write).length === 0)
@@ -82,6 +83,6 @@ function warnOfPublicEmail({ types }: AccessRules, options: WarningOptions): voi
   if (isEmail && isPublic && field)
     errors.warn(
       field.name,
-      `visitors can list ${type}.${name}, with which people sign in: state @access(read: ["self"]) there, or "everybody"`,
+      `visitors can list ${type}.${name}, with which people sign in: see ${recipes.privateFields}`,
     );
 }

@@ -1,4 +1,4 @@
-// Goal: each warning and each line of the summary is a fact. A warning's advice closes the hole, and keeps all other uses of the schema.
+// Goal: each warning and each line of the summary is a fact. A warning's advice closes the hole, gives nobody a right, and keeps all other uses of the schema.
 // Method: the symbolic graphs are stored on a node in memory, and the real evaluation decides their changes, before and after the words of the advice are applied.
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
@@ -24,7 +24,8 @@ import { associationsFrom, type Declarations } from '#server/graph/declarations.
 import { modulesOf } from '#server/modules/all-modules.ts';
 import { drawGroupRules } from './draw/draw-group-rules.ts';
 import { Draws } from './draw/draws.ts';
-import { applyAdvice } from './warnings/apply-advice.ts';
+import { adviceIn, applyAdvice } from './warnings/apply-advice.ts';
+import { randomWalk } from './warnings/random-walk.ts';
 import { RealGraph } from './warnings/real-graph.ts';
 
 const modules = modulesOf({ social: false });
@@ -40,13 +41,13 @@ const schemas = [
     (_, nth) => [`seed ${firstSeed + nth}`, drawGroupRules(new Draws(firstSeed + nth, 0))] as const,
   ),
 ];
-const seen = { holes: 0, uses: 0, plans: 0 };
+const seen = { holes: 0, uses: 0, plans: 0, commands: 0 };
 
 test.for(schemas)('the advice for %s', async ([, text]) => {
   const schema = readDeclarations({ text, modules });
   const uses = schema.escalations.size === 0 ? [] : await usesOf(schema, hasOneGrant);
   for (const [warning, finding] of schema.escalations) {
-    const advice = /, and so .*?: (.*), or state @intended/.exec(warning)?.[1] ?? '';
+    const advice = adviceIn(warning);
     const edited = applyAdvice(text, advice);
     const context = `${warning}\n${edited}`;
     const fixed = edited === null ? null : readDeclarations({ text: edited, modules });
@@ -60,14 +61,13 @@ test.for(schemas)('the advice for %s', async ([, text]) => {
       left.map(({ action }) => action),
       context,
     ).not.toContain(finding.action);
-    // Those who were invited must still accept.
-    if (way && change)
-      expect(await new RealGraph(fixed).attempt(way), context).toMatch(
-        advice.startsWith('add a value') ? 'done' : /FORBIDDEN|NOT_FOUND/,
-      );
+    if (way && change) expect(await new RealGraph(fixed).attempt(way), context).toMatch(/FORBIDDEN|NOT_FOUND/);
+    const walk = await randomWalk({ before: schema.declarations, after: fixed.declarations }, new Draws(firstSeed, 0));
+    expect(walk.gain, context).toBeNull();
+    seen.commands += walk.accepted;
     seen.holes++;
     // A grant that is narrowed still allows something.
-    const [, narrowed] = /^replace .*? with "(.*?)"/.exec(advice) ?? /^(?:limit|state) "(.*?)"/.exec(advice) ?? [];
+    const [, narrowed] = /^replace .*? with "(.*?)"/.exec(advice) ?? /^limit "(.*?)"/.exec(advice) ?? [];
     const isBy = ({ way }: Use): boolean => way.grants.some(({ clause }) => clause.text.startsWith(narrowed ?? ''));
     if (narrowed !== undefined && !advice.includes(' in the right '))
       expect((await usesOf(fixed, isBy)).length, context).toBeGreaterThan(0);
@@ -119,6 +119,7 @@ test.for(schemas.filter((_, nth) => nth % 3 === 0))('the plans of a stranger in 
 test('many holes were closed, and many uses and plans tried', () => {
   expect(seen.holes).toBeGreaterThan(40);
   expect(seen.uses).toBeGreaterThan(1000);
+  expect(seen.commands).toBeGreaterThan(4000);
   expect(seen.plans).toBeGreaterThan(50);
 });
 
@@ -186,9 +187,7 @@ function isTheHole({ act, place, way }: Use, finding: Finding, advice: string): 
   const uses = (right: string, text: string): boolean =>
     way.grants.some(({ demand, clause }) => demand.right === right && clause.text.startsWith(text));
   const [, path, right = '', at = ''] =
-    /^(?:remove|replace|limit|add a value .* let) "(.*?)".*? (?:in|from) (?:the right )?(\w+) of ([\w.]+)/.exec(
-      advice,
-    ) ?? [];
+    /^(?:remove|replace|limit) "(.*?)".*? (?:in|from) (?:the right )?(\w+) of ([\w.]+)/.exec(advice) ?? [];
   if (advice.includes(` in the right ${right} of `))
     return way.grants.some(({ clause }) => clause.text.includes(`may(${right}`));
   // A right that is narrowed is also narrowed where it is inherited, or needed for a change.

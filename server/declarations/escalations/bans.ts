@@ -8,7 +8,7 @@ import { allows, applies, needsRole, ofEdge, ofEntity, partsOf } from './demands
 import { whoIn, type Finding } from './finding.ts';
 import { limiting } from './fixes.ts';
 import { pathOf, type Right } from './rights.ts';
-import { valueText, whereText } from './rule-texts.ts';
+import { valueText } from './rule-texts.ts';
 import type { Search, Way } from './search.ts';
 import { fits, havingValue, isClient, knownOf, valuesMeeting } from './symbolic-graph.ts';
 import type { Edge, ListedValue, Value } from './symbolic-graph.ts';
@@ -36,7 +36,8 @@ export function* shedEntries(search: Search, rights: readonly Right[]): Generato
             who,
             privilege: name,
             action: `"${who}" may delete their ${place} while its ${propertyName(property)} is ${valueText(property, ban)}`,
-            fix: () => (grant ? limiting(way, grant, whereText(property, rest)) : 'state who may delete it'),
+            edits: () => (grant ? limiting(way, grant, { property, values: rest }) : []),
+            recipe: 'groups',
             location: goal.grants[0]?.clause.location,
             change,
             way,
@@ -111,10 +112,9 @@ export function* blockedRoles(search: Search, rights: readonly Right[]): Generat
               who,
               privilege: `take away their right to ${right.name}`,
               action: `people may add callers with ${caller} to ${nameOfEdge(way, block)}`,
-              fix: () =>
-                caller.includes('hasConfirmedEmail')
-                  ? `leave that role out of the caller of the @deny with ${JSON.stringify(who)}`
-                  : `limit the @deny of ${place} that has ${JSON.stringify(who)} with caller: { not: ${caller} }`,
+              // Any edit that ends this gives the blocked people a right.
+              edits: () => [],
+              recipe: 'blocks',
               location: denial.location,
             };
           }

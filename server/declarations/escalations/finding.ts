@@ -1,3 +1,5 @@
+import type { Edit } from '../advice/edits.ts';
+import type { recipes } from '../advice/recipes.ts';
 import type { Change } from './changes.ts';
 import { needsRole } from './demands.ts';
 import { pathOf } from './rights.ts';
@@ -13,8 +15,12 @@ export interface Finding {
   readonly privilege: string;
   /** The beginning of the sentence, such as `"admins" may change Club.owner`. */
   readonly action: string;
-  /** The advice. It gets the ways in which this and the other findings at its place come about. */
-  readonly fix: (holes: readonly Way[]) => string;
+  /** The edits to try, the best first. It gets the ways in which this and the other findings at its place come about. */
+  readonly edits: (holes: readonly Way[]) => readonly Edit[];
+  /** What to read if no edit passes its trial. */
+  readonly recipe: keyof typeof recipes;
+  /** For whom an edit may stop this kind of change. Default: for those with the same grant. */
+  readonly stoppedFor?: 'everybody' | 'nobody' | undefined;
   /** The change, and the way in which the rules allow it. Absent if the finding needs no change. */
   readonly change?: Change;
   readonly way?: Way;

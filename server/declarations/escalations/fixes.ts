@@ -1,18 +1,16 @@
-/**
- * The advice of each warning: an edit of the schema that refuses the reported change, and leaves all others their rights.
- * Where the rules cannot tell what is meant, it says what the author must decide. `tests/product/advice.test.ts` applies each one.
- */
+/** Proposes edits for each kind of finding, the best first. They are guesses: `../advice/adviser.ts` tries them, and drops the bad ones. */
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
-import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { associationName, propertyName } from '#server/graph/schema-names.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import type { Clause } from '#server/graph/rules/access-rules.ts';
+import type { Edit } from '../advice/edits.ts';
 import { nameOfEdge, needsValue } from './changes.ts';
 import { asStated, grants, needsRole, ofEdge, ofEntity, ofProperty } from './demands.ts';
 import { standingIn, type Attempt } from './ordinary.ts';
 import { pathOf } from './rights.ts';
-import { directivesText, grantText, pathsText, statementOf, valueText, whereText } from './rule-texts.ts';
-import type { Grant, Statement } from './rule-texts.ts';
+import { directivesText, limitText, statedGrant, statementOf, valueText } from './rule-texts.ts';
+import type { Grant, Limit, Statement } from './rule-texts.ts';
 import type { Way } from './search.ts';
 import { endsOf, fits, isClient, knownOf, propertyOf, reversed, valuesMeeting } from './symbolic-graph.ts';
 import type { Edge, ListedValue, SymbolicEntity, Value } from './symbolic-graph.ts';
@@ -24,7 +22,7 @@ interface Escalation extends Attempt {
   readonly holes: readonly Way[];
 }
 
-export function fixOfChange(escalation: Escalation): string {
+export function fixOfChange(escalation: Escalation): readonly Edit[] {
   const {
     act,
     chosen: [value],
@@ -36,10 +34,10 @@ export function fixOfChange(escalation: Escalation): string {
 }
 
 /** If the right comes from a value, such as a role, the grant can keep the other values. */
-function fixOfEntry(escalation: Escalation, act: 'create' | 'delete'): string {
+function fixOfEntry(escalation: Escalation, act: 'create' | 'delete'): readonly Edit[] {
   const { way, change, scope } = escalation;
   const grant = grantOf(way, act);
-  if (grant === undefined) return `state ${directivesText(act, [])} at ${change.place}`;
+  if (grant === undefined) return [];
   const isAsked = way.reasons.some(({ demand, trail }) => demand.right !== 'read' && trail.includes(scope));
   const { at } = grant.demand;
   for (const { property } of change.start.values.filter(({ entity }) => entity === at)) {
@@ -52,7 +50,7 @@ function fixOfEntry(escalation: Escalation, act: 'create' | 'delete'): string {
       demand === grant.demand && value?.entity === at && value.property === property ? value : [],
     );
     const rest = valuesMeeting(property, granted)?.filter((value) => !harmful.includes(value)) ?? [];
-    if (rest.length > 0) return limiting(way, grant, whereText(property, rest));
+    if (rest.length > 0) return limiting(way, grant, { property, values: rest });
   }
   return withdrawing(escalation, grant);
 }
@@ -71,7 +69,11 @@ function harmfulValues(
 }
 
 /** What conditions ask of one property of the entity at which they stand. */
-function askedOf(way: Way, { entity, property }: Value, where: Conditions): readonly Value[] {
+function askedOf(
+  way: Way,
+  { entity, property }: Pick<Value, 'entity' | 'property'>,
+  where: Conditions,
+): readonly Value[] {
   return leafConditions(where).flatMap((condition) =>
     condition.kind === 'value' && propertyOf(way, entity, condition) === property
       ? { entity, property, condition, isMet: true }
@@ -80,7 +82,7 @@ function askedOf(way: Way, { entity, property }: Value, where: Conditions): read
 }
 
 /** A rule at the property also binds those who create the entity, so it must name them or leave them a default. */
-function fixOfProperty(escalation: Escalation, value: Value): string {
+function fixOfProperty(escalation: Escalation, value: Value): readonly Edit[] {
   const {
     way,
     change: { place },
@@ -92,8 +94,6 @@ function fixOfProperty(escalation: Escalation, value: Value): string {
   ];
   if (stated) return withdrawing(escalation, stated);
   const asked = ({ where, after = [] }: Clause): readonly Value[] => askedOf(way, value, [...where, ...after]);
-  if (updating && asked(updating.clause).length > 0)
-    return `replace ${grantText(way, updating)} with one grant for each change of ${propertyName(property)} that is meant, by where and after`;
   const kept = keptUpdaters(escalation, entity);
   const creators = (ofEntity(way, 'create', entity).rule.grants ?? [{ text: 'everybody', where: [] }]).filter(
     (clause) => !kept.some(({ path, conditions }) => path === pathOf(clause) && conditions === ''),
@@ -103,31 +103,31 @@ function fixOfProperty(escalation: Escalation, value: Value): string {
   const [suggested] = needsValue(property)
     ? (valuesMeeting(property, needed)?.filter((each) => !fits(value, each)) ?? [])
     : [];
-  // A rule for writing is checked only before the change, so it cannot carry a limit on the new value.
-  const isLimited = ofEntity(way, 'update', entity).rule.grants?.some((clause) => asked(clause).length > 0);
-  if (updating && (isLimited || (!hasDefault && needed.length > 0 && suggested === undefined)))
-    return keepingValue(escalation, updating, value);
-  const protection = directivesText('write', kept);
-  if (hasDefault) return `protect ${place} with ${protection}`;
-  return suggested === undefined
-    ? `give ${place} a @default, and protect it with ${protection}`
-    : `protect ${place} with @default(value: ${valueText(property, suggested)}) ${protection}`;
+  const byDefault = hasDefault || suggested === undefined ? '' : `@default(value: ${valueText(property, suggested)}) `;
+  const protection = protecting(place, byDefault + directivesText('write', kept));
+  if (updating === undefined) return protection;
+  const limit = withoutHarmfulValues(escalation, updating, property);
+  // A grant that names values is meant to change this property.
+  return asked(updating.clause).length > 0 ? limit : [...limit, ...protection, ...withdrawing(escalation, updating)];
 }
 
-/** Lets a grant change only the other properties, if there are any. */
-function keepingValue(escalation: Escalation, grant: Grant, { entity, property }: Value): string {
-  const { way } = escalation;
-  const count = way.declarations.entities.get(entity.type)?.properties.size ?? 0;
-  if (count === 1 || !property.required || valuesMeeting(property) === undefined) return withdrawing(escalation, grant);
-  const same = `{ ${propertyName(property)}: { eq: VALUE } }`;
-  return `state ${grantText(way, grant)} once for each VALUE, with where: ${same}, after: ${same}`;
+/** Leaves the other values to those who manage the entries of a group. People would lose their own entry by such a limit. */
+function withoutHarmfulValues(escalation: Escalation, grant: Grant, property: PropertyDeclaration): readonly Edit[] {
+  const { way, holder, scope } = escalation;
+  if (holder === scope || (standingIn(way, scope).length === 0 && !needsRole(grant.clause))) return [];
+  const harmful = harmfulValues(escalation, grant, property);
+  const granted = askedOf(way, { entity: holder, property }, grant.clause.after ?? grant.clause.where);
+  const values = valuesMeeting(property, granted)?.filter((each) => !harmful.includes(each)) ?? [];
+  return values.length > 1
+    ? limiting(way, grant, { property, values, argument: grant.clause.after ? 'after' : 'where' })
+    : [];
 }
 
-function fixOfAssociation(escalation: Escalation): string {
-  const { way, change, holder, scope, isLifting } = escalation;
+function fixOfAssociation(escalation: Escalation): readonly Edit[] {
+  const { way, holder, scope, isLifting } = escalation;
   const { before, after } = way.only;
   const changed = [after, before].find((each) => each && 'to' in each) ?? way.edges.find(({ from }) => from === holder);
-  if (changed === undefined || !('to' in changed)) return `protect ${change.place} with ${directivesText('add', [])}`;
+  if (changed === undefined || !('to' in changed)) return [];
   const edge = asStated(way.declarations, changed);
   const isRequired =
     before !== undefined && [edge, reversed(way.declarations, edge)].some((each) => each?.association.required);
@@ -142,7 +142,10 @@ function fixOfAssociation(escalation: Escalation): string {
   // Those who could give themselves a role could also take it from others.
   const isRemovable =
     right === 'add' && !isMovedIn && !isClient(way, scope) && ofEdge(way, 'remove', edge)[0]?.rule.grants === null;
-  return `protect ${nameOfEdge(way, edge)} with ${directivesText(isRemovable ? ['add', 'remove'] : right, kept)}`;
+  const texts = isRemovable
+    ? [directivesText(['add', 'remove'], kept), `${directivesText('add', kept)} ${directivesText('remove', [])}`]
+    : [directivesText(right, kept)];
+  return texts.flatMap((text) => protecting(nameOfEdge(way, edge), text));
 }
 
 /** Those who may update an entity, and get no right by this change. */
@@ -161,14 +164,15 @@ function keptUpdaters(escalation: Escalation, entity: SymbolicEntity): readonly 
   });
 }
 
-function withdrawing(escalation: Escalation, grant: Grant): string {
+function withdrawing(escalation: Escalation, grant: Grant): readonly Edit[] {
   const { way, scope } = escalation;
   // The rule of a type cannot inherit from itself.
   const isCircular = grant.demand.at === scope && ['update', 'delete'].includes(grant.demand.right);
   const path = isCircular ? undefined : narrowedPath(escalation, grant);
   if (path !== undefined) return replacing(way, grant, [path]);
+  // Without its last grant, nobody could use the feature any more.
   const isLast = grant.demand.rule.grants?.every(({ text }) => text === grant.clause.text);
-  return `remove ${grantText(way, grant, 'from')}${isLast ? ', and keep the empty list' : ''}`;
+  return isLast ? [] : replacing(way, grant, []);
 }
 
 /** A text such as `mayRead(self)` stands for several people, some of whom are in charge. They keep the grant. */
@@ -195,21 +199,13 @@ function inChargeOf({ way, scope }: Escalation, path: string): string {
 }
 
 /** `asking`: the way in which they create the entry. */
-export function fixOfOwnInvitation(escalation: Escalation, asking: Way): string {
-  const {
-    chosen: [value],
-    place,
-  } = escalation.change;
-  const narrowed = value && narrowedUpdate(escalation, asking, value);
-  if (narrowed !== undefined) return narrowed;
-  const grant = grantOf(asking, 'create');
-  if (grant === undefined) return `state who may create it`;
-  if (value?.property.values === undefined) return `remove ${grantText(asking, grant, 'from')}`;
-  return `add a value to the enum of ${place} for those who ask, and let ${grantText(asking, grant)} allow only that one`;
+export function fixOfOwnInvitation(escalation: Escalation, asking: Way): readonly Edit[] {
+  const [value] = escalation.change.chosen;
+  return (value && narrowedUpdate(escalation, asking, value)) ?? [];
 }
 
 /** Narrows a grant with `after`, if the property has all the values that are needed. Undefined: it has not. */
-function narrowedUpdate(escalation: Escalation, asking: Way, value: Value): string | undefined {
+function narrowedUpdate(escalation: Escalation, asking: Way, value: Value): readonly Edit[] | undefined {
   const { entity, property } = value;
   const grant = grantOf(escalation.way, 'update');
   // Only a way that takes this grant both before and after tells which values it allows.
@@ -233,7 +229,7 @@ function narrowedUpdate(escalation: Escalation, asking: Way, value: Value): stri
   const hasInviters = ofEntity(way, 'create', entity).rule.grants?.some(isOfOthers) === true;
   const invited = harmless('before').filter((each) => !asked.includes(each));
   // Those who were invited must still accept.
-  if (hasInviters && invited.length > 0) return limiting(way, grant, whereText(property, invited));
+  if (hasInviters && invited.length > 0) return limiting(way, grant, { property, values: invited });
   const isDecidedByOthers = grant.demand.rule.grants?.some(
     (clause) =>
       isOfOthers(clause) &&
@@ -241,36 +237,32 @@ function narrowedUpdate(escalation: Escalation, asking: Way, value: Value): stri
   );
   const rest = harmless('after');
   return (!hasInviters || isDecidedByOthers) && rest.length > 0
-    ? `limit ${grantText(way, grant)} with after: ${whereText(property, rest)}`
+    ? limiting(way, grant, { property, values: rest, argument: 'after' })
     : undefined;
 }
 
-export function fixOfForgery(way: Way, edge: Edge): string {
+export function fixOfForgery(way: Way, edge: Edge): readonly Edit[] {
   const creating = grantOf(way, 'create');
   const [place, field] = [nameOfEdge(way, edge), associationName(edge.association)];
   if (creating && edge.association.required) return replacing(way, creating, [joined(creating.clause, field)]);
-  if (creating) return `protect ${place} with @access(add: ["target"], remove: [])`;
-  return edge.association.required
-    ? `protect ${place} with @access(remove: [])`
-    : `protect ${place} with @access(add: ["target and mayUpdate(self)"], remove: [])`;
+  if (edge.association.required) return protecting(place, '@access(remove: [])');
+  return protecting(place, '@access(add: ["target and mayUpdate(self)"], remove: [])');
 }
 
-export function fixOfShare(way: Way, edge: Edge): string {
+export function fixOfShare(way: Way, edge: Edge): readonly Edit[] {
   const grant = grantAt(way, edge, 'add');
   const stated = asStated(way.declarations, edge);
   const own = `mayUpdate(${stated.from === edge.from ? 'self' : 'target'})`;
-  if (grant) return replacing(way, grant, [joined(grant.clause, own)]);
-  return `protect ${nameOfEdge(way, stated)} with @access(add: ["mayUpdate(self) and mayUpdate(target)"])`;
+  return grant ? replacing(way, grant, [joined(grant.clause, own)]) : [];
 }
 
 /** Those may put an entity there who read it by that association, who are in charge there, or who have a role in the app. */
-export function fixOfIntrusion(way: Way, edge: Edge): string {
+export function fixOfIntrusion(way: Way, edge: Edge): readonly Edit[] {
   const { from, to, association } = edge;
   const field = associationName(association);
   const through = (ofEntity(way, 'read', from).rule.grants ?? []).filter((clause) => follows(clause, edge));
   const paths = through.map((clause) => atTarget(pathOf(clause), field));
-  if (paths.includes(undefined) || asStated(way.declarations, edge) !== edge)
-    return `let the grants to create and update ${entityTypeName(way.declarations, from.type)} ask about its ${field}, as those to read it do`;
+  if (paths.includes(undefined) || asStated(way.declarations, edge) !== edge) return [];
   const inCharge = ofEntity(way, 'update', to).rule.grants?.length ? ['mayUpdate(target)'] : [];
   const allowed = [...paths.flatMap((path) => path ?? []), ...inCharge];
   const stated = grantAt(way, edge, 'add');
@@ -281,12 +273,24 @@ export function fixOfIntrusion(way: Way, edge: Edge): string {
       allowed.map((path) => joined(stated.clause, path)),
     );
   const writers = (['create', 'update'] as const).flatMap((right) => ofEntity(way, right, from).rule.grants ?? []);
-  // Nothing is removed when an optional association is first set, so nothing else would ask who changes the entity.
-  const prefixes = association.required
-    ? ['']
-    : writers.filter((clause) => !needsRole(clause)).map((clause) => `${pathOf(clause)} and `);
-  const statements = prefixes.flatMap((prefix) => allowed.map((path) => ({ path: prefix + path, conditions: '' })));
-  return `protect ${nameOfEdge(way, edge)} with ${directivesText('add', [...statements, ...writers.filter(needsRole).map(statementOf)])}`;
+  // A grant at an association replaces the right to update, so it must ask who changes the entity.
+  const statements = writers.flatMap((clause) =>
+    needsRole(clause) || follows(clause, edge)
+      ? statementOf(clause)
+      : allowed.map((path) => ({ ...statementOf(clause), path: joined(clause, path) })),
+  );
+  const grant = grantOf(way, 'create') ?? grantOf(way, 'update');
+  const fromHere = allowed.map((path) => path.replace(/\btarget\b/, field));
+  return [
+    ...(grant
+      ? replacing(
+          way,
+          grant,
+          fromHere.map((path) => joined(grant.clause, path)),
+        )
+      : []),
+    ...protecting(nameOfEdge(way, edge), directivesText('add', statements)),
+  ];
 }
 
 /** Restates `team.players` or `may(member, team)` from the other end of `team`. Undefined: the text does not begin there. */
@@ -302,50 +306,51 @@ function follows({ where }: Clause, { association }: Edge): boolean {
   return leafConditions(where).some((each) => each.kind === 'associated' && each.association === association.type);
 }
 
-/** A nullable field ends the error, but not a leak. So it is advised only for people who have a part in the entity itself. */
-export function fixOfHiddenEnd(way: Way, edge: Edge): string {
-  const { from, to, association } = edge;
-  const [place, inherited] = [nameOfEdge(way, edge), `mayRead(${associationName(association)})`];
-  const demand = ofEntity(way, 'read', from);
-  const grant = way.grants[0] ?? (demand.rule.openedBy?.[0] && { demand, clause: demand.rule.openedBy[0] });
-  const nullable = `make ${place} nullable`;
-  if (grant === undefined || from.type === to.type) return nullable;
-  const narrowing = replacing(way, grant, [joined(grant.clause, inherited)]);
-  if (way.reasons.some(({ trail, value }) => !value && trail.includes(to))) return narrowing;
-  if (way.aliases.length > 0 || to.type === way.client.type) return nullable;
-  return `${narrowing}; if they are meant to read it all the same, ${nullable}`;
+/** Only a grant that leads through the hidden end is narrowed. Other readers may well be meant to read the entity all the same. */
+export function fixOfHiddenEnd(way: Way, { to, association }: Edge): readonly Edit[] {
+  const [grant] = way.grants;
+  if (!grant || !way.reasons.some(({ trail, value }) => !value && trail.includes(to))) return [];
+  return replacing(way, grant, [joined(grant.clause, `mayRead(${associationName(association)})`)]);
 }
 
 /** `other`: the entry that meets the `where`. */
-export function fixOfOtherEntry(way: Way, grant: Grant, other: SymbolicEntity): string {
+export function fixOfOtherEntry(way: Way, grant: Grant, other: SymbolicEntity): readonly Edit[] {
   const field = other.via ? associationName(other.via.association) : '';
-  const conditions = [...new Set(way.values.flatMap(({ entity, property }) => (entity === other ? property : [])))].map(
-    (property) => {
-      const texts = valuesMeeting(property, knownOf(way, { entity: other, property }, 'after'))?.map((each) =>
+  const conditions = [
+    ...new Set(way.values.flatMap(({ entity, property }) => (entity === other ? property : []))),
+  ].flatMap((property) => {
+    const texts =
+      valuesMeeting(property, knownOf(way, { entity: other, property }, 'after'))?.map((each) =>
         valueText(property, each),
-      ) ?? ['…'];
-      return `${propertyName(property)}: ${texts.length === 1 ? texts.join() : `[${texts.join(', ')}]`}`;
-    },
-  );
+      ) ?? [];
+    if (texts.length === 0) return [];
+    return `${propertyName(property)}: ${texts.length === 1 ? texts.join() : `[${texts.join(', ')}]`}`;
+  });
   const [stated, list] = [pathOf(grant.clause), new RegExp(`\\b${field}\\b(?!\\()`)];
   // A text such as `may(member)` does not name the list, so its paths are spelled out.
   const spelled = way.reasons.flatMap(({ trail, value }) =>
     value ? [] : trail.flatMap(({ via }) => (via ? associationName(via.association) : [])).join('.'),
   );
-  const full =
-    list.test(stated) || !stated.includes('may')
-      ? stated
-      : [stated, ...spelled.filter((each) => list.test(each))].join(' and ');
-  const path = full.replace(list, `${field}(${conditions.join(', ') || '…'})`);
-  return `replace ${grantText(way, grant)} and the condition of its where with ${JSON.stringify(path)}`;
+  const full = list.test(stated)
+    ? stated
+    : joined(grant.clause, spelled.filter((each) => list.test(each)).join(' and '));
+  const path = full.replace(list, `${field}(${conditions.join(', ')})`);
+  return [{ kind: 'inline-where', grant: statedGrant(way, grant), path }];
 }
 
-export function limiting(way: Way, grant: Grant, where: string): string {
-  return `limit ${grantText(way, grant)} with where: ${where}`;
+export function limiting(way: Way, grant: Grant, limit: Limit): readonly Edit[] {
+  // `limitText` cannot find the end of a block string.
+  if (grant.clause.text.includes('"""')) return [];
+  const { argument = 'where' } = limit;
+  return [{ kind: 'limit', grant: statedGrant(way, grant), argument, condition: limitText(grant.clause, limit) }];
 }
 
-function replacing(way: Way, grant: Grant, paths: readonly string[]): string {
-  return `replace ${grantText(way, grant)} with ${pathsText(paths)}`;
+function replacing(way: Way, grant: Grant, paths: readonly string[]): readonly Edit[] {
+  return [{ kind: 'replace', grant: statedGrant(way, grant), paths: [...new Set(paths)] }];
+}
+
+function protecting(place: string, directives: string): readonly Edit[] {
+  return [{ kind: 'protect', place, directives }];
 }
 
 /** The text for those who have a grant and also meet a path. */

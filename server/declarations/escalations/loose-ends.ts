@@ -49,7 +49,8 @@ export function* otherEntries(search: Search, rights: readonly Right[]): Generat
           who,
           privilege: `${right.rule.denials.includes(clause) ? 'lose the right to ' : ''}${right.name}`,
           action: `"${who}" may meet its where by another person's entry of ${nameOfEdge(way, list)}`,
-          fix: () => fixOfOtherEntry(way, { demand: right, clause }, other),
+          recipe: 'paths',
+          edits: () => fixOfOtherEntry(way, { demand: right, clause }, other),
           location: clause.location,
         };
       }
@@ -75,7 +76,8 @@ export function* hiddenEnds(search: Search): Generator<Finding> {
             who,
             privilege: 'get NOT_FOUND',
             action: `"${who}" may read ${name} while the ${end} of the required ${place} is hidden from them`,
-            fix: () => fixOfHiddenEnd(way, edge),
+            recipe: 'reading',
+            edits: () => fixOfHiddenEnd(way, edge),
             location: undefined,
           };
         }

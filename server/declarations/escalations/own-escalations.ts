@@ -6,10 +6,27 @@ import { creating, deleting, linking, setting, waysToMake } from './changes.ts';
 import { allows, grants, needsRole, ofEntity, type Demand } from './demands.ts';
 import { whoAfterwards, whoIn, type Finding } from './finding.ts';
 import { fixOfChange, fixOfOwnInvitation } from './fixes.ts';
-import { isOrdinary, isOwnObstacle, ownInvitation, standingIn, type Attempt } from './ordinary.ts';
+import {
+  freeValueIn,
+  isOpenToAll,
+  isOrdinary,
+  isOwnObstacle,
+  ownInvitation,
+  standingIn,
+  type Attempt,
+} from './ordinary.ts';
 import { entryTypes, holderOf, pathOf, type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
 import { holds, isClient, type Edge, type SymbolicEntity } from './symbolic-graph.ts';
+
+const recipeOfAct = {
+  create: 'groups',
+  delete: 'groups',
+  set: 'states',
+  add: 'associations',
+  remove: 'associations',
+  change: 'owners',
+} as const;
 
 export function* escalatedRights(search: Search, rights: readonly Right[]): Generator<Finding> {
   const entries = entryTypes(rights);
@@ -34,20 +51,40 @@ export function* escalatedRights(search: Search, rights: readonly Right[]): Gene
             yield {
               ...found,
               action: actionOf(way, attempt, who),
-              fix: (holes) => fixOfChange({ way, ...attempt, holes }),
+              edits: (holes) => fixOfChange({ way, ...attempt, holes }),
+              recipe: recipeOfAct[change.act],
+              stoppedFor: stoppedFor(way, attempt, right),
             };
             continue;
           }
           const asking = ownInvitation(search, way, attempt);
           if (asking === undefined) continue;
           const action = `anybody, as "${who}", may create ${entityTypeName(way.declarations, attempt.holder.type)} and then set ${change.place}`;
-          yield { ...found, action, fix: (holes) => fixOfOwnInvitation({ way, ...attempt, holes }, asking) };
+          yield {
+            ...found,
+            action,
+            recipe: 'states',
+            edits: (holes) => fixOfOwnInvitation({ way, ...attempt, holes }, asking),
+          };
         }
       }
     }
 }
 
-/** The same for what a `caller` asks for. Only the rule of a field leaves a role to others, or states that it is free. */
+function stoppedFor(way: Way, attempt: Attempt, { right, at }: Right): Finding['stoppedFor'] {
+  const { change, holder, scope } = attempt;
+  const hasStanding = standingIn(way, scope).length > 0;
+  // Anybody may be in charge of the group from which they move an entry.
+  if (change.act === 'change' && !hasStanding) return 'everybody';
+  // People are meant to join an open group, so the fault is in what its members may do.
+  if (change.act === 'create' && isOpenToAll(way, scope) && !freeValueIn(way, attempt)) return 'nobody';
+  // Those who manage the entries of others are meant to give out roles, except for those that take the group over.
+  const isEntry = change.act === 'create' || (change.act === 'set' && holder !== scope);
+  const manages = isEntry && (hasStanding || way.grants.some(({ clause }) => needsRole(clause)));
+  return manages && !(at === scope && (right === 'update' || right === 'delete')) ? 'nobody' : undefined;
+}
+
+/** Like `escalatedRights`, for what a `caller` asks for. Only the rule of a field leaves a role to others, or states that it is free. */
 export function* escalatedRoles(search: Search, rights: readonly Right[]): Generator<Finding> {
   const { client, declarations } = search.empty;
   const actions = [...(declarations.rules?.actions ?? [])].map(([name, rule]) => ({ name: `use ${name}`, rule }));
@@ -65,8 +102,18 @@ export function* escalatedRoles(search: Search, rights: readonly Right[]): Gener
             const { act, place, chosen } = change;
             const own = chosen.find(({ entity }) => entity === client);
             const action = `people can ${act} ${own ? `their own ${propertyName(own.property)}` : place}`;
-            const fix: Finding['fix'] = (holes) => fixOfChange({ ...attempt, scope: client, way, change, holes });
-            yield { place, who: whoIn(way) ?? 'everybody', privilege: name, action, fix, location, change, way };
+            const edits: Finding['edits'] = (holes) => fixOfChange({ ...attempt, scope: client, way, change, holes });
+            yield {
+              place,
+              who: whoIn(way) ?? 'everybody',
+              privilege: name,
+              action,
+              edits,
+              recipe: 'appRoles',
+              location,
+              change,
+              way,
+            };
           }
     }
 }

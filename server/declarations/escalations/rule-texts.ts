@@ -1,7 +1,9 @@
 /** Writes parts of rules as a schema states them, for advice. */
+import { Kind, parseConstValue, print, type ConstObjectFieldNode } from 'graphql';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import { clausesOf, textsOf, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName, shownText } from '#server/graph/schema-names.ts';
+import type { StatedGrant } from '../advice/edits.ts';
 import { nameOfProperty } from './changes.ts';
 import type { Demand } from './demands.ts';
 import { pathOf } from './rights.ts';
@@ -17,18 +19,16 @@ export interface Statement {
   readonly conditions: string;
 }
 
-/** Such as `"person" in create of Membership`. If the rule has that path twice, its conditions tell which is meant. */
-export function grantText(way: Way, { demand, clause }: Grant, preposition: 'in' | 'from' = 'in'): string {
+export function statedGrant(way: Way, { demand, clause }: Grant): StatedGrant {
   const path = pathOf(clause);
   const isTwice = textsOf(clausesOf(demand.rule).filter((each) => pathOf(each) === path)).length > 1;
-  const rest = isTwice ? clause.text.slice(path.length) || ' without conditions' : '';
   const [name] =
     way.declarations.rules?.named
       ?.get(demand.at.type)
       ?.entries()
       .find(([, rule]) => rule === demand.rule) ?? [];
   const right = name === undefined ? demand.right : `the right ${name}`;
-  return `${JSON.stringify(path)}${rest} ${preposition} ${right} of ${placeOf(way, demand)}`;
+  return { place: placeOf(way, demand), right, path, ...(isTwice && { conditions: clause.text.slice(path.length) }) };
 }
 
 /** The type or field that has the rule. */
@@ -76,8 +76,36 @@ export function pathsText(paths: readonly string[]): string {
   return [...new Set(paths)].map((path) => JSON.stringify(path)).join(', ');
 }
 
+/** A grant is to allow only these values of a property. */
+export interface Limit {
+  readonly property: PropertyDeclaration;
+  readonly values: readonly ListedValue[];
+  /** Default: `where`. */
+  readonly argument?: 'where' | 'after';
+}
+
+/** They find a condition in the text of a clause, and skip the strings in it. */
+const conditionPatterns = {
+  where: /^(?:[^"]|"(?:[^"\\]|\\.)*")*? where (\{(?:[^"]|"(?:[^"\\]|\\.)*")*?\})(?: if the caller has \{| after \{|$)/,
+  after: /^(?:[^"]|"(?:[^"\\]|\\.)*")*? after (\{.*\})$/s,
+};
+
+/** The whole condition of a limited grant. It repeats the present one, since a reader may well put it in that one's place. */
+export function limitText({ text }: Clause, { property, values, argument = 'where' }: Limit): string {
+  const own = whereText(property, values);
+  const [, stated = '{}'] = conditionPatterns[argument].exec(text) ?? [];
+  const present = parseConstValue(stated);
+  const isReplaced = ({ name, value }: ConstObjectFieldNode): boolean =>
+    name.value === propertyName(property) &&
+    value.kind === Kind.OBJECT &&
+    value.fields.every((each) => ['eq', 'in'].includes(each.name.value));
+  const kept = present.kind === Kind.OBJECT ? present.fields.filter((field) => !isReplaced(field)) : [];
+  if (kept.some(({ name }) => own.startsWith(`{ ${name.value}:`))) return `{ and: [${stated}, ${own}] }`;
+  return `{ ${[own.slice(2, -2), ...kept.map(print)].join(', ')} }`;
+}
+
 /** Such as `{ role: { in: [MEMBER, ADMIN] } }`. */
-export function whereText(property: PropertyDeclaration, values: readonly ListedValue[]): string {
+function whereText(property: PropertyDeclaration, values: readonly ListedValue[]): string {
   const name = propertyName(property);
   if (values.includes(null)) {
     const all: readonly ListedValue[] = property.values ?? [true, false];

@@ -4,24 +4,21 @@
  * Take `@access(write: ["owner"], update: ["admins"])` at a club. The smallest graph in which the client may delete it
  * has one fact: the client is its `owner`. The change that brings this about replaces another owner, which needs
  * `update`. The search adds what each grant of that asks for. With `owner`, the client could delete the club before.
- * With `admins`, they could not, so that is an escalation. `ordinary.ts` then decides whether it deserves a warning, and `fixes.ts`
+ * With `admins`, they could not, so that is an escalation. `ordinary.ts` then decides whether it deserves a warning, and `../advice`
  * what to advise. All of this goes by the structure of the schema, and never by the words in its names.
  */
 import { Kind, valueFromASTUntyped } from 'graphql';
 import type { ASTNode, ConstDirectiveNode, DocumentNode } from 'graphql';
 import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
+import { Adviser, type ReadEdited } from '../advice/adviser.ts';
 import { isBuiltIn } from '../later-files.ts';
 import { inWords } from '../in-words.ts';
 import type { SchemaErrors } from '../schema-errors.ts';
 import { directiveText, directiveValue, isEntityType } from '../type-nodes.ts';
-import { blockedRoles, shedEntries } from './bans.ts';
+import { findingsOf } from './all-findings.ts';
 import { needsValue } from './changes.ts';
 import type { Finding } from './finding.ts';
-import { forgedAuthors, forgery, misplacedEntities } from './foreign-writes.ts';
-import { hiddenEnds, otherEntries } from './loose-ends.ts';
-import { escalatedRights, escalatedRoles } from './own-escalations.ts';
-import { rightsIn } from './rights.ts';
 import { Search } from './search.ts';
 import { breaksCombination } from './symbolic-graph.ts';
 
@@ -34,11 +31,12 @@ interface Intention extends Pick<Finding, 'place' | 'who' | 'privilege'> {
 export function warnOfEscalations(
   typeDefs: DocumentNode,
   declarations: Declarations,
-  errors: SchemaErrors,
+  { errors, readEdited }: { readonly errors: SchemaErrors; readonly readEdited: ReadEdited },
 ): ReadonlyMap<string, Finding> {
   const warned = new Map<string, Finding>();
   const search = new Search(declarations);
   const findings = findingsOf(search);
+  const { isCut } = search;
   const intentions = intentionsIn(typeDefs);
   const keyOf = ({ place, who, privilege }: Intention | Finding): string => `${place} ${who} ${privilege}`;
   const [found, intended] = [new Set(findings.map(keyOf)), new Set(intentions.map(keyOf))];
@@ -46,6 +44,7 @@ export function warnOfEscalations(
   // Where a way needs two entries that @unique forbids, one entry usually does as well. Such a way is the worse example.
   const rank = ({ way }: Finding): number => Number(way !== undefined && breaksCombination(way, 'before'));
   const open = findings.filter((finding) => !intended.has(keyOf(finding))).toSorted((a, b) => rank(a) - rank(b));
+  const adviser = new Adviser({ search, findings, open, readEdited });
   // A hidden end has no location, and gets a separate warning.
   // One fix often ends all escalations at a place. So only the first is reported, with all privileges of its action.
   for (const [first, ...others] of Map.groupBy(open, ({ place, location }) => `${place} ${!location}`).values()) {
@@ -53,21 +52,17 @@ export function warnOfEscalations(
     if (!first || !at) continue;
     const same = others.filter(({ who, action }) => who === first.who && action === first.action);
     const privileges = [...new Set([first, ...same].map(({ privilege }) => privilege))];
-    // An owner who hands something over names another person, but gets no right by it.
-    const holes = [first, ...others.filter(({ privilege }) => privilege !== forgery)].flatMap(({ way }) => way ?? []);
-    const advice = `${first.fix(holes)}, or state ${intentionOf(first, privileges, places.has(first.place))}`;
+    const advice = `${adviser.adviceOn(first, others)}, or state ${intentionOf(first, privileges, places.has(first.place))}`;
     const message = `${first.action}, and so ${inWords(privileges)}: ${advice}`;
     errors.warn(at, message);
     warned.set(message, first);
   }
-  if (search.isCut)
+  if (isCut)
     errors.warn(
       'schema',
       `the search for ways to a right ended after ${search.stepsMax} steps, so warnings may be missing`,
     );
-  const idle = search.isCut
-    ? []
-    : intentions.filter((each) => !found.has(keyOf(each)) && !mayBeOutdated(each, declarations));
+  const idle = isCut ? [] : intentions.filter((each) => !found.has(keyOf(each)) && !mayBeOutdated(each, declarations));
   for (const { directive, place, who, privilege } of idle)
     errors.warn(directive, `@intended has no effect, since no warning of ${place} says that "${who}" may ${privilege}`);
   return warned;
@@ -86,22 +81,6 @@ function mayBeOutdated({ place, privilege }: Intention, { entities, rules }: Dec
     privilege === `create ${place}` ||
     [...(entity?.properties.values() ?? [])].some(protects)
   );
-}
-
-function findingsOf(search: Search): readonly Finding[] {
-  if (search.empty.declarations.rules === undefined) return [];
-  const rights = rightsIn(search);
-  const finders = [
-    escalatedRoles,
-    otherEntries,
-    escalatedRights,
-    shedEntries,
-    forgedAuthors,
-    misplacedEntities,
-    blockedRoles,
-    hiddenEnds,
-  ];
-  return finders.flatMap((find) => [...find(search, rights)]);
 }
 
 function intentionOf({ place, who }: Finding, privileges: readonly string[], isOfApp: boolean): string {

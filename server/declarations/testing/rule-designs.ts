@@ -238,7 +238,7 @@ export const designs: readonly (readonly [name: string, sdl: string, readonly Mi
       [
         'role: { eq: MEMBER }, group',
         'group',
-        'limit "person" in create of Membership with where: { role: { eq: MEMBER } }',
+        'limit "person" in create of Membership with where: { role: { eq: MEMBER }, group: {isOpen: {eq: true}} }',
       ],
       [', role: { eq: MEMBER } })', ' })', '"group.invitations.guest" may create Membership, and so update Group'],
       [', where: { role: { in: [MEMBER, ADMIN] } }', '', 'may set Membership.role, and so delete Group'],
@@ -317,7 +317,7 @@ export const designs: readonly (readonly [name: string, sdl: string, readonly Mi
       ['where: { role: { eq: INVITED } }, ', '', '"person" may set Membership.role, and so read Note'],
       ['after: { role: { eq: MEMBER } }', 'after: {}', 'may set Membership.role, and so update Club'],
       ['Club! @access(remove: [])', 'Club!', 'may change Membership.club'],
-      ['delete: ["person"]', 'update: ["person"]', 'once for each VALUE'],
+      ['delete: ["person"]', 'update: ["person"]', 'see docs/rules.md#allowed-state-changes'],
     ],
   ],
   [
@@ -346,7 +346,7 @@ export const designs: readonly (readonly [name: string, sdl: string, readonly Mi
         'Person',
         'may change Shop.deputy, and so get the right Order.approve',
       ],
-      ['"maker and may(staff, shop)"', '"maker"', 'protect Order.shop with @access(add: ["may(staff, target)"'],
+      ['"maker and may(staff, shop)"', '"maker"', 'in create of Order with "maker and may(staff, shop)"'],
       ['Person! @access(remove: [])', 'Person!', '"may(staff)" may change Shop.owner, and so delete Shop'],
     ],
   ],
@@ -385,12 +385,17 @@ export const designs: readonly (readonly [name: string, sdl: string, readonly Mi
       [
         'Person @access(add: ["owner"], remove: ["owner"])',
         'Person',
-        'protect Space.owner with @access(add: ["owner"], remove: ["owner"])',
+        'protect Space.owner with @access(add: ["owner"]) @access(remove: [])',
       ],
       [
         '["seats(rank: EDITOR).person"]',
         '["seats.person"], where: { seats: { some: { rank: { eq: EDITOR } } } }',
         'replace "seats.person" in the right editor of Space and the condition of its where with "seats(rank: EDITOR).person"',
+      ],
+      [
+        ', delete: ["may(editor, space)"]',
+        `) @access(delete: ["signedIn"], where: { space: { and: [{ seats: { some: { rank: { eq: EDITOR } } } }, { seats: { some: { person: ${me} } } }] } }`,
+        'with "space.seats(rank: EDITOR).person"',
       ],
       [
         ', delete: ["may(editor, space)"]',

@@ -14,7 +14,11 @@ interface Line {
 const conditionNames = new Set(['where', 'after', 'caller']);
 const grant = String.raw`(?<path>"(?:[^"\\]|\\.)*")(?<rest>.*?) (?:in|from) (?<right>(?:the right )?\w+) of (?<place>[\w.]+)`;
 
-/** Returns null for advice that leaves a decision to the author. Throws if it has no known form. */
+export function adviceIn(warning: string): string {
+  return /, and so .*?: (.*), or state @intended/.exec(warning)?.[1] ?? '';
+}
+
+/** Returns null for a link to the manual. Throws if it has no known form. */
 export function applyAdvice(sdl: string, advice: string): string | null {
   const match = (pattern: string) => new RegExp(`^${pattern}$`).exec(advice)?.groups;
   const editing = (found: Record<string, string>, change: (line: Line) => readonly Line[]): string =>
@@ -24,47 +28,20 @@ export function applyAdvice(sdl: string, advice: string): string | null {
   let found;
   if ((found = match(String.raw`protect (?<place>[\w.]+) with (?<directives>@.*)`)))
     return withDirectives(sdl, found['place'] ?? '', found['directives'] ?? '');
-  if ((found = match(`remove ${grant}(, and keep the empty list)?`))) return editing(found, () => []);
-  if ((found = match(`replace ${grant} with (?<paths>".*")(; if they are meant .*)?`))) {
+  if ((found = match(`remove ${grant}`))) return editing(found, () => []);
+  if ((found = match(`replace ${grant} with (?<paths>".*")`))) {
     const paths: string[] = JSON.parse(`[${found['paths']}]`);
     return editing(found, (line) => paths.map((path) => ({ ...line, path })));
   }
   if ((found = match(`limit ${grant} with (?<name>where|after): (?<condition>.*)`))) {
     const { name = '', condition = '' } = found;
-    return editing(found, (line) => [limited(line, { [name]: condition })]);
+    return editing(found, (line) => [{ ...line, conditions: { ...line.conditions, [name]: condition } }]);
   }
-  if ((found = match(`state ${grant} once for each VALUE, with where: (?<same>\\{ (?<property>\\w+).*), after: .*`))) {
-    const { same = '', property = '' } = found;
-    const type = new RegExp(`\\b${property}: (\\w+)!`).exec(sdl)?.[1];
-    const values = new RegExp(`enum ${type} \\{(.*?)\\}`, 's').exec(sdl)?.[1]?.trim().split(/\s+/) ?? ['true', 'false'];
-    return editing(found, (line) =>
-      values.map((value) => same.replace('VALUE', value)).map((where) => limited(line, { where, after: where })),
-    );
-  }
-  if ((found = match(String.raw`limit the @deny of (?<place>\w+) that has ".*" with caller: (?<caller>.*)`))) {
-    const { place = '', caller = '' } = found;
-    return withLines(sdl, place, (lines) =>
-      lines.map((line) => (line.directive === 'deny' ? limited(line, { caller }) : line)),
-    );
-  }
-  if (
-    (found = match(
-      String.raw`add a value to the enum of \w+\.(?<property>\w+) for those who ask, and let ${grant} allow only that one`,
-    ))
-  ) {
-    const { property = '' } = found;
-    const type = new RegExp(`\\b${property}: (\\w+)!`).exec(sdl)?.[1];
-    const edited = editing(found, (line) => [
-      { ...line, conditions: { ...line.conditions, where: `{ ${property}: { eq: ASKING } }` } },
-    ]);
-    return edited.replace(new RegExp(`(enum ${type} \\{.*?)\\}`, 's'), '$1 ASKING }');
-  }
-  if ((found = match(String.raw`make (?<place>[\w.]+) nullable`))) return withNullable(sdl, found['place'] ?? '');
   if ((found = match(`replace ${grant} and the condition of its where with (?<moved>".*")`))) {
     const path: string = JSON.parse(found['moved'] ?? '');
-    return editing(found, (line) => [{ ...line, path, conditions: {} }]);
+    return editing(found, ({ conditions: { where: _, ...conditions }, ...line }) => [{ ...line, path, conditions }]);
   }
-  if (match(`replace ${grant} with one grant for each change of \\w+ that is meant, by where and after`)) return null;
+  if (advice.startsWith('see docs/')) return null;
   throw new Error(`unknown advice: ${advice}`);
 }
 
@@ -74,14 +51,6 @@ function isNamed({ directive, right, path, conditions }: Line, found: Record<str
   if (rest === ' without conditions') return Object.keys(conditions).length === 0;
   const stated = Object.values(conditions);
   return rest === '' || (stated.length > 0 && stated.every((text) => rest.includes(print(parseConstValue(text)))));
-}
-
-function limited(line: Line, further: Line['conditions']): Line {
-  const both = Object.entries(further).map(([name, text]) => [
-    name,
-    (line.conditions[name] ?? '{}') === '{}' ? text : `{ and: [${line.conditions[name]}, ${text}] }`,
-  ]);
-  return { ...line, conditions: { ...line.conditions, ...Object.fromEntries(both) } };
 }
 
 /** Rewrites the rules of a type or field. At a type, `write` becomes the three rights that it stands for. */
@@ -158,9 +127,4 @@ function atPlace(
       },
     }),
   );
-}
-
-function withNullable(sdl: string, place: string): string {
-  const [type, field] = place.split('.');
-  return print(parse(sdl)).replace(new RegExp(`(type ${type} .*?\\n  ${field}: \\w+)!`, 's'), '$1');
 }

@@ -69,7 +69,7 @@ export class RealGraph {
         to: id(before.to),
       });
     else if (before) operations.push({ kind: 'delete-entity', id: id(before), expectedType: null, ifVersion: null });
-    return (await this.#send(operations, actor)).outcome;
+    return (await send(this.#node, operations, actor)).outcome;
   }
 
   /** An update without properties needs only the right to read. */
@@ -81,7 +81,7 @@ export class RealGraph {
       properties: {},
       ifVersion: null,
     } as const;
-    return (await this.#send([naming], actor)).outcome === 'done';
+    return (await send(this.#node, [naming], actor)).outcome === 'done';
   }
 
   #idOf(way: Way, entity: SymbolicEntity): EntityId {
@@ -122,7 +122,8 @@ export class RealGraph {
       const own = entity === way.client && { [declarations.rules?.subject?.property ?? '']: actor };
       return { kind: 'create-entity', type: entity.type, properties: { ...properties, ...own } };
     });
-    const { outcome, ids } = await this.#send(
+    const { outcome, ids } = await send(
+      this.#node,
       [...creations, ...edges.map((edge) => this.#adding(edge, referenceTo))],
       sender,
     );
@@ -158,20 +159,21 @@ export class RealGraph {
     if (property.kind === 'DateTime') return new Date(this.#texts * 1000).toISOString();
     return property.kind === 'Int' || property.kind === 'Float' ? this.#texts : `text ${this.#texts}`;
   }
+}
 
-  async #send(operations: readonly Operation[], sender: string | undefined) {
-    try {
-      const command = { operations, ...(sender !== undefined && { actor: sender }) };
-      const { results } = await this.#node.mutate({
-        command,
-        idempotencyKey: null,
-        requestId: 'test',
-        traceparent: null,
-      });
-      return { outcome: 'done', ids: results.map(({ id }) => id) };
-    } catch (error) {
-      if (!(error instanceof GraphError)) throw error;
-      return { outcome: error.code, ids: [] };
-    }
+/** Without a sender, as an operator. The outcome is `done`, or the code of the refusal. */
+export async function send(node: MemoryNode, operations: readonly Operation[], sender: string | undefined) {
+  try {
+    const command = { operations, ...(sender !== undefined && { actor: sender }) };
+    const { results } = await node.mutate({
+      command,
+      idempotencyKey: null,
+      requestId: 'test',
+      traceparent: null,
+    });
+    return { outcome: 'done', ids: results.map(({ id }) => id) };
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+    return { outcome: error.code, ids: [] };
   }
 }

@@ -1,0 +1,88 @@
+/** Chooses the advice of a warning. Only this file puts an edit into words, and only after it has tried the edit on a copy of the schema. */
+import type { DefinitionNode } from 'graphql';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { findingsOf } from '../escalations/all-findings.ts';
+import type { Finding } from '../escalations/finding.ts';
+import { forgery } from '../escalations/foreign-writes.ts';
+import { pathsText } from '../escalations/rule-texts.ts';
+import { Search } from '../escalations/search.ts';
+import { withEdit, type Edit, type StatedGrant } from './edits.ts';
+import { mayGiveRight } from './gained-rights.ts';
+import { stopsOtherUse } from './lost-uses.ts';
+import { recipes } from './recipes.ts';
+
+/** Reads the schema again, with each definition of the app edited. Null: it has an error. */
+export type ReadEdited = (edit: (definition: DefinitionNode) => DefinitionNode) => Declarations | null;
+
+/** Each trial reads all types again, also when a node starts. So a schema with 10 types gets 20 trials, and one with 100 gets 2. */
+const triedTypesMax = 200;
+
+interface AdviserOptions {
+  /** The search that has found the findings. Trials use up the rest of its steps. */
+  readonly search: Search;
+  /** All findings, and those among them that no `@intended` covers. */
+  readonly findings: readonly Finding[];
+  readonly open: readonly Finding[];
+  readonly readEdited: ReadEdited;
+}
+
+export class Adviser {
+  readonly #options: AdviserOptions;
+  #triedTypes = 0;
+
+  constructor(options: AdviserOptions) {
+    this.#options = options;
+  }
+
+  /** The first edit that passes its trial, or else a link to the manual. `others`: the further findings at the same place. */
+  adviceOn(finding: Finding, others: readonly Finding[]): string {
+    // An owner who hands something over names another person, but gets no right by it.
+    const holes = [finding, ...others.filter(({ privilege }) => privilege !== forgery)].flatMap(({ way }) => way ?? []);
+    const edit = finding.edits(holes).find((each) => this.#passes(each, finding));
+    return edit ? describeEdit(edit) : `see ${recipes[finding.recipe]}`;
+  }
+
+  #passes(edit: Edit, finding: Finding): boolean {
+    const { search, open, readEdited } = this.#options;
+    const before = search.empty.declarations;
+    if (search.isCut || this.#triedTypes >= triedTypesMax) return false;
+    this.#triedTypes += before.entities.size;
+    const after = readEdited((definition) => withEdit(definition, edit));
+    if (after === null || mayGiveRight({ before, after })) return false;
+    const again = new Search(after, { stepsMax: search.stepsMax - search.steps });
+    const isGood =
+      !stopsOtherUse({ before: search, after: again }, open, finding) && this.#isMended(finding, findingsOf(again));
+    return search.charge(again.steps) && isGood;
+  }
+
+  /** Whether the warning is gone, and no new one has come. A hole that is left under a reworded grant counts as new. */
+  #isMended({ place, who, action }: Finding, left: readonly Finding[]): boolean {
+    const { findings, open } = this.#options;
+    const key = (each: Finding): string => `${each.place} ${each.place === place ? each.who : ''} ${each.privilege}`;
+    const known = new Set(findings.map(key));
+    for (const each of open)
+      if (each.place === place && each.who === who && each.action === action) known.delete(key(each));
+    return left.every((each) => known.has(key(each)));
+  }
+}
+
+function describeEdit(edit: Edit): string {
+  switch (edit.kind) {
+    case 'protect':
+      return `protect ${edit.place} with ${edit.directives}`;
+    case 'replace':
+      return edit.paths.length === 0
+        ? `remove ${describeGrant(edit.grant, 'from')}`
+        : `replace ${describeGrant(edit.grant)} with ${pathsText(edit.paths)}`;
+    case 'limit':
+      return `limit ${describeGrant(edit.grant)} with ${edit.argument}: ${edit.condition}`;
+    case 'inline-where':
+      return `replace ${describeGrant(edit.grant)} and the condition of its where with ${pathsText([edit.path])}`;
+  }
+}
+
+/** Such as `"person" in create of Membership`. */
+function describeGrant({ path, conditions, right, place }: StatedGrant, preposition = 'in'): string {
+  const which = conditions === '' ? ' without conditions' : (conditions ?? '');
+  return `${JSON.stringify(path)}${which} ${preposition} ${right} of ${place}`;
+}

@@ -1,0 +1,23 @@
+import { blockedRoles, shedEntries } from './bans.ts';
+import type { Finding } from './finding.ts';
+import { forgedAuthors, misplacedEntities } from './foreign-writes.ts';
+import { hiddenEnds, otherEntries } from './loose-ends.ts';
+import { escalatedRights, escalatedRoles } from './own-escalations.ts';
+import { rightsIn } from './rights.ts';
+import type { Search } from './search.ts';
+
+export function findingsOf(search: Search): readonly Finding[] {
+  if (search.empty.declarations.rules === undefined) return [];
+  const rights = rightsIn(search);
+  const finders = [
+    escalatedRoles,
+    otherEntries,
+    escalatedRights,
+    shedEntries,
+    forgedAuthors,
+    misplacedEntities,
+    blockedRoles,
+    hiddenEnds,
+  ];
+  return finders.flatMap((find) => [...find(search, rights)]);
+}
