@@ -5,6 +5,7 @@ import { sessionFields } from './client-documents.ts';
 export function linkDocuments(inputType = '') {
   return {
     request: 'mutation ($email: String!, $returnTo: String) { requestSignInLink(email: $email, returnTo: $returnTo) }',
+    ownEmail: '{ myEmail }',
     describe: 'mutation ($code: String!) { describeAccountLink(code: $code) }',
     handOver: 'mutation ($renewal: String!) { renewSession(renewal: $renewal) { shortRenewal } }',
     'confirm-email': confirmEmailMutation,

@@ -36,6 +36,7 @@ import {
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
 export { downloadMyData } from './download.ts';
+export { withLinkAsProof } from './link-as-proof.ts';
 export { readAccountLink, requestSignInLink, type AccountLink } from './mailed-links.ts';
 export { urqlTransport, type UrqlTransport } from './urql-transport.ts';
 export type { SessionStore } from './mirrored-store.ts';

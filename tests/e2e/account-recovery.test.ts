@@ -121,7 +121,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send(withProvider);
     await send('Create the account', { Name: 'Augusta', Handle: 'augusta' });
     await openAccount('Augusta');
-    // She has no password, so her first provider confirms the second one, and her deletion.
+    // She has no password, so her first provider confirms the second one, a new address and her deletion.
     second.register(`${home}/open-id/via/second/${home.replace('://', '/')}/`);
     await forms.getByText('Sign in with Second').click();
     await send(withProvider.replace('Sign in', 'Confirm'));
@@ -132,6 +132,10 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send('Sign in with Second');
     await openAccount('Augusta');
     await forms.getByText('Sign in with Second (connected)').waitFor();
+    await forms.getByText('Set your email address').click();
+    await send(withProvider.replace('Sign in', 'Confirm'), { 'New address': 'augusta@example.org' });
+    await page.getByText('on its way to augusta@example.org').waitFor();
+    await openAccount('Augusta');
     await page.getByText('Delete your account').click();
     await page.getByRole('button', { name: withProvider.replace('Sign in', 'Delete') }).click();
     await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();

@@ -159,7 +159,7 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
     }
   });
 
-  it('the console signs up by a link', { timeout }, async () => {
+  it('the console signs up, changes the address and deletes the account by links', { timeout }, async () => {
     const { mailed, node, onNewDevice } = await serve();
     const page = await onNewDevice(node);
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
@@ -168,6 +168,28 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
     await page.goto(await mailed());
     await send(page, 'Create the account', { Handle: 'ada', Name: 'Ada' });
     await page.getByRole('link', { name: 'Your profile: Ada' }).waitFor();
+
+    const sendWithLink = async (title: string, button: string, fields = {}): Promise<void> => {
+      const sendForm = async (): Promise<void> => {
+        await page.getByText(title).click();
+        await page.getByText('You have no password.').filter({ visible: true }).waitFor();
+        await send(page, button, fields);
+      };
+      await page.getByRole('link', { name: 'Settings' }).click();
+      await sendForm();
+      await page.getByText('Nothing has changed yet.').waitFor();
+      expect([await axeViolations(page), await sidewaysOverflow(page)]).toEqual([[], 0]);
+      await page.goto(await mailed());
+      await send(page, 'Sign in');
+      await sendForm();
+    };
+    await sendWithLink('Set your email address', 'Send me a link', { 'New address': 'lovelace@example.org' });
+    await page.goto(await mailed());
+    await send(page, 'Confirm');
+    await send(page, 'Continue');
+    await sendWithLink('Delete your account', 'Delete my account');
+    await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
+    expect(await connect([node]).query('{ user(handle: "ada") { id } }')).toEqual({ user: null });
   });
 
   it('a person without a password confirms their address by signing in to the app', { timeout }, async () => {

@@ -30,6 +30,7 @@ const examples = {
   'google.tsx': 'function BackFromGoogle',
   'passkeys.ts': 'function addPasskey',
   'delete.ts': 'function deleteAccount',
+  'no-password.ts': 'const Leave',
   'export.ts': 'function saveMyData',
 };
 
@@ -85,9 +86,9 @@ describePage('docs/accounts.md', (page) => {
     return serveGuideApp(folder, { INSTAFACE_LINK_PAGE: '/welcome', INSTAFACE_SIGN_IN_BY_LINK: 'all', ...more });
   }
 
-  async function mailedLink(subject: string): Promise<string> {
+  async function mailedLink(subject: string, to = email): Promise<string> {
     const mail = await waitFor('a mail', () => mails.shift() ?? null, stepMsMax);
-    expect(mail).toMatchObject({ to: email, subject });
+    expect(mail).toMatchObject({ to, subject });
     return mail.text.replace('Please open ', '');
   }
 
@@ -129,6 +130,25 @@ describePage('docs/accounts.md', (page) => {
       await submit(phone, 'Continue as', fields);
       await greets(phone, 'Ada');
     }
+  });
+
+  test('an invited person signs in, changes their email address and leaves, all without a password', async () => {
+    const { graph, onNewDevice } = await serve();
+    await graph.mutate('mutation { createPerson(input: { email: "Ada@firm.example", name: "Ada" }) { __typename } }');
+    const tab = await onNewDevice();
+    const follow = async (subject: string, to?: string): Promise<void> => {
+      await tab.goto(await mailedLink(subject, to));
+      await submit(tab, 'Continue as');
+      await greets(tab, 'Ada');
+    };
+    await submit(tab, 'Mail me a link', { email: 'ada@firm.example' });
+    await follow('Sign in', 'Ada@firm.example');
+    expect(await tab.evaluate(`app.changeEmail('${email}')`)).toBe('done');
+    await follow('Confirm your email address');
+    expect(await tab.evaluate('app.leave()')).toBe('mailed');
+    await follow('Sign in');
+    expect(await tab.evaluate('app.leave()')).toBe('done');
+    expect(await graph.query('{ people { totalCount } }')).toEqual({ people: { totalCount: 0 } });
   });
 
   test('signs up and in with a provider, but not into the account of another identity', async () => {

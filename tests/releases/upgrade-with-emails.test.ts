@@ -1,5 +1,5 @@
-// Goal: where names are email addresses, the accounts of the former release are safe and can be used during an upgrade.
-// Method: the original program stores them, and its nodes are then replaced one by one.
+// Goal: where names are email addresses, the accounts of earlier releases are safe and can be used during an upgrade.
+// Method: 0.6.0 stores them, since it took any name. The former release goes on, and its nodes are replaced one by one.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -21,9 +21,10 @@ test('a former mailbox stays closed, and first links work at both releases', { t
   writeFileSync(schema, 'type Person @entity @access(read: ["self"]) { email: String! @unique @subject }');
   const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_SOCIAL: '0', INSTAFACE_SCHEMA: schema };
   const { program } = unpackProgram(readFixture(formerRelease).program);
+  const { program: oldest } = unpackProgram(readFixture('files').program);
   const links: string[] = [];
   const say = (line: string): void => void (line.startsWith('Link for') && links.push(line));
-  const cluster = new RollingCluster(await startSteadyCluster({ program, env, overrides: () => ({ say }) }));
+  const cluster = new RollingCluster(await startSteadyCluster({ program: oldest, env, overrides: () => ({ say }) }));
   onTestFinished(() => cluster.stop());
   const [first = '', , last = ''] = cluster.urls;
   const operator = bearing(await operatorToken(cluster.node('n1').options.secret));
@@ -38,13 +39,24 @@ test('a former mailbox stays closed, and first links work at both releases', { t
     expect(await outcome(confirmedAt, `confirmEmail(${await mailedCode()}, ${password})`)).toBe('done');
   };
 
+  const codeFor = (email: string) => outcome(first, `requestSignInLink(email: "${email}")`).then(mailedCode);
+  const invite = async (email: string): Promise<string> => {
+    expect(await outcome(first, `createPerson(input: { email: "${email}" }) { __typename }`, operator)).toBe('done');
+    return `signInWithLink(${await codeFor(email)}) { name }`;
+  };
+
   const signInByLinks = async (): Promise<void> => {
     await outcome(last, 'transferLeadership(to: "n3") { term }', operator);
     expect((await cluster.leader()).options.program).toBe(program);
-    const codeFor = (email: string) => outcome(first, `requestSignInLink(email: "${email}")`).then(mailedCode);
     const create = `signUpWithLink(input: { email: "cy@new.example" }, ${await codeFor('cy@new.example')}) { name }`;
     expect([await outcome(first, create), await outcome(first, create)]).toEqual(['done', 'BAD_INPUT']);
     await outcome(last, `signUp(input: { email: "di@new.example" }, ${password}) { name }`).then(mailedCode);
+    expect(await outcome(first, await invite('early@new.example'))).toBe('SCHEMA_DIFFERS');
+    const signInCy = `mutation { it: signInWithLink(${await codeFor('cy@new.example')}) { token } }`;
+    const cy = bearing((await askForData<{ it: { token: string } }>(first, signInCy)).it.token);
+    const moveCy = 'requestEmailConfirmation(email: "cy@home.example")';
+    expect([await outcome(last, moveCy, cy), await outcome(first, moveCy, cy)]).toEqual(['BAD_INPUT', 'done']);
+    expect(await outcome(last, `confirmEmail(${await mailedCode()})`, cy)).toBe('done');
     for (const [email, byPassword] of Object.entries({
       'n1@last.example': 'done',
       'di@new.example': 'UNAUTHENTICATED',
@@ -66,6 +78,7 @@ test('a former mailbox stays closed, and first links work at both releases', { t
   const move = `updatePerson(input: { id: "${person.id}", email: "ada@home.example" }) { __typename }`;
   expect(await outcome(last, move, operator)).toBe('done');
 
+  await cluster.replaceAll((options) => ({ ...options, program }));
   await cluster.replaceEach(
     (options) => ({ ...options, program: ownProgram, env: { ...options.env, INSTAFACE_SIGN_IN_BY_LINK: 'all' } }),
     async ({ options: { id } }) => {
@@ -80,4 +93,7 @@ test('a former mailbox stays closed, and first links work at both releases', { t
     },
   );
   await signUp('desk@firm.example', first, last);
+  const accept = await invite('late@new.example');
+  const uses = await Promise.all(cluster.urls.map((url) => outcome(url, accept)));
+  expect(uses.filter((each) => each !== 'BAD_INPUT')).toEqual(['done']);
 });

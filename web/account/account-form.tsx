@@ -93,6 +93,14 @@ export async function deleteAccount(variables: Record<string, unknown>): Promise
   graph.signOut();
 }
 
+const CHANGE_EMAIL = `mutation ($email: String!, $password: String, $attempt: String, $answer: String) {
+  requestEmailConfirmation(email: $email, password: $password, attempt: $attempt, answer: $answer) }`;
+
+export async function changeEmail(email: string, proof: object): Promise<void> {
+  await graph.mutate(CHANGE_EMAIL, { email, ...proof });
+  done(`Open the link that is on its way to ${email}.`);
+}
+
 /** Tells password managers whose password the form is about. */
 export function KnownName(): ReactNode {
   return <input hidden readOnly autoComplete="username" value={graph.session?.name ?? ''} />;

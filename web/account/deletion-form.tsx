@@ -2,14 +2,13 @@ import { useState, type ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { askForPasskey, canUsePasskeys } from '../connection/passkeys.ts';
 import { DeleteStatusDocument, OwnStatusesDocument } from '../generated/later/graphql.ts';
-import { Field } from '../parts/form-parts.tsx';
 import { deleteLater } from '../social/actions/deletions.ts';
-import { AccountForm, deleteAccount, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, deleteAccount } from './account-form.tsx';
 import { providerButtons, useConnected } from './open-id.tsx';
+import { ProvenForm } from './proven-form.tsx';
 
 /** Deletes the reader's account, or their profile if they have none. `user`: its id, if the person is of the social graph. */
 export function DeletionForm({ user }: { readonly user: string | null }): ReactNode {
-  const [password, setPassword] = useState('');
   const [takesStatuses, setTakesStatuses] = useState(false);
   const connected = useConnected();
   const offer = user !== null && (
@@ -42,12 +41,15 @@ export function DeletionForm({ user }: { readonly user: string | null }): ReactN
     ...providerButtons('Delete with', connected, { does: 'delete', along }),
   };
   return (
-    <AccountForm does="Delete my account" tone="danger" act={() => deleteAccount({ password, along })} others={others}>
+    <ProvenForm
+      does="Delete my account"
+      tone="danger"
+      act={(proof) => deleteAccount({ ...proof, along })}
+      others={others}
+    >
       {offer}
       <p className="faint">This cannot be undone.</p>
-      <KnownName />
-      <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
-    </AccountForm>
+    </ProvenForm>
   );
 }
 

@@ -6,10 +6,11 @@ import { isNamedByEmail } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { useObservable } from '../parts/observable.ts';
 import { useApp } from '../data/app/use-app.ts';
-import { AccountForm, capitalized, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, capitalized, changeEmail, done } from './account-form.tsx';
+import { providerButtons, useConnected } from './open-id.tsx';
+import { ProvenForm } from './proven-form.tsx';
 
 const REQUEST_RESET = `mutation ($name: String!) { requestPasswordReset(name: $name) }`;
-const REQUEST_CONFIRMATION = `mutation ($email: String!, $password: String!) { requestEmailConfirmation(email: $email, password: $password) }`;
 
 export function NameField(props: { readonly value: string; readonly onWrite: (name: string) => void }): ReactNode {
   const property = useApp().subject?.property ?? 'handle';
@@ -46,7 +47,6 @@ export function SignInLinkForm(): ReactNode {
 export function EmailForm(): ReactNode {
   const [present, setPresent] = useState<string | null>(null);
   const [email, setEmail] = useState('');
-  const [password, setPassword] = useState('');
   useEffect(() => {
     // The form also works without the present address.
     graph.query<{ readonly myEmail: string | null }>('{ myEmail }').then(
@@ -54,20 +54,14 @@ export function EmailForm(): ReactNode {
       () => undefined,
     );
   }, []);
-  const ask = async (): Promise<void> => {
-    await graph.mutate(REQUEST_CONFIRMATION, { email, password });
-    setPassword('');
-    done(`Open the link that is on its way to ${email}.`);
-  };
+  const others = providerButtons('Confirm with', useConnected(), { does: 'change email', email });
   return (
-    <AccountForm does="Send me a link" act={ask}>
-      <KnownName />
+    <ProvenForm does="Send me a link" act={(proof) => changeEmail(email, proof)} others={others}>
       <p className="faint">
         {present === null ? 'You have no confirmed address yet.' : `Your address is ${present}.`} With one, you can sign
         in and reset your password.
       </p>
       <Field label="New address" type="email" autoComplete="email" value={email} onWrite={setEmail} />
-      <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
-    </AccountForm>
+    </ProvenForm>
   );
 }

@@ -7,7 +7,15 @@ import { Observable, useObservable } from '../parts/observable.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Problem } from '../parts/states.tsx';
 import { store, stored } from '../parts/stored.ts';
-import { AccountForm, capitalized, deleteAccount, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import {
+  AccountForm,
+  capitalized,
+  changeEmail,
+  deleteAccount,
+  done,
+  KnownName,
+  PRESENT_PASSWORD,
+} from './account-form.tsx';
 import { ATTEMPT_KEY, setArrival, type Arrival } from './arrival.ts';
 
 const PROOF = '$provider: String, $password: String, $attempt: String, $answer: String';
@@ -19,10 +27,11 @@ const ADD = `mutation ($attempt: String!, $answer: String!) { addOpenId(attempt:
 
 const ERRAND_KEY = 'instaface.open-id-errand';
 
-/** What the page does with the provider's answer. For the last three, the answer stands in for the password. */
+/** What the page does with the provider's answer. For the last four, the answer stands in for the password. */
 type Errand =
   | { readonly does: 'sign in' | 'add' }
   | { readonly does: 'connect' | 'disconnect'; readonly provider: string }
+  | { readonly does: 'change email'; readonly email: string }
   | { readonly does: 'delete'; readonly along: readonly string[] };
 
 async function goToProvider(provider: string, errand: Errand, proof: object = {}): Promise<void> {
@@ -91,6 +100,7 @@ async function redeem(answer: string): Promise<void> {
   sessionStorage.removeItem(ATTEMPT_KEY);
   const errand = stored(sessionStorage, ERRAND_KEY) as Errand | null;
   if (errand?.does === 'delete') return deleteAccount({ ...variables, along: errand.along });
+  if (errand?.does === 'change email') return changeEmail(errand.email, variables);
   if (errand?.does === 'disconnect') return disconnect(errand.provider, variables);
   if (errand?.does === 'connect') return goToProvider(errand.provider, { does: 'add' }, variables);
   try {

@@ -174,6 +174,8 @@ export interface Session {
   readonly number: number;
   /** The name of the person when the token was issued. It may be that of another person by now. */
   readonly name: string;
+  /** Set if a mailed link has begun the session: when it was used, and the key of its email address. */
+  readonly link?: { readonly usedAtMs: number; readonly emailKey: string } | undefined;
 }
 
 /** The entities of a type that met conditions at a log index. */

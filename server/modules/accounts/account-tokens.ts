@@ -12,6 +12,7 @@ export type TokenUse =
   | 'passkey'
   | 'open-id attempt'
   | 'open-id ticket'
+  | 'invitation'
   | 'sign-up';
 
 /** Signs and reads tokens. All nodes have the same secret, so each accepts those of the others. */

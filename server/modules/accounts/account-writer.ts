@@ -68,6 +68,11 @@ export class AccountWriter {
     return this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } }, change.renames);
   }
 
+  /** Like `commit`, but it throws BAD_INPUT unless the person is still invited under the email address of the change. */
+  acceptInvitation(caller: Caller, id: EntityId, change: AccountChange): Promise<Commit> {
+    return this.#send(caller, { kind: 'module', name: 'accept-invitation', input: { id, change } });
+  }
+
   /** Rules and triggers apply. The person goes last, so that they can send this again if it is interrupted. */
   async deletePerson(caller: Caller & { readonly session: Session }, along: readonly AssociationType[]): Promise<void> {
     const { idempotency, requestId, session, traceparent } = caller;

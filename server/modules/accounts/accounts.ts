@@ -52,7 +52,7 @@ interface NewAccount {
   readonly change: AccountChange & { readonly session: number };
 }
 
-/** One of the ways to sign in. */
+/** One of the ways to sign in. It is empty for a person without a password who has just signed in by a link. */
 export interface Proof {
   readonly password?: string | null;
   readonly passkey?: unknown;
@@ -83,6 +83,7 @@ interface AccountState {
   readonly pendingEmail: string | null;
   readonly providers: readonly string[];
   readonly passkeys: number;
+  readonly hasPassword: boolean;
 }
 
 /** An import may take hours. */
@@ -250,6 +251,7 @@ export class Accounts implements ModuleService {
       pendingEmail: pending,
       providers: identitiesOf(account).map((identity) => this.#openId.nameOf(identity)),
       passkeys: account.passkeys?.length ?? 0,
+      hasPassword: account.password !== noPassword,
     };
   }
 
@@ -453,6 +455,10 @@ export class Accounts implements ModuleService {
     if (passkey) {
       if ((await this.signInWithPasskey(caller, passkey)).person === person.id) return { person };
       throw new GraphError('FORBIDDEN', 'this passkey does not belong to your account');
+    }
+    if (!attempt && !answer && this.signInLinks.canProveByLink(person)) {
+      this.signInLinks.checkRecentLink(caller, person);
+      return { person };
     }
     if (!attempt || !answer)
       throw new GraphError('BAD_INPUT', 'give password, or another proof such as attempt and answer');

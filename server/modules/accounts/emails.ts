@@ -30,6 +30,12 @@ export function emailsOf(person: Entity | null, subject: SubjectProperty): Email
   return { confirmed, pending: requested ?? pendingName, claimable: account.operates ? null : pendingName };
 }
 
+/** Where names are email addresses, that of a person who has no account yet. Whoever reads its mail may begin one. */
+export function invitedEmail(person: Entity | null, subject: SubjectProperty): string | null {
+  if (!subject.isEmail || person?.deletingKey !== null || accountOf(person) !== null) return null;
+  return normalizedEmail(nameOfPerson(person, subject) ?? '');
+}
+
 /** The account without a former email address, and without the codes of resets and sign-ins that were sent to one. */
 export function currentAccount(person: Entity | null, subject: SubjectProperty): Account | null {
   const account = accountOf(person);

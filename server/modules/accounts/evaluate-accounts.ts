@@ -14,8 +14,9 @@ import {
   type Account,
   type AccountChange,
 } from './account.ts';
-import { currentAccount, emailKey, emailKeys, emails, emailsOf, hasConfirmed } from './emails.ts';
+import { currentAccount, emailKey, emailKeys, emails, emailsOf, hasConfirmed, invitedEmail } from './emails.ts';
 import { hasIdentity, identitiesOf, identityKeys } from './identities.ts';
+import { wrongCode } from './one-time-codes.ts';
 import { emailSpellings, isSameEmail } from '#server/graph/email.ts';
 import { updateEntity } from '#server/graph/evaluation/evaluate-entity.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
@@ -31,6 +32,8 @@ import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view
 import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { takenKey } from '#server/graph/evaluation/unique-keys.ts';
 
+type ChangeOfPerson = { readonly id: EntityId; readonly change: AccountChange };
+
 const accountChange: ModuleOperation = {
   check: ({ id, change }, declarations) => {
     checkPeople([id], declarations);
@@ -43,6 +46,7 @@ export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
   'change-account': accountChange,
   // For mixed nodes of 0.7.0: they send this name for a change with `removedEmail`.
   'remove-account-email': accountChange,
+  'accept-invitation': { ...accountChange, evaluate: acceptInvitation },
   'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {
     check: ({ ids, upTo }, declarations) => {
@@ -85,10 +89,7 @@ export function inSession(command: Command, view: GraphView, { rules }: Declarat
 }
 
 /** Unless they are renamed, the person keeps their version and `updatedAt`, so changes of the account and of the profile are never in each other's way. */
-function changeAccount(
-  { id, change }: { readonly id: EntityId; readonly change: AccountChange },
-  context: EvaluationContext,
-): void {
+function changeAccount({ id, change }: ChangeOfPerson, context: EvaluationContext): void {
   const { draft } = context;
   const { property, type } = subjectOf(draft);
   const person = existingEntity(context, id, type);
@@ -99,6 +100,13 @@ function changeAccount(
   if (!renames || typeof email !== 'string') return;
   const properties = { [property]: email };
   updateEntity({ kind: 'update-entity', id, expectedType: type, properties, ifVersion: null }, context);
+}
+
+/** Creates the account, unless the person has got one or another email address since the link was sent. */
+function acceptInvitation(input: ChangeOfPerson, context: EvaluationContext): void {
+  const email = invitedEmail(context.draft.entity(input.id), subjectOf(context.draft));
+  if (email === null || !isSameEmail(input.change.email, email)) throw wrongCode();
+  changeAccount(input, context);
 }
 
 /**
@@ -114,6 +122,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
       return command !== null && effect.entity.type === subject.type ? [effect.entity.id] : [];
     return effect.kind === 'entity-removed' && effect.type === subject.type ? [effect.id] : [];
   });
+  if (subject.isEmail) needFoldedKeys(draft, view, ids);
   for (const id of ids) {
     if (draft.view.hasCreated(id) && createdIn(id) < draft.index) endFormerSessions(draft, id);
     const [stored, now] = [draft.view.hasCreated(id) ? null : (view.entity(id) ?? null), draft.entity(id)];
@@ -125,14 +134,26 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     dropFormerEmail(draft, id, former);
     followEmail(draft, id, accountOf(before));
     const account = accountOf(draft.entity(id) ?? before);
-    if (account === null || name === former) continue;
+    // An invited person has no account, but must be found by their email address in any case.
+    if ((account === null && !subject.isEmail) || name === former) continue;
     if (former !== null && former !== foldedName(former) && draft.unique(foldedNames, foldedKey(former)) === id)
       draft.removeKey(foldedNames, foldedKey(former));
     if (now === null || name === null) continue;
-    refuseOtherCase(draft, now, name);
+    if (account !== null) refuseOtherCase(draft, now, name);
     putFoldedKey(draft, now);
-    if (account.ownsKeysById !== true) putAccount(draft, now, { ...account, ownsKeysById: true });
+    if (account !== null && account.ownsKeysById !== true) putAccount(draft, now, { ...account, ownsKeysById: true });
   }
+}
+
+/** Asks for the folded keys of all changed names at once. Otherwise a batch would wait for each in turn. */
+function needFoldedKeys(draft: GraphDraft, view: GraphView, ids: readonly EntityId[]): void {
+  const names = ids.flatMap((id) => {
+    const former = draft.view.hasCreated(id) ? null : nameOfPerson(view.entity(id) ?? null, subjectOf(draft));
+    const name = nameOfPerson(draft.entity(id), subjectOf(draft));
+    return name === former ? [] : [former, name].filter((each) => each !== null);
+  });
+  const keys = names.filter((name) => name !== foldedName(name)).map(foldedKey);
+  draft.need(keys.map((key) => ({ kind: 'unique', type: foldedNames, key })));
 }
 
 /**

@@ -113,6 +113,8 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
 const ownQueries: FieldResolvers = {
   myEmail: (_, _args, context, info) =>
     context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.email ?? null),
+  myAccountHasPassword: (_, _args, context, info) =>
+    context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.hasPassword ?? null),
   myOpenIdProviders: (_, _args, context, info) =>
     context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.providers ?? null),
   openIdProviders: (_, _args, context) => context.moduleService(Accounts)?.providers ?? [],

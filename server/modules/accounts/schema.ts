@@ -30,7 +30,7 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
 
 const deletionText = `
   type Mutation {
-    "Deletes one's own person and account, if the rules allow that. It needs one proof: the password, a passkey, or an answer of the provider."
+    "Deletes one's own person and account, if the rules allow that. It needs one proof: the password, a passkey, or an answer of the provider. People without a password need none for 5 minutes after \`signInWithLink\`."
     deleteAccount(
       "The own password."
       password: String
@@ -91,9 +91,11 @@ function linksText(person: PersonOperations, session: string): string {
     type Query {
       "The confirmed email address of one's own account."
       myEmail: String
+      "Whether one's own account has a password."
+      myAccountHasPassword: Boolean
     }
     type Mutation {
-      "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present email address."
+      "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present email address. People without a password need no proof for 5 minutes after \`signInWithLink\`."
       requestEmailConfirmation(
         "The new email address."
         email: String!

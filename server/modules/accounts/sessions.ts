@@ -73,9 +73,9 @@ export class Sessions implements SessionCheck {
     };
   }
 
-  async begin({ name, number, person }: Session): Promise<SignedIn> {
+  async begin({ link, name, number, person }: Session): Promise<SignedIn> {
     const nowSeconds = Math.floor(Date.now() / 1_000);
-    const claims = { person, session: number };
+    const claims = { person, session: number, link };
     const sign = (use: TokenUse, seconds: number): Promise<string> =>
       this.#options.tokens.sign(use, { claims, subject: name, untilSeconds: nowSeconds + seconds });
     return {
@@ -98,7 +98,7 @@ export class Sessions implements SessionCheck {
   async renew(renewal: string): Promise<SignedIn> {
     const token = await this.#read(renewal, 'renewal');
     if (token === null) throw sessionEnded();
-    return this.begin(this.of(await this.confirm(token.session)));
+    return this.begin({ ...this.of(await this.confirm(token.session)), link: token.session.link });
   }
 
   /** The person as the last commit of the cluster left them. Rejects with UNAUTHENTICATED if the session has ended. */
@@ -161,7 +161,9 @@ export class Sessions implements SessionCheck {
     const claims = await this.#options.tokens.read(token, use);
     if (claims === null) return null;
     // `begin` has signed these claims.
-    const { exp = 0, person, session, sub = '' } = claims;
-    return { session: { person: person as EntityId, number: Number(session), name: sub }, expiresAtMs: exp * 1_000 };
+    const { exp = 0, person, session: number, sub = '' } = claims;
+    const link = claims['link'] as Session['link'];
+    const session = { person: person as EntityId, number: Number(number), name: sub, ...(link && { link }) };
+    return { session, expiresAtMs: exp * 1_000 };
   }
 }

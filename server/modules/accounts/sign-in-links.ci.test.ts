@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { connect, readAccountLink, requestSignInLink } from '#server/client/client.ts';
+import { connect, readAccountLink, requestSignInLink, withLinkAsProof } from '#server/client/client.ts';
 import { startMs } from '#server/gateway/testing/memory-node.ts';
 import { textAt } from '#server/gateway/testing/test-gateway.ts';
 import { password, serveWithAccounts } from './testing/gateway-with-accounts.ts';
@@ -198,4 +198,97 @@ test('a short renewal ends after two minutes', async () => {
   await data(again);
   passMinutes(2);
   expect(await codeOf(again)).toBe('UNAUTHENTICATED');
+});
+
+const leave = 'mutation { deleteAccount }';
+const moveByLink = 'mutation { requestEmailConfirmation(email: "new@example.org") }';
+
+/** An operator has created Ada. */
+async function serveWithInvited(options?: Options) {
+  const gateway = await serve({ ...byEmail, ...options });
+  const { ask, begin, data, mailed, operator } = gateway;
+  const create = 'mutation { it: createPerson(input: { email: "Ada@Example.org" }) { person { id } } }';
+  return {
+    ...gateway,
+    id: textAt(await data(create, operator), 'it', 'person', 'id'),
+    signInByLink: async () => begin(`signInWithLink(code: "${await mailed(request())}")`),
+    reasonOf: async (...asked: Parameters<typeof ask>) => (await ask(...asked)).errors?.[0]?.extensions['reason'],
+  };
+}
+
+test.each(['all', 'existing'] as const)(
+  'with %s, a link gives an invited person their account',
+  async (signInByLink) => {
+    const { codeOf, data, id, mailed, operator, repeatable } = await serveWithInvited({ signInByLink });
+    const account = () => data(`{ it: accountsOfPeople(people: ["${id}"]) { email role } }`, operator);
+    const [code, other] = [await mailed(request()), await mailed(request())];
+    expect(await data(describeLink(code))).toMatchObject({ it: { purpose: 'sign-in', takesOver: false } });
+    expect(await codeOf(join(code, 'email: "ada@example.org"'))).toBe('BAD_INPUT');
+    expect(await account()).toEqual({ it: [null] });
+    const sends = [repeatable(use(code)), repeatable(use(other))];
+    const outcomes = await Promise.all(sends.map((send) => send()));
+    expect(new Set(outcomes)).toEqual(new Set(['done', 'BAD_INPUT']));
+    expect(await Promise.all(sends.map((send) => send()))).toEqual(outcomes);
+    for (const query of [use(code), use(other), describeLink(code)]) expect(await codeOf(query)).toBe('BAD_INPUT');
+    expect(await account()).toEqual({ it: [{ email: expect.stringMatching(/^ada@example.org$/i), role: 'write' }] });
+  },
+);
+
+test.each([
+  'updatePerson(input: { id: ID, email: "bob@example.org" }) { __typename }',
+  'deletePerson(input: { id: ID }) { deletedId } createPerson(input: { email: "ada@example.org" }) { __typename }',
+  `setAccount(name: "ada@example.org", password: "${password}")`,
+])('the link of an invited person ends with %s', async (fields) => {
+  const { codeOf, data, id, mailed, operator } = await serveWithInvited();
+  const code = await mailed(request());
+  await data(`mutation { ${fields.replace('ID', `"${id}"`)} }`, operator);
+  for (const query of [use(code), describeLink(code)]) expect(await codeOf(query)).toBe('BAD_INPUT');
+});
+
+test('a handle that looks like an address invites nobody', async () => {
+  const { data, deliveries, operator } = await serve({ signInByLink: 'existing' });
+  await data('mutation { createUser(input: { handle: "ada@example.org", name: "Ada" }) { __typename } }', operator);
+  await data(request());
+  expect(deliveries).toEqual([]);
+});
+
+test.each([leave, moveByLink])('a link proves for 5 minutes, and only on its device: %s', async (change) => {
+  const { begin, data, reasonOf, signInByLink } = await serveWithInvited();
+  const renewedAfter = (minutes: number, { renewal }: { readonly renewal: string }) => {
+    passMinutes(minutes);
+    return begin(`renewSession(renewal: "${renewal}")`);
+  };
+  const laptop = await renewedAfter(2, await renewedAfter(4, await signInByLink()));
+  const phone = await signInByLink();
+  expect(await reasonOf(change, laptop)).toBe('LINK_NEEDED');
+  await data(change, await renewedAfter(4, phone));
+});
+
+test('a link to a former address proves nothing', async () => {
+  const { data, mailed, reasonOf, signInByLink } = await serveWithInvited();
+  const ada = await signInByLink();
+  await data(`mutation { confirmEmail(code: "${await mailed(moveByLink, ada)}") }`, ada);
+  expect(await data('{ myEmail myAccountHasPassword }', ada)).toEqual({
+    myEmail: 'new@example.org',
+    myAccountHasPassword: false,
+  });
+  expect(await reasonOf(leave, ada)).toBe('LINK_NEEDED');
+});
+
+test('a link does not replace a password that the person has', async () => {
+  const { begin, codeOf, data, mailed } = await serveWithAda();
+  const ada = await begin(`signInWithLink(code: "${await mailed(request())}")`);
+  expect(await data('{ myAccountHasPassword }', ada)).toEqual({ myAccountHasPassword: true });
+  for (const change of [leave, moveByLink]) expect(await codeOf(change, ada)).toBe('BAD_INPUT');
+});
+
+test('the client mails the link that a change needs', async () => {
+  const { deliveries, url } = await serve(byEmail);
+  const graph = connect([url]);
+  await requestSignInLink(graph, 'ada@example.org');
+  for (const outcome of ['mailed', 'done']) {
+    await (await readAccountLink(graph, deliveries.pop()?.input['link']))?.accept();
+    expect(await withLinkAsProof(graph, () => graph.mutate(leave))).toBe(outcome);
+  }
+  await expect(withLinkAsProof(graph, () => graph.mutate(leave))).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
 });

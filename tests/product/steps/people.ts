@@ -222,9 +222,13 @@ export function drawAsking(run: Run, draws: Draws): Asking {
 function begin(run: Run, tag: string, password: string, result: GraphResult): Session {
   deepStrictEqual(result.errors, undefined);
   run.passwords.set(tag, password);
-  const session = { ...(itOf(result) as Pick<Session, 'token' | 'renewal'>), tag, isEnded: false };
+  const session = sessionIn(result, tag);
   run.sessions.push(session);
   return session;
+}
+
+export function sessionIn(result: GraphResult, tag: string): Session {
+  return { ...(itOf(result) as Pick<Session, 'token' | 'renewal'>), tag, isEnded: false };
 }
 
 export function creationOf({ app }: Run, draws: Draws, handle: string): Change {
