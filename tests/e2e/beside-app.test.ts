@@ -18,6 +18,23 @@ const functions = `import { writeFileSync } from 'node:fs';
   export const sendAccountLink = async ({ link }) => writeFileSync(new URL('link', import.meta.url), link);`;
 
 describeWithService('the console beside an app', findChromium(), (chromium: ChromiumService) => {
+  it('connects again if its first WebSockets fail', { timeout: startBoundMs }, async () => {
+    updateClient();
+    const pages = testFolder();
+    writeFileSync(join(pages, 'index.html'), '');
+    await using graph = await start({ schema, pages, memory: true, accounts: true, social: false, port: 0 });
+    const browser = await launch(chromium);
+    onTestFinished(() => browser.close());
+    const { page } = await openPage(browser);
+    let isDown = true;
+    await page.routeWebSocket(/graphql/, (socket) => (isDown ? socket.close() : socket.connectToServer()));
+    await page.goto(`${graph.url}/_/`);
+    await page.getByText('No node answers yet').waitFor();
+    isDown = false;
+    await page.getByText('This page is for operators.').waitFor();
+    expect(await page.getByLabel('Password').count()).toBe(1);
+  });
+
   it('lets only operators in, and leaves the session of the app alone', { timeout: startBoundMs }, async () => {
     updateClient();
     const [pages, app] = [testFolder(), testFolder()];

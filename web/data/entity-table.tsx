@@ -94,7 +94,7 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
                 <tr key={node.id}>
                   <th scope="row">
                     {control?.(node)}
-                    <EntityLink entity={node} />
+                    <EntityLink entity={node} under={labelOfType(type)} />
                   </th>
                   {added.map(([name, cell]) => (
                     <td key={name}>{cell({ node, ...edge })}</td>

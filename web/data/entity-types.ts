@@ -39,11 +39,17 @@ const LABEL_CHARACTERS_MAX = 100;
 
 /** The beginning of the label of an entity. Without one, the labels of those to which it belongs, or else its type and number. */
 export function labelOf(entity: Labelled): string {
-  const label = entity[`label_${entity.__typename}`];
-  if (typeof label === 'string' && label.trim() !== '') return beginningOf(label, LABEL_CHARACTERS_MAX);
+  const label = ownLabelOf(entity);
+  if (label !== null) return label;
   const parts = [0, 1].flatMap((nth) => (entity[`part${nth}_${entity.__typename}`] as Labelled | null) ?? []);
   if (parts.length > 0) return parts.map(labelOf).join(' · ');
   return numberedName(entity);
+}
+
+/** The beginning of the value of the property that labels an entity. Null: it is missing or blank. */
+export function ownLabelOf(entity: Labelled): string | null {
+  const label = entity[`label_${entity.__typename}`];
+  return typeof label === 'string' && label.trim() !== '' ? beginningOf(label, LABEL_CHARACTERS_MAX) : null;
 }
 
 /** An id as people can read it: `Loan 49152`. */

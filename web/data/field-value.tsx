@@ -5,7 +5,7 @@ import { PicturesInValue } from '../social/pictures/shown-pictures.tsx';
 import { formatTime } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { ExactTime } from '../parts/time.tsx';
-import { labelOf, type Labelled, type Property } from './entity-types.ts';
+import { labelOf, ownLabelOf, type Labelled, type Property } from './entity-types.ts';
 import { FileLinks, isFileType } from './file-field.tsx';
 
 const none = <span className="faint">–</span>;
@@ -52,12 +52,24 @@ function stringOrJson(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
+interface EntityLinkProps {
+  readonly entity: Labelled | null;
+  /** The property under whose heading the link stands. No other text then takes the place of its value. */
+  readonly under?: Property | null;
+}
+
 /** A link to the page of an entity. Null: the association leads to none. */
-export function EntityLink({ entity }: { readonly entity: Labelled | null }): ReactNode {
+export function EntityLink({ entity, under = null }: EntityLinkProps): ReactNode {
   if (entity === null) return none;
   return (
     <Link to="/data/$type/$id" params={{ type: entity.__typename, id: entity.id }} className="entity-link" data-open>
-      <bdi>{labelOf(entity)}</bdi>
+      {under === null || ownLabelOf(entity) !== null ? (
+        <bdi>{labelOf(entity)}</bdi>
+      ) : (
+        <i className="faint" title={labelOf(entity)}>
+          {under.isGuarded ? 'none, or hidden' : 'none'}
+        </i>
+      )}
     </Link>
   );
 }

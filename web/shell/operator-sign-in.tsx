@@ -1,9 +1,10 @@
-import { useState, type ReactNode } from 'react';
+import { useEffect, useState, type ReactNode } from 'react';
 import { SignInForm } from '../account/account-dialog.tsx';
 import { arrival, setArrival } from '../account/arrival.ts';
 import { SignInLinkForm } from '../account/link-forms.tsx';
 import { BackFromProvider } from '../account/open-id.tsx';
-import { graph } from '../connection/page-client.ts';
+import { retryWaitMs } from '../connection/failure.ts';
+import { connection, graph, useConnection } from '../connection/page-client.ts';
 import { signsInByLink, useHasAccounts } from '../connection/session.ts';
 import { currentToken, ownRole, tokenNeed } from '../connection/token.ts';
 import { useObservable } from '../parts/observable.ts';
@@ -14,14 +15,36 @@ import { SignIn, TokenForm } from './token-dialog.tsx';
 /** Replaces the whole page for everybody who is no operator, where the app has its own pages. */
 export function OperatorSignIn(): ReactNode {
   const [role, need, isOfAccounts] = [useObservable(ownRole), useObservable(tokenNeed), useHasAccounts()];
+  const retries = useRetries();
   if (role === null && need === 'none')
     return (
       <main className="sign-in">
         <p className="faint">Connecting…</p>
+        {retries > 1 && <Problem text="No node answers yet. A proxy must let WebSockets through." />}
       </main>
     );
   return <SignIn>{isOfAccounts && currentToken() === null ? <AccountSignIn /> : <TokenForm />}</SignIn>;
 }
+
+/** The client connects again only while something is live, and nothing is on this page. Returns how often it has tried. */
+function useRetries(): number {
+  const state = useConnection();
+  const [retries, setRetries] = useState(0);
+  useEffect(() => {
+    if (state.kind !== 'idle') return undefined;
+    const timer = setTimeout(
+      () => {
+        setRetries(retries + 1);
+        connection.retryNow();
+      },
+      Math.min(retryWaitMs(retries), RETRY_WAIT_MS_MAX),
+    );
+    return () => clearTimeout(timer);
+  }, [state, retries]);
+  return retries;
+}
+
+const RETRY_WAIT_MS_MAX = 5_000;
 
 const FORMS = { 'a password': <SignInForm />, 'a mailed link': <SignInLinkForm />, 'a token': <TokenForm /> };
 
