@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseEnv } from 'node:util';
 import { UsageError } from '#server/config/usage-error.ts';
+import { readEnvFile, type EnvFile } from './env-file.ts';
 
 export const secretFiles = { development: 'secrets/development.env', containers: 'secrets/app.env' } as const;
 
@@ -15,27 +15,24 @@ export function loadDevelopmentSecrets(folder: string, env: NodeJS.ProcessEnv): 
   const own = variablesIn(join(folder, development));
   if (own instanceof Error)
     throw new UsageError(`${development} cannot be read (${own.message}). Nothing was started.`);
-  const added = Object.keys(own).filter((name) => env[name] === undefined);
-  for (const name of added) env[name] = own[name];
+  const added = Object.keys(own.variables).filter((name) => env[name] === undefined);
+  for (const name of added) env[name] = own.variables[name];
   const others = variablesIn(join(folder, containers));
-  const missing = Object.keys(others instanceof Error ? {} : others).filter(
+  const missing = Object.keys(others instanceof Error ? {} : others.variables).filter(
     (name) => env[name] === undefined && !/^(INSTAFACE|DATABASE|REDIS)_/.test(name),
   );
   return [
     ...(added.length > 0 ? [`${development} sets ${added.join(', ')}.`] : []),
+    ...own.doubts.map((doubt) => `Attention: ${development}, ${doubt}.`),
     ...(missing.length > 0
       ? [`Only containers read ${containers}. To set ${missing.join(', ')} here, use ${development}.`]
       : []),
   ];
 }
 
-function variablesIn(file: string): NodeJS.Dict<string> | Error {
+function variablesIn(file: string): EnvFile | Error {
   try {
-    const bytes = existsSync(file) ? readFileSync(file) : new Uint8Array();
-    // Windows PowerShell writes UTF-16. The decoder removes a byte order mark.
-    const parsed = parseEnv(new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes));
-    // Another name may be a line of a key that lacks its quotes, and must not be shown.
-    return Object.fromEntries(Object.entries(parsed).filter(([name]) => /^\w+$/.test(name)));
+    return readEnvFile(existsSync(file) ? readFileSync(file) : new Uint8Array());
   } catch (error) {
     if (error instanceof Error) return error;
     throw error;
