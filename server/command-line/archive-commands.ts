@@ -9,7 +9,7 @@ import { UsageError } from '#server/config/usage-error.ts';
 import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import { asFile } from '#server/import-export/transfer/import-source.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { copyFiles, fromBackup, sendBackedUpFiles } from '#server/modules/files/backed-up-files.ts';
+import { fillStore, fromBackup, sendBackedUpFiles } from '#server/modules/files/backed-up-files.ts';
 import type { LeftOutFile } from '#server/modules/files/rescued-files.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { findCommits, type CommitFilter } from '#server/node/archive/find-commits.ts';
@@ -48,7 +48,7 @@ export async function restoreUntilCommand(flags: RestoreFlags): Promise<string> 
       if (flags.pictures === false) return;
       const source = fromBackup(file, pictureStoreFor(flags, databaseUrl));
       const own = pictureStoreAt(defaultPictureStore(databaseUrl, dataFolder));
-      reportUncopiedFiles(await copyFiles(graph, source, own.put.bind(own)));
+      reportUncopiedFiles(await fillStore(graph, source, own));
     };
     return restoreUntil({ ...options, file, restoreFiles });
   });

@@ -16,7 +16,7 @@ import { cannotWrite, isStandardOutput, openExportTarget } from '#server/import-
 import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/import-export/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/import-export/transfer/import-source.ts';
-import { backUpFiles, copyFiles, fromBackup } from '#server/modules/files/backed-up-files.ts';
+import { backUpFiles, fillStore, fromBackup } from '#server/modules/files/backed-up-files.ts';
 import { propertiesAt } from '#server/store/backup-store.ts';
 import { pictureStoreFor, reportUncopiedFiles, type PictureStoreFlags } from './picture-store.ts';
 
@@ -140,7 +140,7 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
       restoreFiles: async () => {
         if (of.pictures === false) return;
         const store = pictureStoreFor(of, databaseUrl);
-        reportUncopiedFiles(await copyFiles(graph, fromBackup(path, store), store.put.bind(store)));
+        reportUncopiedFiles(await fillStore(graph, fromBackup(path, store), store));
       },
       confirm: async (plan) => {
         const { replaced } = plan;

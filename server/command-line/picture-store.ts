@@ -22,13 +22,14 @@ export function pictureStoreAt(location: PictureStoreLocation): ObjectStore {
   });
 }
 
-/** The graph is worth having without them. So the command goes on, and fails at its end. */
+/** The graph is worth having without them. So the command goes on, and fails at its end, unless all losses are known. */
 export function reportUncopiedFiles(missing: readonly MissingFile[]): void {
   if (missing.length === 0) return;
-  for (const { address } of missing) process.stderr.write(`Left out: ${address}\n`);
+  for (const { address, isKnownLoss } of missing)
+    process.stderr.write(`Left out: ${address}${isKnownLoss ? ' (missing since a restore)' : ''}\n`);
   process.stderr.write(
     `Attention: files or large pictures are missing (${missing.length}). Name their store with --picture-store. ` +
       'If one is lost for good, takeDownFile ends this report.\n',
   );
-  process.exitCode = 1;
+  if (missing.some(({ isKnownLoss }) => !isKnownLoss)) process.exitCode = 1;
 }

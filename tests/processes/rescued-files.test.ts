@@ -93,6 +93,32 @@ test('export and import name the files that are unreadable or refused, and bring
   expect(await download(copy.url, address, cover)).toBe('same');
 });
 
+test.for(['--until', '--recover'])(
+  'a file that restore %s has not found fails no later backup, but a new loss does',
+  async (way) => {
+    const { env, folder, run, untilArchived } = archiveSite();
+    const lose = (data: string, address: string): void => {
+      const store = join(folder, data, 'graph.db.pictures');
+      rmSync(join(store, readdirSync(store).find((name) => name.endsWith(address.slice(-43))) ?? 'none'));
+    };
+    await using graph = await start({ ...appWith(), env, data: join(folder, 'data') });
+    const [scan, page] = [await send(graph, 1), await send(graph, 2)];
+    const id = await create(graph, { name: 'a', scan, pages: [page] });
+    lose('data', scan);
+    await expect(run('backup', 'first.db', '--data=data', '--url', graph.url)).rejects.toThrow(scan);
+    const commit = await commitOf(graph, `updateReport(input: { id: "${id}", name: "b" })`);
+    await untilArchived(commit);
+    const flags = way === '--until' ? [`--until=${commit}`] : [way, '--database=sqlite:copy/graph.db'];
+    await expect(
+      run('restore', 'first.db', ...flags, '--members=n1', '--data=copy', '--url', graph.url),
+    ).rejects.toThrow(scan);
+    await using copy = await start({ ...appWith(), data: join(folder, 'copy') });
+    await run('backup', 'second.db', '--data=copy', '--url', copy.url);
+    lose('copy', page);
+    await expect(run('backup', 'third.db', '--data=copy', '--url', copy.url)).rejects.toThrow(`Left out: ${page}\n`);
+  },
+);
+
 test('files that are removed during a backup fail neither it nor its restore', async () => {
   const { backUp, file, folder, run } = archiveSite();
   await using graph = await start({ ...appWith(), data: join(folder, 'data') });

@@ -9,7 +9,7 @@ import { sendPartsAgain, sendPictureAgain, takeDownAgain } from './exported-file
 import { inParts } from './in-parts.ts';
 import { RescuedFiles, type LeftOutFile } from './rescued-files.ts';
 import type { ObjectStore, ReadParts } from './store/object-store.ts';
-import { contentOf, isTakenDown, filePath, filesIn, fileEntityType } from './stored-files.ts';
+import { contentOf, isTakenDown, filePath, filesIn, fileEntityType, lossNoteName } from './stored-files.ts';
 
 const failuresInRowMax = 3;
 
@@ -26,6 +26,10 @@ export function fromBackup(backup: string, store: ObjectStore): FileSource {
 export interface MissingFile {
   readonly id: EntityId;
   readonly address: string;
+  /** The name of its object. */
+  readonly name: string;
+  /** `restore` has already reported it, so it does not fail a backup. */
+  readonly isKnownLoss?: boolean;
 }
 
 /**
@@ -42,18 +46,56 @@ export async function backUpFiles(
   );
   // If the database no longer answers, the backup is needed most.
   const present = lacking.length === 0 ? null : await readNow(lacking.map(({ id }) => id)).catch(() => null);
-  if (present === null) return lacking;
+  if (present === null) return withKnownLosses(lacking, store);
   const missing: MissingFile[] = [];
   for (const content of lacking) {
     const properties = present.get(content.id);
     if (properties === undefined || isTakenDown({ properties })) emptyBackupFile(backup, content.id, properties ?? {});
     else missing.push(content);
   }
+  return withKnownLosses(missing, store);
+}
+
+/** A note counts only while the store says that it lacks the file. If the store fails, none does. */
+async function withKnownLosses(missing: readonly MissingFile[], store: ObjectStore): Promise<readonly MissingFile[]> {
+  const has = async (name: string): Promise<boolean> => {
+    const found = await store.get(name);
+    found?.body.destroy();
+    return found !== null;
+  };
+  const checked: MissingFile[] = [];
+  try {
+    for (const file of missing)
+      checked.push({ ...file, isKnownLoss: (await has(lossNoteName(file.name))) && !(await has(file.name)) });
+    return checked;
+  } catch (error) {
+    return nullIfStoreFails(error) ?? missing;
+  }
+}
+
+/**
+ * Fills the store of a restored graph, and returns the files that it could not copy. Each that was not found gets a note in the store, for later
+ * backups. The graph stays as it is, so a file works again if its bytes turn up.
+ */
+export async function fillStore(
+  graph: string,
+  source: FileSource,
+  store: ObjectStore,
+): Promise<readonly MissingFile[]> {
+  const lost: string[] = [];
+  const noting: FileSource = async (name) => {
+    const read = await source(name);
+    if (read === null) lost.push(name);
+    return read;
+  };
+  const missing = await copyFiles(graph, noting, store.put.bind(store));
+  const note = Buffer.from('A restore has not found this file.\n');
+  for (const name of lost) if ((await store.put(lossNoteName(name), note).catch(nullIfStoreFails)) === null) break;
   return missing;
 }
 
 /** Copies the stored objects of the graph in a SQLite file, one at a time. Returns those that it could not copy. */
-export async function copyFiles(
+async function copyFiles(
   graph: string,
   source: FileSource,
   put: (name: string, read: ReadParts) => Promise<void>,
@@ -69,7 +111,7 @@ export async function copyFiles(
       const read = failures < failuresInRowMax ? await source(content.name) : null;
       const isCopied = read !== null && (await put(content.name, read).catch(nullIfStoreFails)) !== null;
       if (read !== null) failures = isCopied ? 0 : failures + 1;
-      if (!isCopied) missing.push({ id: entity.id, address: filePath(key) });
+      if (!isCopied) missing.push({ id: entity.id, address: filePath(key), name: content.name });
     }
     return missing;
   } finally {

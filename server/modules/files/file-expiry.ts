@@ -2,7 +2,15 @@ import type { KeyWatch, LeaderTask, LeaderTools } from '#server/cluster/leader/b
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { pictureSizes } from './picture-sizes.ts';
 import type { ObjectStore } from './store/object-store.ts';
-import { leasesId, fileLease, fileTombstone, sizedName, unusedFileMs, urgentTombstone } from './stored-files.ts';
+import {
+  leasesId,
+  fileLease,
+  fileTombstone,
+  sizedName,
+  lossNoteName,
+  unusedFileMs,
+  urgentTombstone,
+} from './stored-files.ts';
 
 /** How often the leader looks for leases that have ended. */
 const lookMs = 3_600_000;
@@ -83,7 +91,8 @@ async function removeAll(
 async function removeObjects(store: Pick<ObjectStore, 'remove'>, name: unknown): Promise<void> {
   if (typeof name !== 'string') return;
   const sizes = [...Object.keys(pictureSizes), 'full'];
-  for (const each of [name, ...sizes.map((size) => sizedName(name, size))]) await store.remove(each);
+  for (const each of [name, lossNoteName(name), ...sizes.map((size) => sizedName(name, size))])
+    await store.remove(each);
 }
 
 async function edgesBefore(leader: LeaderTools, type: string, until: number | null) {

@@ -106,6 +106,11 @@ export function objectName(key: string, id: EntityId): string {
   return `${id}-${key}`;
 }
 
+/** The name of the note that `restore` leaves in the place of an object that it has not found. */
+export function lossNoteName(name: string): string {
+  return `${name}.lost`;
+}
+
 export function sizedName(name: string, size: string): string {
   return size === 'full' ? `${name}.full` : `${name}.${size}.webp`;
 }
