@@ -112,6 +112,7 @@ const publicFiles = [
     'graph-client',
     'live-list',
     'live-pages',
+    'link-as-proof',
     'mailed-links',
     'mirrored-store',
     'operations',
