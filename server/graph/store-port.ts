@@ -67,6 +67,8 @@ export interface GraphStore {
   read(request: StoreRead): Promise<StoreAnswer>;
   /** Why tables or columns of this version could not be added. Null: nothing is missing. Each claim tries again. */
   readonly refusal?: string | null;
+  /** Whether an index that the last claim has found incomplete still is. */
+  readonly isBuildingIndexes?: boolean;
   /** How many read statements have been sent, for `extensions.instaface` and tests. */
   readonly statements: number;
   close(): Promise<void>;

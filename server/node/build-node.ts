@@ -82,6 +82,7 @@ export interface BuiltNode {
   readonly service: InstafaceNode;
   readonly clusterId: string;
   readonly links: Links;
+  readonly store: Pick<GraphStore, 'isBuildingIndexes'>;
   /** Hands leadership over where that is possible; what was acknowledged is on disk already. */
   close(): Promise<void>;
 }
@@ -267,7 +268,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     await links.close();
     await store.close();
   };
-  return { service, clusterId, links, close: () => (closing ??= close()) };
+  return { service, clusterId, links, store, close: () => (closing ??= close()) };
 }
 
 function storeOf(config: Config, { declarations, log, metrics, wrapStore }: BuildNodeOptions): GraphStore {

@@ -25,6 +25,9 @@ export function meteredStore(store: GraphStore, metrics: Metrics['database']): G
     get refusal() {
       return store.refusal ?? null;
     },
+    get isBuildingIndexes() {
+      return store.isBuildingIndexes ?? false;
+    },
     get statements() {
       return store.statements;
     },

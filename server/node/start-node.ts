@@ -30,7 +30,7 @@ import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
 import { buildNode, type BuildNodeOptions, type BuiltNode } from './build-node.ts';
 import type { FolderLock } from './folder-lock.ts';
 import type { GatewayThreads } from './gateway-threads.ts';
-import { untilCaughtUp, untilDatabaseAnswers } from './until-serving.ts';
+import { untilCaughtUp, untilDatabaseAnswers, untilIndexesAreBuilt } from './until-serving.ts';
 
 interface StartNodeOptions extends Pick<
   BuildNodeOptions,
@@ -131,8 +131,11 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (options.alone !== undefined) refuseOthers(node.service, config);
   waits.waitsFor = () => node.service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
   await untilCaughtUp(() => node.service.health(), signal);
-  // In a cluster, mutations are forwarded to a leader that can use its database. A single node gets them itself.
-  if (options.alone !== undefined) await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
+  // A single node has no other leader to forward to, and its program asks as soon as the start is over.
+  if (options.alone !== undefined) {
+    await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
+    await untilIndexesAreBuilt(node.store, signal);
+  }
   const counters = metrics.gateway;
   const { clusterId, service } = node;
   const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);

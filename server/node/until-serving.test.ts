@@ -1,7 +1,7 @@
 // Goal: a node accepts requests once it can answer them, and after a bounded wait in any case. Method: simulated health reports.
 import { expect, test } from 'vitest';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { untilCaughtUp, untilDatabaseAnswers } from './until-serving.ts';
+import { untilCaughtUp, untilDatabaseAnswers, untilIndexesAreBuilt } from './until-serving.ts';
 
 const leader = 'n1' as NodeId;
 const never = new AbortController().signal;
@@ -47,3 +47,5 @@ test('it does not wait for a database that is in trouble, nor for ever, nor when
   await untilDatabaseAnswers(() => away, never, 30);
   await untilDatabaseAnswers(() => away, AbortSignal.abort(), long);
 });
+
+test('it does not wait for ever for indexes', () => untilIndexesAreBuilt({ isBuildingIndexes: true }, never, 30));

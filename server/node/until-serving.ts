@@ -3,11 +3,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
 import { isOnlyWarming } from '#server/cluster/telemetry/health.ts';
+import type { GraphStore } from '#server/graph/store-port.ts';
 
 const pollMs = 10;
 /** The longest that a starting node waits while it catches up with a leader, and while it knows no leader. */
 const timeouts = { catchUpMs: 30_000, leaderMs: 2_000 };
 const databaseMsMax = 10_000;
+const indexesMsMax = 60_000;
 
 /**
  * Resolves when the node has caught up. While a node still replays its log, requests to it would wait, and clients that try node after node
@@ -39,6 +41,15 @@ export function untilDatabaseAnswers(
     const { available, trouble = null } = report();
     return available || trouble !== null || waitedMs > timeoutMs;
   });
+}
+
+/** Resolves when the database has the indexes of a new release or schema. Until then, queries that need one fail. */
+export function untilIndexesAreBuilt(
+  store: Pick<GraphStore, 'isBuildingIndexes'>,
+  signal: AbortSignal,
+  timeoutMs = indexesMsMax,
+): Promise<void> {
+  return until(signal, (waitedMs) => store.isBuildingIndexes !== true || waitedMs > timeoutMs);
 }
 
 async function until(signal: AbortSignal, isOver: (waitedMs: number) => boolean): Promise<void> {

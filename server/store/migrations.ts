@@ -64,6 +64,10 @@ export class Migrations {
     return this.#leftovers;
   }
 
+  get isBackfilling(): boolean {
+    return this.#done.size < this.#added.size;
+  }
+
   isDone(name: string): boolean {
     return this.#done.has(name);
   }

@@ -86,6 +86,10 @@ export class SqlGraphStore implements GraphStore {
     return this.#migrations.refusal;
   }
 
+  get isBuildingIndexes(): boolean {
+    return this.#migrations.isBackfilling;
+  }
+
   prepare(): void {
     this.#engine.prepare?.();
   }
