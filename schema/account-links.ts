@@ -3,6 +3,18 @@
 /** Where nodes serve the plain page. Nodes of 0.6.0 answer with their console there, which takes the same links. */
 export const plainPagePath = '/account-link/';
 
+/** The id of the plain page's `main` element. */
+export const plainPageId = 'instaface-link';
+
+/** Redirects to the plain page at the site. A client knows only its own URL, where a proxy may pass on only `/graphql`. */
+export const plainPageDetour = '/graphql?account-link';
+
+/** Restores the `#` of a link to the app's own page, which some mail filters encode. Null if the path has no such code. */
+export function repairedLink(url: string): string | null {
+  const match = /^([^?#]*)%(?:25)?23account-link(?:=|%(?:25)?3D)([\w.-]+)/i.exec(url);
+  return match && `${match[1]}#account-link=${match[2]}`;
+}
+
 /** A value that the input of a new person must have. */
 export interface SignUpField {
   readonly name: string;

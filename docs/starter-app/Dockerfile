@@ -9,7 +9,7 @@ COPY package*.json *.tgz ./
 FROM base AS build
 RUN [ -z "$INSTAFACE_PAGES" ] || npm install --include=dev --no-audit --no-fund
 COPY . .
-RUN [ -z "$INSTAFACE_PAGES" ] || { npm run build --if-present && ls "$INSTAFACE_PAGES/index.html" && rm -rf node_modules; }
+RUN [ -z "$INSTAFACE_PAGES" ] || { npm run build --if-present && { [ -f "$INSTAFACE_PAGES/200.html" ] || ls "$INSTAFACE_PAGES/index.html"; } && rm -rf node_modules; }
 
 FROM base
 # `npm install` follows the lock file. Unlike `npm ci`, it also works without one, as in an app of pnpm or Yarn.

@@ -14,14 +14,15 @@ export interface FileContent {
   read(range?: AskedRange): Promise<Buffer | Readable>;
 }
 
-/** Sends a file, or the part of it that the request asks for. */
+/** Sends a file, or the part of it that the request asks for. An error page has no parts. */
 export async function replyFile(
   exchange: Exchange,
   file: FileContent,
   own: Readonly<Record<string, string>> & { readonly etag: string },
+  wholeStatus = 200,
 ): Promise<void> {
   const { bytes } = file;
-  const range = askedRange(exchange.request, { bytes, etag: own.etag });
+  const range = wholeStatus === 200 ? askedRange(exchange.request, { bytes, etag: own.etag }) : null;
   if (range === 'unsatisfiable') {
     const headers = { 'content-range': `bytes */${bytes}`, 'cache-control': 'no-store' };
     return refuse(exchange, { status: 416, code: 'BAD_INPUT', message: `the file has ${bytes} bytes`, headers });
@@ -31,7 +32,7 @@ export async function replyFile(
     ...(range && { 'content-range': `bytes ${range.start}-${range.end}/${bytes}` }),
     ...own,
   };
-  const [status, body] = [range ? 206 : 200, await file.read(range ?? undefined)];
+  const [status, body] = [range ? 206 : wholeStatus, await file.read(range ?? undefined)];
   if (Buffer.isBuffer(body)) return reply(exchange, { status, headers, body });
   exchange.response.writeHead(status, { ...commonHeaders, ...headers });
   await sendBody(exchange, body);

@@ -3,10 +3,11 @@ import { mkdirSync, readdirSync, rmSync, symlinkSync, utimesSync, writeFileSync 
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
-import { isHashed } from './file-names.ts';
+import { isHashed } from './hashed-files.ts';
 import { keepAssets } from './kept-assets.ts';
 
 const html = { headers: { accept: 'text/html,*/*;q=0.8' } };
@@ -46,6 +47,106 @@ test('deep links get the page, without the policy of the console', async () => {
   expect(headers).not.toHaveProperty('content-security-policy');
 });
 
+test('a route may look like a folder of files, or like a hidden name', async () => {
+  const paths = ['/assets/42', '/static/terms', '/tags/.net', '/share/https%3A%2F%2Fnews.example%2Fa', '/a//b'];
+  expect(await answersAt(paths, html)).toEqual(paths.map(() => 'app'));
+  expect(await gateway.fetch('/node.js', html)).toMatchObject({ status: 404, text: 'app' });
+});
+
+test.each([
+  {
+    tool: 'Vite with its PWA plugin',
+    code: ['assets/About-U6EXzgUL.js', 'workbox-2fbc6a65.js'],
+    others: ['sw.js', 'registerSW.js', 'manifest.webmanifest'],
+    deep: { status: 200, text: 'app' },
+  },
+  {
+    tool: 'SvelteKit',
+    code: ['_app/immutable/nodes/3.DSfO-U-9.js', '_app/immutable/chunks/Tajvzt7p.js'],
+    others: ['200.html', '404.html', 'about.html', '_app/version.json'],
+    deep: { status: 200, text: '200.html' },
+  },
+  {
+    tool: 'Next.js',
+    code: ['_next/static/chunks/0uyl-6artxdov.js', '_next/static/uUruvItMGtx0Y-kMGarJ1/_buildManifest.js'],
+    others: ['404.html', 'about.html', 'about.txt', 'about/__next._tree.txt'],
+    deep: { status: 404, text: '404.html' },
+  },
+])('a build of $tool is served, and only its code is cached and kept', async ({ code, deep, others }) => {
+  const names = [...code, ...others];
+  build(Object.fromEntries(names.map((name) => [name, name])));
+  expect(await gateway.fetch('/posts/7', html)).toMatchObject(deep);
+  for (const name of names) {
+    const { headers, text } = await gateway.fetch(`/${name}`);
+    expect([text, headers['cache-control'] === 'no-cache']).toEqual([name, others.includes(name)]);
+  }
+  await keepAssets({ pages, dataFolder });
+  build({});
+  expect(await answersAt(names.map((name) => `/${name}`))).toEqual([...code, ...others.map(() => 404)]);
+});
+
+test('the nearest 404.html is sent whole, unless _redirects names a page for all routes', async () => {
+  build({ '404.html': 'lost', 'blog/404.html': '<a href="./ä">' });
+  const asked = { headers: { ...html.headers, range: 'bytes=0-1', 'if-none-match': '*' } };
+  expect(await gateway.fetch('/blog/a/b', asked)).toMatchObject({
+    status: 404,
+    text: '<a href="../../blog/ä">',
+    headers: { 'cache-control': 'no-store' },
+  });
+  build({ '404.html': 'lost', _redirects: '/old /new 301\r\n/*  /index.html  200\r\n' });
+  expect(await answersAt(['/posts/7', '/gone.js'], html)).toEqual(['app', 404]);
+});
+
+test('a file that a person has named is gone with its build, and code that the bundle imports stays', async () => {
+  const named = [
+    'staff-salaries.pdf',
+    'photo-BxQ3k_9a.jpg',
+    'admin-settings.js',
+    'prices-EUR-2026.js',
+    'theme-DarkMode.css',
+    'texts-de-DE-v2.js',
+    'data-20260608.js',
+  ].map((name) => `/assets/${name}`);
+  build({
+    ...Object.fromEntries(named.map((path) => [path, 'withdrawn'])),
+    'index.html': '<script type="module" crossorigin src="/assets/index-DiwrgTda.js"></script>',
+    'assets/index-DiwrgTda.js':
+      'import(`./Cart-Tajvzt77.js`); load("/assets/admin-settings.js", "./staff-salaries.pdf")',
+    'assets/Cart-Tajvzt77.js': 'cart',
+  });
+  await keepAssets({ pages, dataFolder });
+  build({});
+  expect(await answersAt(['/assets/Cart-Tajvzt77.js', ...named])).toEqual(['cart', ...named.map(() => 404)]);
+  expect(named.filter(isHashed)).toEqual([]);
+});
+
+test('a compressed copy of a former build does not hide a changed file', async () => {
+  build({ 'terms.txt': 'new', 'terms.txt.gz': 'old' });
+  utimesSync(join(pages, 'terms.txt.gz'), 1, 1);
+  expect(await answersAt(['/terms.txt'], { headers: { 'accept-encoding': 'gzip' } })).toEqual(['new']);
+});
+
+test.each([1, 300_000])(
+  'a service worker with %i letters stays strict, and leaves the node its paths',
+  async (count) => {
+    const script = `// Ours.\n"use strict"; '${'ä'.repeat(count)}'; (function () { return this === undefined; })()`;
+    build({ 'sw.js': script });
+    const { text } = await gateway.fetch('/sw.js', { headers: { 'service-worker': 'script' } });
+    const ofNode = ['account-link/#a', 'open-id/via/google/a', '_/', 'files/a', 'api/unsubscribe', 'graphql?a'];
+    const hidden: string[] = [];
+    const addEventListener = (_: string, listener: (event: object) => void): void => {
+      for (const path of ['', 'posts/7', 'metrics-guide', ...ofNode])
+        for (const mode of ['navigate', 'cors'])
+          listener({
+            request: { method: 'GET', mode, url: `https://a.example/app/${path}` },
+            stopImmediatePropagation: () => hidden.push(path),
+          });
+    };
+    const self = { URL, addEventListener, location: new URL('https://a.example/app/sw.js') };
+    expect([runInNewContext(text, { self }), text.endsWith(script), hidden]).toEqual([true, true, ofNode]);
+  },
+);
+
 test('a missing file or route gets a 404 that no cache keeps', async () => {
   const paths = ['/assets/gone.js', '/favicon.ico', '/api/gone', '/health/redy', '/.well-known/gone', '/%E0'];
   expect(await answersAt(paths, html)).toEqual(paths.map(() => 404));
@@ -60,6 +161,8 @@ test('further pages and encoded names are found', async () => {
   const paths = ['/about', '/help/', '/%C3%A4%20b.txt', '/.well-known/webauthn'];
   expect(await answersAt(paths)).toEqual(['about', 'help', 'text', '{}']);
   expect((await gateway.fetch('/help?a=b')).headers.location).toBe('./help/?a=b');
+  expect((await gateway.fetch('/about/?a=b')).headers.location).toBe('../about?a=b');
+  expect((await gateway.fetch('/about%23account-link%3Da.b')).headers.location).toBe('./about#account-link=a.b');
 });
 
 test('the routes of the product win, and the console is under /_/', async () => {
@@ -120,15 +223,15 @@ test('only names with a hash count as immutable', () => {
 });
 
 test('a new build is served at once, beside the hashed files of the former one', async () => {
-  build({ 'assets/a-AAAA1111.js': 'old', 'terms.txt': 'old' });
+  build({ 'assets/a-BxQ3k_9a.js': 'old', 'terms.txt': 'old' });
   await keepAssets({ pages, dataFolder });
   const { etag } = (await gateway.fetch('/')).headers;
   rmSync(pages, { recursive: true });
   expect(await answersAt(['/'])).toEqual([503]);
-  build({ 'index.html': 'new', 'assets/a-BBBB2222.js': 'new' });
-  const paths = ['/', '/assets/a-AAAA1111.js', '/assets/a-BBBB2222.js', '/terms.txt'];
+  build({ 'index.html': 'new', 'assets/a-C7wp2ZkQ.js': 'new' });
+  const paths = ['/', '/assets/a-BxQ3k_9a.js', '/assets/a-C7wp2ZkQ.js', '/terms.txt'];
   expect(await answersAt(paths, { headers: { 'if-none-match': etag } })).toEqual(['new', 'old', 'new', 404]);
-  expect((await gateway.fetch('/assets/a-AAAA1111.js')).headers).toMatchObject({
+  expect((await gateway.fetch('/assets/a-BxQ3k_9a.js')).headers).toMatchObject({
     'cache-control': 'public, max-age=31536000, immutable',
     'content-type': 'text/javascript; charset=utf-8',
   });
@@ -139,12 +242,12 @@ test.each([
   { days: 8, bytesMax: 6, former: 404 },
   { days: 6, bytesMax: 5, former: 404 },
 ])('after $days days with room for $bytesMax bytes, a former file is $former', async ({ bytesMax, days, former }) => {
-  build({ 'a-AAAA1111.js': 'old', 'b-BBBB2222.js': 'new' });
+  build({ 'a-BxQ3k_9a.js': 'old', 'b-C7wp2ZkQ.js': 'new' });
   await keepAssets({ pages, dataFolder });
   const then = new Date(Date.now() - days * 86_400_000);
   for (const name of readdirSync(join(dataFolder, 'pages'))) utimesSync(join(dataFolder, 'pages', name), then, then);
-  build({ 'b-BBBB2222.js': 'new' });
+  build({ 'b-C7wp2ZkQ.js': 'new' });
   await keepAssets({ pages, dataFolder }, bytesMax);
   build({});
-  expect(await answersAt(['/a-AAAA1111.js', '/b-BBBB2222.js'])).toEqual([former, 'new']);
+  expect(await answersAt(['/a-BxQ3k_9a.js', '/b-C7wp2ZkQ.js'])).toEqual([former, 'new']);
 });

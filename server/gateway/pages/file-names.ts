@@ -1,4 +1,4 @@
-/** What the name of a static file says about its type, and about how long browsers may keep it. */
+/** What the name of a static file says about its type. */
 import { extname } from 'node:path';
 
 const contentTypes: Readonly<Record<string, string>> = {
@@ -47,25 +47,4 @@ const wellKnownJson = /^\/\.well-known\/(apple-app-site-association|webauthn)$/;
 /** Undefined if the ending is unknown. */
 export function contentTypeOf(path: string): string | undefined {
   return contentTypes[wellKnownJson.test(path) ? '.json' : extname(path).toLowerCase()];
-}
-
-/** Whether the path is in a folder that bundlers write their files to. */
-export function isInAssets(path: string): boolean {
-  return /^\/(assets|static|_app|_astro|_next|_nuxt)\//.test(path);
-}
-
-/** The part of the name that can be a bundler's hash, such as `BxQ3k_9a` of `/assets/main-BxQ3k_9a.js`. */
-export function possibleHash(path: string): string | undefined {
-  if (path.endsWith('.html') || !(isInAssets(path) || /\.(m?js|css)$/.test(path))) return undefined;
-  return /(?:[-.]|^\/_.*\/)([\w-]{8}|[\da-f]{9,32})(?:\.chunk)?\.\w+$/.exec(path)?.[1];
-}
-
-/**
- * Whether the name changes with the content. People put files into the same folders, so words and numbers do not count
- * as a hash: `Inter-SemiBold.woff2`, `card-1200x630.png`. A real hash that looks like them only costs a revalidation.
- */
-export function isHashed(path: string): boolean {
-  const hash = possibleHash(path);
-  if (hash === undefined) return false;
-  return hash.length > 8 ? /[a-f]/.test(hash) : !/^([A-Z]?[a-z]{2,}|[\d_vx-])+$/.test(hash);
 }

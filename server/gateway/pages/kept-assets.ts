@@ -1,13 +1,13 @@
 /**
- * Copies the hashed files of the app's pages into the data folder. A page that was opened before a deployment can then
+ * Copies the hashed code of the app's pages into the data folder. A page that was opened before a deployment can then
  * still load its scripts. The time of a copy says when its file was last seen in a build.
  */
 import { hash } from 'node:crypto';
 import { copyFile, mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
-import { extname, join, relative, sep } from 'node:path';
+import { extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Log } from '#server/observability/logger.ts';
-import { possibleHash } from './file-names.ts';
+import { findHashedCode, isHashed } from './hashed-files.ts';
 import { findFile, nullIfAbsent, type StaticFile } from './static-files.ts';
 
 const folderName = 'pages';
@@ -22,7 +22,9 @@ interface Folders {
 }
 
 export function keptCopyOf(dataFolder: string, path: string): Pick<StaticFile, 'folder' | 'path'> {
-  return { folder: join(dataFolder, folderName), path: `/${hash('sha256', path)}${extname(path)}` };
+  // For stored data of 0.7.0: it has copied all files with doubtful names, and these copies must not be found.
+  const key = isHashed(path) ? path : `imported ${path}`;
+  return { folder: join(dataFolder, folderName), path: `/${hash('sha256', key)}${extname(path)}` };
 }
 
 /** Keeps the files of this build and of each later one. Returns a function that stops this. */
@@ -32,7 +34,9 @@ export function followBuilds(folders: Folders, log: Pick<Log, 'warn'>): () => Pr
   const follow = async (): Promise<void> => {
     let [beforeLast, last] = ['', ''];
     while (!signal.aborted) {
-      const index = await stat(join(folders.pages, 'index.html')).catch(() => null);
+      const index = await stat(join(folders.pages, 'index.html'))
+        .catch(() => stat(join(folders.pages, '200.html')))
+        .catch(() => null);
       if (index === null && last === '')
         log.warn({ folder: folders.pages }, 'the folder of the pages has no index.html');
       // The hour renews the times of the copies. Each build is read twice, since it may write its page first.
@@ -55,9 +59,8 @@ export async function keepAssets({ dataFolder, pages }: Folders, bytesMax = kept
   const folder = join(dataFolder, folderName);
   await mkdir(folder, { recursive: true });
   let bytesLeft = bytesMax;
-  for (const entry of (await readdir(pages, { recursive: true, withFileTypes: true }).catch(nullIfAbsent)) ?? []) {
-    const path = `/${relative(pages, join(entry.parentPath, entry.name)).replaceAll(sep, '/')}`;
-    const file = possibleHash(path) ? await findFile(pages, path) : null;
+  for (const path of await findHashedCode(pages)) {
+    const file = await findFile(pages, path);
     if (file === null) continue;
     const copy = join(folder, keptCopyOf(dataFolder, path).path);
     bytesLeft -= (await renewCopy(file, copy, bytesLeft).catch(nullIfAbsent)) ?? 0;
@@ -67,9 +70,10 @@ export async function keepAssets({ dataFolder, pages }: Folders, bytesMax = kept
 
 /** Returns the size of the copy, or 0 if the file is too large. */
 async function renewCopy(file: string, copy: string, bytesMax: number): Promise<number> {
-  const { size } = await stat(file);
+  const { ctimeMs, size } = await stat(file);
   if (size > bytesMax) return 0;
-  if (size !== (await stat(copy).catch(nullIfAbsent))?.size) {
+  const kept = await stat(copy).catch(nullIfAbsent);
+  if (size !== kept?.size || ctimeMs >= kept.mtimeMs) {
     await copyFile(file, `${copy}.new`);
     await rename(`${copy}.new`, copy);
   }

@@ -1,8 +1,12 @@
 import { basename, dirname, extname } from 'node:path/posix';
+import { repairedLink } from '#schema/account-links.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { refuse, reply, type Exchange } from '../http/reply.ts';
-import { contentTypeOf, isHashed, isInAssets, possibleHash } from './file-names.ts';
+import { findFallback } from './fallback-page.ts';
+import { contentTypeOf } from './file-names.ts';
+import { isCode, isHashed } from './hashed-files.ts';
 import { keptCopyOf } from './kept-assets.ts';
+import { guardedWorker, isForWorker } from './service-worker.ts';
 import { findFile, isPublicPath, serveFile } from './static-files.ts';
 
 /** The app chooses its own content security policy. Maps and embedded videos need the usual referrer of browsers. */
@@ -32,7 +36,7 @@ export class Site {
   async serve(exchange: Exchange, path: string): Promise<void> {
     const { pages } = this.#options;
     if (pages === undefined) return this.#serveClient(exchange, path);
-    if (path === '/_') return addSlash(exchange, path);
+    if (path === '/_') return redirect(exchange, './_/');
     if (path.startsWith('/_/')) return this.#serveClient(exchange, path.slice(2));
     return this.#serveApp(exchange, path, pages);
   }
@@ -45,28 +49,50 @@ export class Site {
     }
     const headers = { 'content-security-policy': clientPolicy(), 'cross-origin-opener-policy': 'same-origin' };
     const edit = (text: string): string =>
-      relocated(pages === undefined ? text : text.replace('<html', '<html data-beside-app'), path);
+      relocated(pages === undefined ? text : text.replace('<html', '<html data-beside-app'), rootFrom(path));
     if (await serveFile(exchange, { folder, path: '/index.html', headers, edit })) return;
     replyNotBuilt(exchange, 404, 'The console is not built: <code>npm run build</code>.');
   }
 
   async #serveApp(exchange: Exchange, sent: string, folder: string): Promise<void> {
     const path = decoded(sent);
-    if (path === null || !isPublicPath(path)) return refuseMissing(exchange);
+    if (path === null || !isPublicPath(path)) return serveFallback(exchange, sent, folder);
     const { dataFolder } = this.#options;
+    const isFolder = path.endsWith('/');
     const places = [
-      ...(path.endsWith('/') ? [`${path}index.html`] : [path, `${path}.html`]).map((path) => ({ folder, path })),
-      ...(dataFolder && possibleHash(path) ? [keptCopyOf(dataFolder, path)] : []),
+      ...(isFolder ? [`${path}index.html`] : [path, `${path}.html`]).map((path) => ({ folder, path })),
+      ...(dataFolder && isCode(path) ? [keptCopyOf(dataFolder, path)] : []),
     ];
-    for (const place of places)
-      if (await serveFile(exchange, { ...place, isImmutable: isHashed(path), headers: appHeaders })) return;
-    if (await findFile(folder, `${path}/index.html`)) return addSlash(exchange, path);
-    if (!isDeepLink(exchange, path)) return refuseMissing(exchange);
-    const headers = { ...appHeaders, vary: 'Accept, Accept-Encoding' };
-    const edit = (text: string): string => relocated(text, sent);
-    if (await serveFile(exchange, { folder, path: '/index.html', headers, edit })) return;
-    replyNotBuilt(exchange, 503, 'The pages are not built: the folder of <code>--pages</code> has no index.html.');
+    const manner =
+      isForWorker(exchange.request) && /\.m?js$/.test(path)
+        ? { headers: { ...appHeaders, ...uncached }, edit: (text: string) => guardedWorker(text, rootFrom(sent)) }
+        : { headers: appHeaders, isImmutable: isHashed(path) };
+    for (const place of places) if (await serveFile(exchange, { ...place, ...manner })) return;
+    // The relative URLs of a page work only at its own path, with or without the slash.
+    if (await findFile(folder, sent.endsWith('/') ? `${path.slice(0, -1)}.html` : `${path}/index.html`))
+      return redirect(exchange, isFolder ? `../${basename(sent)}` : `./${basename(sent)}/`);
+    const link = repairedLink(`./${basename(sent)}`);
+    if (link !== null) return reply(exchange, { status: 302, headers: { ...uncached, location: link } });
+    return serveFallback(exchange, sent, folder);
   }
+}
+
+/** Answers a path without a file. A browser gets a page also with the status 404, so a router can still show its route. */
+async function serveFallback(exchange: Exchange, sent: string, folder: string): Promise<void> {
+  const path = decoded(sent);
+  if (!wantsPage(exchange, path ?? '')) return refuseMissing(exchange);
+  const isRoute = path !== null && !namesFile(path);
+  const page = await findFallback(folder, { path: path ?? '/', isRoute });
+  if (page !== null) {
+    const headers = { ...appHeaders, vary: 'Accept, Accept-Encoding' };
+    const base = rootFrom(sent) + encodeURI(page.path.slice(1, page.path.lastIndexOf('/') + 1));
+    const edit = (text: string): string => relocated(text, base);
+    if (
+      await serveFile(exchange, { folder, path: page.path, isErrorPage: page.isErrorPage || !isRoute, headers, edit })
+    )
+      return;
+  }
+  replyNotBuilt(exchange, 503, 'The pages are not built: the folder of <code>--pages</code> has no index.html.');
 }
 
 /** Null if the encoding is invalid. */
@@ -82,9 +108,13 @@ function decoded(path: string): string | null {
  * Makes the URLs in `index.html` relative to a deep link: at `/u/7`, `./main.js` becomes `../main.js`. Absolute
  * paths would lead out of a node that a proxy serves below a path.
  */
-function relocated(page: string, path: string): string {
-  const root = '../'.repeat(path.split('/').length - 2) || './';
-  return /<base\s/i.test(page) ? page : page.replaceAll(/(?<=\s(?:href|src)=")\.\//g, root);
+function relocated(page: string, base: string): string {
+  return /<base\s/i.test(page) ? page : page.replaceAll(/(?<=\s(?:href|src)=")\.\//g, () => base);
+}
+
+/** The relative URL that leads from a path to `/`. */
+function rootFrom(path: string): string {
+  return '../'.repeat(Math.max(0, path.split('/').length - 2)) || './';
 }
 
 /**
@@ -97,17 +127,23 @@ function isClientPage({ request }: Exchange, path: string): boolean {
   return /^\/[a-z]/i.test(path) && !path.startsWith('/assets/') && !(dirname(path) === '/' && contentTypeOf(path));
 }
 
-/** Whether a path without a file is for the app's router. With an ending, as in `/u/node.js`, the client must ask for HTML. */
-function isDeepLink({ request }: Exchange, path: string): boolean {
-  if (isInAssets(path) || /^\/(api|health|\.well-known)\//.test(path)) return false;
+/** Browsers ask for HTML when they navigate. Crawlers and scripts take anything, and get a page if the path has no ending. */
+function wantsPage({ request }: Exchange, path: string): boolean {
+  if (/^\/(api|health|\.well-known)\//.test(path)) return false;
   const { accept = '*/*' } = request.headers;
-  if (accept.includes('text/html')) return !(/^\/[^/@]+$/.test(path) && contentTypeOf(path));
-  return accept.includes('*/*') && extname(path) === '';
+  return accept.includes('text/html') || (accept.includes('*/*') && isPublicPath(path) && extname(path) === '');
 }
 
-function addSlash(exchange: Exchange, path: string): void {
+/** Whether a path is that of a file, as `/favicon.ico` is and `/u/node.js` is not. */
+function namesFile(path: string): boolean {
+  return (
+    path.startsWith('/.') || (/^\/([^/@]+$|(assets|static|_\w+)\/)/.test(path) && contentTypeOf(path) !== undefined)
+  );
+}
+
+function redirect(exchange: Exchange, target: string): void {
   const query = exchange.request.url?.replace(/^[^?]*/, '') ?? '';
-  reply(exchange, { status: 302, headers: { location: `./${encodeURIComponent(basename(path))}/${query}` } });
+  reply(exchange, { status: 302, headers: { location: target + query } });
 }
 
 function refuseMissing(exchange: Exchange): void {

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { open, realpath, stat, type FileHandle } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { Readable } from 'node:stream';
+import { buffer as wholeBuffer } from 'node:stream/consumers';
 import { hasEntityTag } from '../http/entity-tags.ts';
 import { replyFile, type FileContent } from '../http/reply-file.ts';
 import { reply, type Exchange } from '../http/reply.ts';
@@ -15,6 +16,8 @@ const codings = [
 ] as const;
 /** A file up to this size is read at once. A larger one is sent in parts of this size. */
 const partBytes = 256 * 1024;
+/** A compressed copy that is this much older than its file is left from a former build. Some tools round times. */
+const staleMs = 2_000;
 const absentCodes: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP', 'EINVAL']);
 
 export interface StaticFile {
@@ -24,7 +27,9 @@ export interface StaticFile {
   /** The name changes with the content, so browsers need not check for a newer version. */
   readonly isImmutable?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Changes the text of a page of up to 256 KiB before it is sent. */
+  /** It is sent whole, with the status 404. */
+  readonly isErrorPage?: boolean;
+  /** Changes the first 256 KiB before they are sent. Each character stands for one byte. */
   readonly edit?: ((text: string) => string) | undefined;
 }
 
@@ -56,7 +61,7 @@ export function nullIfAbsent(error: unknown): null {
 export async function serveFile(exchange: Exchange, file: StaticFile): Promise<boolean> {
   const plain = await findFile(file.folder, file.path);
   if (plain === null) return false;
-  const compressed = await findCompressed(exchange, file);
+  const compressed = await findCompressed(exchange, file, plain).catch(nullIfAbsent);
   const handle = await open(compressed?.place ?? plain).catch(nullIfAbsent);
   if (handle === null) return false;
   try {
@@ -67,25 +72,25 @@ export async function serveFile(exchange: Exchange, file: StaticFile): Promise<b
       vary: 'Accept-Encoding',
       ...file.headers,
     };
-    if (hasEntityTag(exchange.request, content.etag)) reply(exchange, { status: 304, headers });
-    else
-      await replyFile(exchange, content, {
-        ...headers,
-        'accept-ranges': 'bytes',
-        'content-type': contentTypeOf(file.path) ?? 'application/octet-stream',
-        ...(compressed && { 'content-encoding': compressed.coding }),
-      });
+    const type = {
+      'content-type': contentTypeOf(file.path) ?? 'application/octet-stream',
+      ...(compressed && { 'content-encoding': compressed.coding }),
+    };
+    if (file.isErrorPage) await replyFile(exchange, content, { ...headers, ...type, 'cache-control': 'no-store' }, 404);
+    else if (hasEntityTag(exchange.request, content.etag)) reply(exchange, { status: 304, headers });
+    else await replyFile(exchange, content, { ...headers, ...type, 'accept-ranges': 'bytes' });
     return true;
   } finally {
     await handle.close();
   }
 }
 
-async function findCompressed({ request: { headers } }: Exchange, { edit, folder, path }: StaticFile) {
+async function findCompressed({ request: { headers } }: Exchange, { edit, folder, path }: StaticFile, plain: string) {
   if (edit !== undefined || headers.range !== undefined) return null;
   for (const { name, suffix } of codings) {
     const place = accepts(headers['accept-encoding'], name) ? await findFile(folder, path + suffix) : null;
-    if (place !== null) return { coding: name, place };
+    if (place !== null && (await stat(place)).mtimeMs > (await stat(plain)).mtimeMs - staleMs)
+      return { coding: name, place };
   }
   return null;
 }
@@ -101,15 +106,22 @@ function accepts(header = '', coding: string): boolean {
 /** A small file is tagged by its content: two builds of a page often have the same size, and in images the same time. */
 async function readContent(handle: FileHandle, { edit }: StaticFile): Promise<FileContent & { readonly etag: string }> {
   const { mtimeMs, size } = await handle.stat();
-  if (size > partBytes)
-    return {
-      bytes: size,
-      etag: `"${size}-${mtimeMs}"`,
-      read: async (range) =>
-        Readable.from(readParts(handle, range?.start ?? 0, range ? range.end + 1 : size), { objectMode: false }),
+  const edited = (stored: Buffer): Buffer => (edit ? Buffer.from(edit(stored.toString('latin1')), 'latin1') : stored);
+  if (size > partBytes) {
+    const headBytes = edit ? partBytes : 0;
+    const head = edited(await wholeBuffer(readParts(handle, 0, headBytes)));
+    const added = head.length - headBytes;
+    const parts = async function* ({ start, end } = { start: 0, end: size + added - 1 }): AsyncGenerator<Buffer> {
+      if (start < head.length) yield head.subarray(start, end + 1);
+      yield* readParts(handle, Math.max(start - added, headBytes), end + 1 - added);
     };
-  const stored = await handle.readFile();
-  const body = edit ? Buffer.from(edit(stored.toString())) : stored;
+    return {
+      bytes: size + added,
+      etag: `"${size + added}-${mtimeMs}"`,
+      read: async (range) => Readable.from(parts(range), { objectMode: false }),
+    };
+  }
+  const body = edited(await handle.readFile());
   return {
     bytes: body.length,
     etag: `"${hash('sha256', body, 'base64url')}"`,
