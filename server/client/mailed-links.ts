@@ -1,6 +1,7 @@
 /** Asks for mailed links, and uses them. They are functions instead of methods of the client, so that a bundler can leave them out. */
 import type { LinkDescription } from '#schema/account-links.ts';
 import { linkDocuments } from '#schema/link-documents.ts';
+import { openedUrl } from './hand-over.ts';
 import type { Operations } from './operations.ts';
 import type { Session } from './session.ts';
 
@@ -23,7 +24,12 @@ export interface AccountLink extends LinkDescription {
   readonly accept: (values?: Readonly<Record<string, unknown>>) => Promise<void>;
 }
 
-const codeInUrl = /#(?:account-link|confirm-email|reset-password|sign-in|sign-up)=([\w.-]*)/;
+/** Mail filters may encode the `#` and the `=`, and a hash router adds a slash. */
+const codeInUrl =
+  /(?:#\/?|%(?:25)?23)(?:account-link|confirm-email|reset-password|sign-in|sign-up)(?:=|%(?:25)?3D)([\w.-]*)/i;
+
+/** Whether a router may have removed a code from the URL that the app has neither seen there nor used. */
+let mayBeRemoved = true;
 
 /** Empty outside a browser. */
 const pageUrl = (): string => (typeof location === 'object' ? location.href : '');
@@ -50,7 +56,7 @@ export async function requestSignInLink(
  * const link = await readAccountLink(graph);
  * const onClick = () => link?.accept();
  */
-export async function readAccountLink(graph: Client, url: string = pageUrl()): Promise<AccountLink | null> {
+export async function readAccountLink(graph: Client, url: string = linkUrl()): Promise<AccountLink | null> {
   const code = codeInUrl.exec(url)?.[1];
   if (code === undefined) return null;
   type Described = { readonly describeAccountLink: LinkDescription };
@@ -66,7 +72,14 @@ export async function readAccountLink(graph: Client, url: string = pageUrl()): P
       await graph.mutate(document, variables);
       if (typeof password === 'string') await graph.signIn(email, password);
     } else await graph.signInWith(document, variables);
+    mayBeRemoved = false;
     if (url === pageUrl()) history.replaceState(history.state, '', url.replace(codeInUrl, ''));
   };
   return { ...link, code, needsPassword, accept };
+}
+
+function linkUrl(): string {
+  const url = pageUrl();
+  if (codeInUrl.test(url)) mayBeRemoved = false;
+  return url && mayBeRemoved ? openedUrl() : url;
 }

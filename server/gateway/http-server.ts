@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { plainPageDetour, plainPagePath } from '#schema/account-links.ts';
 import { checkPortIsFree } from '#server/config/address.ts';
 import type { FunctionRoute } from './context/async-functions.ts';
 import { sessionsOf, type Route } from './context/module-services.ts';
@@ -235,6 +236,10 @@ class Gateway {
     const { headers, method } = request;
     await untilAllRead();
     if (this.#isOfPage(exchange)) return;
+    if (request.url === plainPageDetour && method === 'GET') {
+      const { publicUrl, siteUrl = publicUrl } = this.#options.config;
+      return reply(exchange, { status: 302, headers: { location: siteUrl + plainPagePath } });
+    }
     if (isPageVisit(request))
       return reply(exchange, { status: 302, headers: { location: root + this.#site.playground } });
     if (isForgeable(request)) {

@@ -32,6 +32,11 @@ const main = `
   }
   window.graph = graph;
   createRoot(document.querySelector('main')).render(location.pathname === '/welcome' ? <Welcome /> : <App />);`;
+/** Like Workbox, it answers every navigation with the app. */
+const worker = `addEventListener('fetch', (event) => event.request.mode === 'navigate' && event.respondWith(fetch('/')));`;
+const withoutReferrer = `Object.defineProperty(document, 'referrer', { value: '' })`;
+/** A router that replaces an unknown fragment before the client is loaded. */
+const earlyRouter = `if (!location.pathname.startsWith('/account-link/')) history.replaceState({}, '', '#/')`;
 
 async function buildApp(root: string): Promise<void> {
   const manual = join(programFolder, 'docs/accounts.md');
@@ -48,6 +53,10 @@ async function buildApp(root: string): Promise<void> {
   symlinkSync(join(programFolder, 'node_modules'), join(root, 'node_modules'));
   const alias = { instaface: join(programFolder, 'server/client') };
   await build({ root, configFile: false, logLevel: 'error', resolve: { alias } });
+  writeFileSync(join(root, 'dist/classic.js'), worker);
+  // An imported listener comes before that of the node.
+  writeFileSync(join(root, 'dist/imported.js'), worker);
+  writeFileSync(join(root, 'dist/module.js'), `import './imported.js';`);
 }
 
 async function send(page: Page, button: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
@@ -138,6 +147,61 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
       await scanner.goto(`${cart}#instaface.hand-over=${session}`, { referer });
       expect(await scanner.evaluate('[graph.session, location.hash]')).toEqual([null, '']);
     }
+  });
+
+  it('a link signs in despite mail filters, routers, proxies and missing referrers', { timeout }, async () => {
+    const { mailed, node, onNewDevice } = await serve();
+    const page = await onNewDevice(`${app}/cart`);
+    await page.addInitScript(`${withoutReferrer}; ${earlyRouter}`);
+    await page.route(/%23/, async (route) => {
+      const headers = { 'content-type': 'text/html', 'content-security-policy': "default-src 'self'" };
+      await route.fulfill({ response: await route.fetch(), headers });
+    });
+    await send(page, 'Mail me a link', { Email: email });
+    await page.goto((await mailed()).replace('#', '%23').replace('=', '%3D'));
+    await send(page, 'Create the account', { Handle: 'ada', Name: 'Ada' });
+    await page.getByText('Hello Ada').waitFor();
+    expect(page.url()).toBe(`${app}/cart#/`);
+
+    // Another browser cannot take that way.
+    const session = encodeURIComponent(await page.evaluate<string>('JSON.stringify(graph.session)'));
+    const copied = `${app}/#instaface.hand-over=${session}#instaface.hand-over=`;
+    const other = await onNewDevice(`${node}/account-link/`);
+    await other.getByText('This link has no code').waitFor();
+    await other.goto(copied, { waitUntil: 'commit' });
+    await other.getByText('You are not signed in').waitFor();
+    await other.goto(`${copied}wrong`);
+    expect(await other.evaluate('graph.session')).toBeNull();
+  });
+
+  it.for(['classic', 'module'])('a link passes a %s service worker', { timeout }, async (type) => {
+    const { mailed, node, onNewDevice } = await serve({ INSTAFACE_PAGES: join(root, 'dist') });
+    const page = await onNewDevice(`${node}/cart`);
+    await page.evaluate(`navigator.serviceWorker.register('/${type}.js', { type: '${type}' })`);
+    await page.evaluate('navigator.serviceWorker.ready');
+    await send(page, 'Mail me a link', { Email: email });
+    expect((await page.goto(await mailed()))?.fromServiceWorker()).toBe(type === 'module');
+    await send(page, 'Create the account', { Handle: 'ada', Name: 'Ada' });
+    await page.getByText('Hello Ada').waitFor();
+  });
+
+  it('a browser without storage does not use a link up', { timeout }, async () => {
+    const { mailed, onNewDevice } = await serve();
+    const page = await onNewDevice(app);
+    await send(page, 'Mail me a link', { Email: email });
+    await page.addInitScript(`Storage.prototype.setItem = () => { throw new Error('blocked'); }`);
+    await page.goto(await mailed());
+    await page.getByText('This browser cannot keep you signed in').waitFor();
+  });
+
+  it('the own page reads a link that a mail filter and a router have changed', { timeout }, async () => {
+    const { mailed, onNewDevice } = await serve({ INSTAFACE_LINK_PAGE: `${app}/welcome` });
+    const page = await onNewDevice(app);
+    await page.addInitScript(earlyRouter);
+    await send(page, 'Mail me a link', { Email: email });
+    await page.goto((await mailed()).replace('#', '%23'), { waitUntil: 'commit' });
+    await send(page, 'Continue as', { handle: 'ada', name: 'Ada' });
+    await page.getByText('Hello Ada').waitFor();
   });
 
   it('the own page of the manual takes all links', { timeout }, async () => {

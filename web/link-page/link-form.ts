@@ -1,5 +1,5 @@
 /** Draws the one form of the plain page. */
-import type { SignUpField } from '#schema/account-links.ts';
+import { plainPageId, plainPagePath, type SignUpField } from '#schema/account-links.ts';
 import { GraphError } from '#server/client/client.ts';
 
 interface Field {
@@ -25,11 +25,19 @@ const inputTypes: Readonly<Record<string, Partial<HTMLInputElement>>> = {
   DateTime: { type: 'date' },
 };
 
+/** Replaces the page of the app, if its client has loaded this script. */
+export function replaceApp(): void {
+  const viewport = element('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' });
+  const head = element('head', {}, viewport, element('link', { rel: 'stylesheet', href: `${plainPagePath}page.css` }));
+  const body = element('body', {}, element('main', { id: plainPageId }));
+  document.documentElement.replaceWith(element('html', { lang: 'en' }, head, body));
+}
+
 export function show(view: View): void {
   const heading = element('h1', { tabIndex: -1 }, view.title);
   const form = view.act && formOf(view);
   document.title = view.title;
-  document.querySelector('main')?.replaceChildren(heading, element('p', {}, view.text), form ?? '');
+  document.getElementById(plainPageId)?.replaceChildren(heading, element('p', {}, view.text), form ?? '');
   // Screen readers then announce the new content.
   heading.focus();
   if (view.sendsItself) form?.querySelector('button')?.click();

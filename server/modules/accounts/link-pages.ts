@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { plainPagePath } from '#schema/account-links.ts';
+import { plainPageId, plainPagePath } from '#schema/account-links.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import type { Route } from '#server/gateway/context/module-services.ts';
 import { reply, type Exchange } from '#server/gateway/http/reply.ts';
@@ -42,13 +42,19 @@ export function returnPage(origin: string | null, asked: string | null, pages: L
   return page.length <= returnCharactersMax ? page : `${url.origin}/`;
 }
 
-/** Serves the plain page as one answer, so it needs no file that another node or release might lack. */
+/**
+ * Serves the plain page. Its script and style are inline, so it needs no file that another node or release might lack.
+ * It also loads them as files, since a proxy may set a content security policy that forbids inline code.
+ */
 export function plainPageRoute(): Route {
-  let page: Awaited<ReturnType<typeof readPlainPage>> | undefined;
+  let answers: Awaited<ReturnType<typeof readPlainPage>> | undefined;
   return {
     method: 'GET',
     prefix: plainPagePath,
-    serve: async (exchange: Exchange) => reply(exchange, (page ??= await readPlainPage())),
+    serve: async (exchange: Exchange, path: string) => {
+      answers ??= await readPlainPage();
+      reply(exchange, answers.files.get(path.slice(plainPagePath.length)) ?? answers.page);
+    },
   };
 }
 
@@ -57,21 +63,31 @@ async function readPlainPage() {
   const [script, style] = await Promise.all([read('link-page.js'), read('link-page.css')]);
   const source = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`;
   const headers = {
-    'content-type': 'text/html; charset=utf-8',
     'cache-control': 'no-store',
-    // A page of another origin takes a session only if it sees where the browser comes from.
-    'referrer-policy': 'origin',
-    'content-security-policy': `default-src 'none'; script-src ${source(script)}; style-src ${source(style)}; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
+    'content-security-policy': `default-src 'none'; script-src 'self' ${source(script)}; style-src 'self' ${source(style)}; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
   };
+  // The referrer shortens the hand-over to another origin. A proxy can replace a header, but the element wins.
   const body = `<!doctype html>
 <html lang="en">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="robots" content="noindex">
+<meta name="referrer" content="origin">
 <link rel="icon" href="data:,">
 <title>Your account</title>
 <style>${style}</style>
-<main><noscript>This page needs JavaScript.</noscript></main>
+<main id="${plainPageId}"><p>This page needs JavaScript. Your link is not used up.</p></main>
 <script type="module">${script}</script>
+<script type="module" src="page.js"></script>
+<link rel="stylesheet" href="page.css">
 </html>`;
-  return { status: 200, headers, body };
+  const answer = (type: string, body: string) => ({
+    status: 200,
+    headers: { ...headers, 'content-type': `text/${type}; charset=utf-8` },
+    body,
+  });
+  const files = new Map([
+    ['page.js', answer('javascript', script)],
+    ['page.css', answer('css', style)],
+  ]);
+  return { page: answer('html', body), files };
 }
