@@ -40,6 +40,7 @@ const schemas = [
     { length: Math.max(12, scaled(80)) },
     (_, nth) => [`seed ${firstSeed + nth}`, drawGroupRules(new Draws(firstSeed + nth, 0))] as const,
   ),
+  ['two grants with the same hole', drawGroupRules(new Draws(5051, 0))] as const,
 ];
 const seen = { holes: 0, uses: 0, plans: 0, commands: 0 };
 

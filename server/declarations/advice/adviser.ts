@@ -55,14 +55,19 @@ export class Adviser {
     return search.charge(again.steps) && isGood;
   }
 
-  /** Whether the warning is gone, and no new one has come. A hole that is left under a reworded grant counts as new. */
+  /** Whether no grant gives the privileges of the warning at its place any more, and no new finding has come. */
   #isMended({ place, who, action }: Finding, left: readonly Finding[]): boolean {
     const { findings, open } = this.#options;
-    const key = (each: Finding): string => `${each.place} ${each.place === place ? each.who : ''} ${each.privilege}`;
+    const key = (each: Finding): string => `${each.place} ${each.privilege}`;
+    const here = open.filter((each) => each.place === place);
+    const warned = new Set(here.filter((each) => each.who === who && each.action === action).map(key));
     const known = new Set(findings.map(key));
-    for (const each of open)
-      if (each.place === place && each.who === who && each.action === action) known.delete(key(each));
-    return left.every((each) => known.has(key(each)));
+    const intended = new Set(
+      [...new Set(findings).difference(new Set(open))].map((each) => `${key(each)} ${each.who}`),
+    );
+    return left.every((each) =>
+      warned.has(key(each)) ? intended.has(`${key(each)} ${each.who}`) : known.has(key(each)),
+    );
   }
 }
 

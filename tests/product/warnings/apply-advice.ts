@@ -39,7 +39,7 @@ export function applyAdvice(sdl: string, advice: string): string | null {
   }
   if ((found = match(`replace ${grant} and the condition of its where with (?<moved>".*")`))) {
     const path: string = JSON.parse(found['moved'] ?? '');
-    return editing(found, ({ conditions: { where: _, ...conditions }, ...line }) => [{ ...line, path, conditions }]);
+    return editing(found, (line) => [{ ...line, path, conditions: { ...line.conditions, where: 'null' } }]);
   }
   if (advice.startsWith('see docs/')) return null;
   throw new Error(`unknown advice: ${advice}`);
