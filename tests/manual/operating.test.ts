@@ -1,9 +1,14 @@
 // Goal: the commands of docs/operating.md and docs/backups.md work as written. Method: one machine has the addresses
 // of all three machines and of the database server, and a terminal for each.
+import { execSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { certificateWarning } from '#server/config/credentials/peer-certificates.ts';
+import { ownVersion } from '#server/config/program-folder.ts';
 import { readConfig } from '#server/config/read-config.ts';
+import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
+import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { newMachine, stepMsMax, type Machine } from './machine.ts';
 import { startMariadb } from './mariadb.ts';
@@ -13,13 +18,23 @@ const backups = pageAt('docs/backups.md');
 const handles = 'query @read(consistency: LINEARIZABLE) { users { nodes { handle } } }';
 const people = (...all: readonly string[]) => ({ users: { nodes: all.map((handle) => ({ handle })) } });
 
+/** A command of the first machine, as it is on another one. */
+const onMachine = (nth: number, text: string) => text.replaceAll(/(?<=\bn|10\.0\.0\.)1\b/g, String(nth));
+
+const functions = `
+  export const welcomeLater = (input, graph) => (graph.later(welcome, input), true);
+  export async function welcome({ handle }, client) {
+    await client.execute('mutation ($handle: String!) { createUser(input: { handle: $handle, name: "x" }) { __typename } }', { handle });
+  }`;
+
 async function areReady(machine: Machine, ...addresses: readonly string[]): Promise<void> {
   for (const address of addresses)
     await waitFor(`${address} to be ready`, () => machine.run(`curl -sf ${address}/health/ready`), stepMsMax);
 }
 
 describePage('docs/operating.md', (page) => {
-  test('three nodes on three machines survive the loss of a machine, the database, a disk and the majority', async () => {
+  /** `blocks`: the commands that start each node. */
+  async function prepareMachines() {
     const machine = await newMachine();
     await machine.run('for last in 1 2 3 9; do ip address add 10.0.0.$last/32 dev lo; done');
     await startMariadb(machine);
@@ -29,8 +44,13 @@ describePage('docs/operating.md', (page) => {
     await machine.run(`${random} > cluster-secret && echo operate ${token} > tokens`);
     machine.env['INSTAFACE_TOKEN'] = token;
     const [settings = '', first = ''] = page.takeAll('Plain machines', 'sh');
-    const blocks = [1, 2, 3].map((nth) => first.replaceAll(/(?<=\bn|10\.0\.0\.)1\b/g, String(nth)));
+    const blocks = [1, 2, 3].map((nth) => onMachine(nth, first));
     await machine.run(settings);
+    return { blocks, first, machine, token };
+  }
+
+  test('three nodes on three machines survive the loss of a machine, the database, a disk and the majority', async () => {
+    const { blocks, first, machine, token } = await prepareMachines();
     const operate = (command: string) => machine.run(`set -a && . ./cluster.env && set +a && ${command}`);
     const flags = / node (--id n1 .*)/.exec(first)?.[1];
     await operate(`npx instaface doctor ${flags}`);
@@ -75,6 +95,41 @@ describePage('docs/operating.md', (page) => {
     machines = blocks.slice(2).map(start);
     await create('cy');
     expect(await stored()).toEqual(people('cy', 'bob', 'ada'));
+  });
+
+  test('the machines are upgraded from the former release, and jobs run after each step', async () => {
+    const { blocks, machine, token } = await prepareMachines();
+    const [{ program }, { file }] = [unpackProgram(readFixture(formerRelease).program), await sharedPackage()];
+    machine.write('instaface.graphql', 'extend type Mutation { welcomeLater(handle: String!): Boolean }');
+    machine.write('instaface.functions.mjs', functions);
+    await machine.run(
+      'for nth in 1 2 3; do mkdir $nth && cp cluster* tokens instaface.* $nth && echo {} > $nth/package.json; done',
+    );
+    const start = (nth: number, command = 'npx instaface') =>
+      machine.start(`cd ${nth}\n${blocks[nth - 1]?.replace('npx instaface', command)}`);
+    const formerNodes = [1, 2, 3].map((nth) => start(nth, `node ${program}`));
+    await areReady(machine, '10.0.0.1:4000', '10.0.0.2:4000', '10.0.0.3:4000');
+    const at = (nth: number) => ({ url: `http://10.0.0.${nth}:4000`, token });
+    const runJob = async (nth: number, handle: string): Promise<void> => {
+      await machine.data(`mutation { welcomeLater(handle: "${handle}") }`, {}, at(nth));
+      const read = () => machine.data(`{ user(handle: "${handle}") { handle } }`, {}, at(nth));
+      await expect.poll(read, { timeout: stepMsMax }).toEqual({ user: { handle } });
+    };
+
+    for (const nth of [1, 2, 3]) {
+      await formerNodes[nth - 1]?.stop('SIGTERM');
+      // The machine has no way to the registry.
+      const outside = { cwd: join(machine.folder, String(nth)), env: environmentOutsideNpm };
+      execSync(`cp ${file} . && ${page.take('npm install ./instaface')}`, outside);
+      await runJob((nth % 3) + 1, `installed${nth}`);
+      start(nth);
+      await machine.run(onMachine(nth, page.take('--retry-connrefused')));
+      await runJob(nth, `started${nth}`);
+    }
+    const versions = () => machine.data('{ cluster { nodes { version } } }', {}, at(1));
+    await expect
+      .poll(versions, { timeout: stepMsMax })
+      .toEqual({ cluster: { nodes: blocks.map(() => ({ version: ownVersion() })) } });
   });
 
   test('makes certificates with which two nodes accept each other, and warn 14 days before their end', async () => {
