@@ -27,6 +27,12 @@ export interface ReadOptions {
   readonly deadlineMs?: number;
   /** Whose turns at the thread and the database the read takes. Default: those of the node itself. */
   readonly client?: string | undefined;
+  readonly memory?: LoadedMemory | null | undefined;
+}
+
+/** Counts what a read session keeps of its fills. If it throws, the fill fails with that error. */
+export interface LoadedMemory {
+  addLoaded(bytes: number): void;
 }
 
 /** The commit that holds a mutation. */

@@ -8,6 +8,10 @@ import { limitSettings } from './number-settings.ts';
 const mebibyte = 2 ** 20;
 /** The share of its memory that a node gives to one cache by default. It has one, and one for each gateway thread. */
 const cacheShare = 1 / 8;
+/** The share for requests and their answers. */
+export const inFlightShare = 1 / 8;
+/** The bounds of that in each thread. The least has room for the largest document. */
+const inFlight = { bytesMin: 16 * mebibyte, heapShareMax: 1 / 5 };
 /** The share for the heaps of all gateway threads, so that none takes what the consensus needs. */
 const threadsShare = 1 / 2;
 /** A larger cache makes the pauses of the garbage collector longer, and holds no more small values. So only an operator chooses it. */
@@ -79,6 +83,12 @@ export function heapGrowthPercent(now: { readonly memoryBytes: number; readonly 
   const fits = (percent: number): boolean => residentBytes * (1 + percent / 100) <= memoryBytes * plannedShare;
   // The steps are few, because Node keeps compiled code apart for each value.
   return [mostPercent, 100, 50].find(fits) ?? 20;
+}
+
+/** The part of a node's memory for work in flight that this thread gets. Its heap may be smaller than was planned. */
+export function inFlightBytesOfThread(bytesOfNode: number, threads: number): number {
+  const inHeap = getHeapStatistics().heap_size_limit * inFlight.heapShareMax;
+  return Math.floor(Math.max(inFlight.bytesMin, Math.min(bytesOfNode / threads, inHeap)));
 }
 
 /** How many verified tokens a gateway remembers, since verifying one takes as long as a page. Each takes about 500 bytes beside the cache. */

@@ -85,6 +85,12 @@ export const limitSettings = {
     max: 64 * gibibyte,
     about: 'memory of each cache; the default is computed: an eighth of the memory, from this value up to 2 GiB',
   },
+  inFlightBytesMax: {
+    fallback: 0,
+    min: 0,
+    max: 64 * gibibyte,
+    about: 'memory for requests and their answers until they are read; 0: an eighth of the memory',
+  },
   preloadPercent: {
     fallback: 75,
     min: 0,

@@ -22,6 +22,7 @@ type Settings =
 
 type Limits =
   | 'cacheBytesMax'
+  | 'inFlightBytesMax'
   | 'responseCache'
   | 'requestBodyBytesMax'
   | 'queryDepthMax'

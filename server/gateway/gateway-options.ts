@@ -2,7 +2,7 @@ import type { DocumentNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
-import type { ResponseCacheStats } from '#server/observability/metrics.ts';
+import type { MemoryBudgetStats, ResponseCacheStats } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import type { AsyncFunctions, FunctionRoute } from './context/async-functions.ts';
 import type { ModuleHost } from './context/module-services.ts';
@@ -23,6 +23,7 @@ export interface GatewayCounters {
   liveQueryPolled(): void;
   /** Connects the stats of the response cache, which are only read on request. Called once. */
   exposeResponseCache(read: () => ResponseCacheStats): void;
+  exposeMemoryBudget(read: () => MemoryBudgetStats): void;
 }
 
 /** The source of `/metrics`, such as a prom-client registry. */

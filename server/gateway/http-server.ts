@@ -36,7 +36,10 @@ import {
 } from './http/reply.ts';
 import type { Exchange } from './http/reply.ts';
 import { RequestIds } from './http/request-ids.ts';
-import { dropBody, wholeBody } from './http/request-body.ts';
+import { dropBody } from './http/dropped-body.ts';
+import { wholeBody } from './http/request-body.ts';
+import { openMemory, reserve } from './http/request-memory.ts';
+import { estimatedBytes } from './memory/estimates.ts';
 import { untilAllRead } from './http/request-stages.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
 import { openModules } from './open-modules.ts';
@@ -87,6 +90,7 @@ class Gateway {
   readonly #site: Site;
   readonly #webSockets: WebSocketEndpoint;
   readonly #slowConsumers = new SlowConsumers();
+  readonly #watched = new WeakSet<ServerResponse>();
   readonly #requestIds: RequestIds;
   readonly #server: PublicPort['server'];
   readonly #readyPort: ReadyPort | undefined;
@@ -114,7 +118,14 @@ class Gateway {
     const { asyncFunctions } = options;
     this.#routesOfApp = options.routes ?? [];
     this.#functionRoutes =
-      asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access: this.access, rate: this.#rate });
+      asyncFunctions &&
+      new FunctionRoutes({
+        ...options,
+        asyncFunctions,
+        access: this.access,
+        rate: this.#rate,
+        budget: this.engine.budget,
+      });
     this.#site = new Site({
       ...config,
       clientFolder: options.clientFolder,
@@ -263,6 +274,7 @@ class Gateway {
     const retryAfterSeconds = this.#rate.take(early.name);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     if (early.role === null) return refuseStranger(exchange, early.problem);
+    if (!openMemory(exchange, this.engine.budget, early.name)) return;
     const requestId = this.#requestIds.of(request);
     const arriving = method === 'POST' ? wholeBody(exchange, requestBodyBytesMax) : null;
     const body = await arriving;
@@ -307,6 +319,8 @@ class Gateway {
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     if (client.role === null) return refuseStranger(exchange, client.problem);
     if (message !== null) return refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
+    if (!openMemory(exchange, this.engine.budget, client.name)) return;
+    if (route.method === 'POST' && !(await reserve(exchange, 'body', estimatedBytes.transfer))) return;
     const requestId = this.#requestIds.of(request);
     this.#watchPace(exchange.response, downloadBehindMsMax);
     if (route.method === 'POST') return route.serve(exchange, client, requestId);
@@ -329,6 +343,7 @@ class Gateway {
     const client = clientAt(this.#addresses.of(exchange.request));
     const retryAfterSeconds = this.#rate.take(client);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
+    if (!openMemory(exchange, this.engine.budget, client)) return;
     this.#watchPace(exchange.response, downloadBehindMsMax);
     return route.serve(exchange, path, client);
   }
@@ -355,12 +370,14 @@ class Gateway {
     const hasSubject = Boolean(this.#options.declarations.rules?.subject);
     if (this.access.isPerson(client, { hasSubject }))
       return refuse(exchange, { status: 403, code: 'FORBIDDEN', message: 'metrics are for operators' });
+    if (client.role !== 'operate' && !openMemory(exchange, this.engine.budget, client.name)) return;
     const { metrics } = this.#options;
     reply(exchange, { status: 200, headers: { 'content-type': metrics.contentType }, body: await metrics.metrics() });
   }
 
   async #onFile(exchange: Exchange, path: string): Promise<void> {
-    const { response } = exchange;
+    const { request, response } = exchange;
+    if (!openMemory(exchange, this.engine.budget, clientAt(this.#addresses.of(request)))) return;
     // A pipelined request waits for its turn, so a connection holds one file at a time.
     if (response.socket === null) await once(response, 'socket');
     this.#watchPace(response, downloadBehindMsMax);
@@ -381,7 +398,8 @@ class Gateway {
 
   /** Disconnects a client that has stopped reading its answer. */
   #watchPace(response: ServerResponse, patienceMs?: number): void {
-    if (response.destroyed) return;
+    if (response.destroyed || this.#watched.has(response)) return;
+    this.#watched.add(response);
     const { socket } = response.req;
     const consumer = {
       patienceMs,

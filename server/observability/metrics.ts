@@ -159,6 +159,7 @@ function gatewayMetrics(registry: Registry, queries: Uint32Array) {
     liveQueryPolled: (): void => polls.inc(),
     /** Connects the stats of the cached responses, which are only read on request. Call it once. */
     exposeResponseCache: (read: () => ResponseCacheStats): void => exposeResponseCache(registry, read),
+    exposeMemoryBudget: (read: () => MemoryBudgetStats): void => exposeStats(registry, ofMemoryBudget, read),
   };
 }
 
@@ -264,6 +265,12 @@ const ofAnswers = {
   hits: ['instaface_kept_answer_hits_total', 'Queries that were answered without being executed'],
 } as const satisfies MetricTable;
 
+const ofMemoryBudget = {
+  bytes: ['instaface_in_flight_bytes', 'Memory of requests, live queries, and answers that are being built or sent'],
+  bytesMax: ['instaface_in_flight_limit_bytes', 'The budget of that memory. One request at a time may exceed it'],
+  waits: ['instaface_in_flight_waits_total', 'Times that a request has waited for its share of that memory'],
+} as const satisfies MetricTable;
+
 const ofLog = {
   term: ['instaface_term', 'The current term'],
   leading: ['instaface_leading', '1 while this node leads'],
@@ -317,6 +324,7 @@ const ofPictures = {
   ],
 } as const satisfies MetricTable;
 
+export type MemoryBudgetStats = StatsOf<typeof ofMemoryBudget>;
 export type DiskStats = StatsOf<typeof ofDisk>;
 
 export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {

@@ -1,4 +1,10 @@
-import { cacheKeyText, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
+import {
+  cacheKeyText,
+  type CacheKey,
+  type CacheValue,
+  type ListPrefix,
+  type StoreResult,
+} from '#server/graph/cache-key.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
@@ -6,6 +12,7 @@ import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
+import type { LoadedMemory } from '../node-service.ts';
 
 /** What one operation may load. More would take the memory that all others need. */
 export const pinnedBytesMax = 64 * 1024 * 1024;
@@ -33,8 +40,10 @@ export class PinnedValues implements GraphView {
   #index: LogIndex | null = null;
   /** Of all values that were loaded, also of those that were replaced. */
   #bytes = 0;
+  readonly #memory: LoadedMemory | null;
 
-  constructor(cache: GraphCache) {
+  constructor(cache: GraphCache, memory: LoadedMemory | null = null) {
+    this.#memory = memory;
     this.#cache = cache;
   }
 
@@ -60,9 +69,11 @@ export class PinnedValues implements GraphView {
   /** Throws TOO_LARGE beyond `pinnedBytesMax`. */
   pin(key: CacheKey, value: CacheValue, asOfIndex: LogIndex): void {
     assert(value.kind === key.kind, `a value of kind ${value.kind} was fetched for a key of kind ${key.kind}`);
-    this.#bytes += bytesOf(value);
+    const bytes = bytesOf(value);
+    this.#bytes += bytes;
     if (this.#bytes > pinnedBytesMax)
       throw new GraphError('TOO_LARGE', `one operation may load at most ${pinnedBytesMax} bytes: ask for less at once`);
+    this.#memory?.addLoaded(bytes);
     const text = cacheKeyText(key);
     this.#pinned ??= new Map();
     const known = this.#pinned.get(text);
@@ -203,11 +214,21 @@ function bytesOf(value: CacheValue): number {
     case 'association':
       return value.association === null ? 0 : heldPropertiesBytes(value.association);
     case 'list':
-      return value.prefix.edges.reduce((bytes, edge) => bytes + edgeBytes + heldPropertiesBytes(edge), 0);
+      return bytesOfEdges(value.prefix.edges);
     case 'unique':
     case 'count':
       return 0;
   }
+}
+
+/** The same for a result of the database. */
+export function bytesOfResult(result: StoreResult): number {
+  if (result.kind === 'page') return bytesOfEdges(result.edges);
+  return edgeBytes * (Object.values(result).find(Array.isArray)?.length ?? 0);
+}
+
+function bytesOfEdges(edges: readonly Association[]): number {
+  return edges.reduce((bytes, edge) => bytes + edgeBytes + heldPropertiesBytes(edge), 0);
 }
 
 function lengthOf(key: CacheKey): number {

@@ -18,7 +18,7 @@ import { withDeadline } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
 import type { FetchCost, FetchOptions, Fills } from './fills.ts';
 import { MemoryQueries, queryJson, type NodeIndexes } from './memory-queries.ts';
-import { PinnedValues } from './pinned-values.ts';
+import { bytesOfResult, PinnedValues } from './pinned-values.ts';
 import { ReadIndexRounds } from './read-index-rounds.ts';
 import { canRoll, rollResult, type RolledQuery } from './result-roll.ts';
 
@@ -31,7 +31,7 @@ export interface AnsweredCommits {
 interface ReadGateOptions
   extends
     Pick<NodeCore, 'raftStatus'>,
-    Omit<ReadSessionOptions, 'client' | 'floor' | 'isLocal' | 'deadline' | 'waitedMs'> {
+    Omit<ReadSessionOptions, 'client' | 'memory' | 'floor' | 'isLocal' | 'deadline' | 'waitedMs'> {
   readonly raft: Pick<RaftNode, 'readIndex'>;
   /** The timeout of a read index, which several reads share. */
   readonly readDeadlineMs: number;
@@ -44,6 +44,7 @@ interface ReadGateOptions
 /** A session that has to wait before it begins. Times are monotonic milliseconds. */
 interface Opening {
   readonly client: string;
+  readonly memory?: ReadOptions['memory'];
   readonly atLeast: LogIndex;
   readonly started: number;
   readonly deadline: number;
@@ -82,18 +83,18 @@ export class ReadGate {
     if (options.consistency !== 'LOCAL') checkHistory(gaps, options.atLeast);
     const started = clock.monotonicMs();
     const deadline = started + (options.deadlineMs ?? readDeadlineMs);
-    const { client = noClient } = options;
+    const { client = noClient, memory } = options;
     switch (options.consistency) {
       case 'LOCAL':
-        return this.#session({ client, floor: 0 as LogIndex, isLocal: true, deadline, waitedMs: 0 });
+        return this.#session({ client, memory, floor: 0 as LogIndex, isLocal: true, deadline, waitedMs: 0 });
       case 'SESSION': {
         const floor = later(this.#answered(), options.atLeast);
         if (this.#hasFirstIndex && floor <= progress.applied)
-          return this.#session({ client, floor, isLocal: false, deadline, waitedMs: 0 });
-        return this.#openSession({ client, atLeast: options.atLeast, started, deadline });
+          return this.#session({ client, memory, floor, isLocal: false, deadline, waitedMs: 0 });
+        return this.#openSession({ client, memory, atLeast: options.atLeast, started, deadline });
       }
       case 'LINEARIZABLE':
-        return this.#openLinearizable({ client, atLeast: options.atLeast, started, deadline });
+        return this.#openLinearizable({ client, memory, atLeast: options.atLeast, started, deadline });
     }
   }
 
@@ -107,7 +108,7 @@ export class ReadGate {
     return this.#openOnceApplied(later(index, options.atLeast), options);
   }
 
-  async #openOnceApplied(floor: LogIndex, { client, started, deadline }: Opening): Promise<ReadSession> {
+  async #openOnceApplied(floor: LogIndex, { client, memory, started, deadline }: Opening): Promise<ReadSession> {
     const { clock, raftStatus } = this.#options;
     try {
       await untilApplied(floor, deadline, this.#options);
@@ -116,10 +117,12 @@ export class ReadGate {
         throw new GraphError('NO_LEADER', `${error.message}, and knows no leader`, error.details);
       throw error;
     }
-    return this.#session({ client, floor, isLocal: false, deadline, waitedMs: clock.monotonicMs() - started });
+    return this.#session({ client, memory, floor, isLocal: false, deadline, waitedMs: clock.monotonicMs() - started });
   }
 
-  #session(options: Pick<ReadSessionOptions, 'client' | 'floor' | 'isLocal' | 'deadline' | 'waitedMs'>): ReadSession {
+  #session(
+    options: Pick<ReadSessionOptions, 'client' | 'memory' | 'floor' | 'isLocal' | 'deadline' | 'waitedMs'>,
+  ): ReadSession {
     const { cache, touched, fills, indexes, schema, progress, clock, willArrive } = this.#options;
     return new NodeReadSession({ cache, touched, fills, indexes, schema, progress, clock, willArrive, ...options });
   }
@@ -165,6 +168,7 @@ function later(left: LogIndex, right: LogIndex): LogIndex {
 
 interface ReadSessionOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
   readonly client: string;
+  readonly memory?: ReadOptions['memory'];
   readonly touched: LastTouched;
   readonly fills: Pick<Fills, 'load' | 'query'>;
   readonly indexes: NodeIndexes;
@@ -229,7 +233,7 @@ export class NodeReadSession implements ReadSession {
 
   constructor(options: ReadSessionOptions) {
     this.#options = options;
-    this.#pinned = new PinnedValues(options.cache);
+    this.#pinned = new PinnedValues(options.cache, options.memory);
     this.#floor = options.floor;
     this.#runIndex = options.cache.appliedIndex;
     this.#waitMs = options.waitedMs;
@@ -372,7 +376,9 @@ export class NodeReadSession implements ReadSession {
     const results = (this.#results ??= new Map());
     queries.forEach((query, slot) => {
       const result = answer.results[slot];
-      if (result !== undefined) results.set(queryJson(query), { query, result, asOfIndex: answer.asOfIndex });
+      if (result === undefined) return;
+      this.#options.memory?.addLoaded(bytesOfResult(result));
+      results.set(queryJson(query), { query, result, asOfIndex: answer.asOfIndex });
     });
     this.#latestAsOfIndex = Math.max(this.#latestAsOfIndex, asOfIndex, answer.asOfIndex) as LogIndex;
   }

@@ -21,7 +21,7 @@ export function andThen<Value, Result>(
 /** The value, or what `recover` makes of the error with which looking for it fails. */
 export function orElse<Value>(
   look: () => MaybePromise<Value>,
-  recover: (error: unknown) => Value,
+  recover: (error: unknown) => MaybePromise<Value>,
 ): MaybePromise<Value> {
   try {
     const value = look();

@@ -451,6 +451,7 @@ export class OperationContext {
       consistency: 'LINEARIZABLE',
       atLeast: this.#latestCommit,
       client: this.clientName,
+      memory: options.reader.memory,
     });
     const value = await readAtOneIndex(session, (reader) =>
       read(new OperationContext({ ...options, reader, session })),

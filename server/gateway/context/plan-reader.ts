@@ -22,8 +22,8 @@ export class PlanReader extends Reader {
   readonly #session: ReadSession | null;
   readonly #plans: ListPlans;
 
-  constructor(session: ReadSession | null, plans: ListPlans) {
-    super(session);
+  constructor(session: ReadSession | null, memory: Reader['memory'], plans: ListPlans) {
+    super(session, memory);
     this.#session = session;
     this.#plans = plans;
   }

@@ -15,9 +15,12 @@ import { inLaterSlice } from './time-slices.ts';
 import { RemainingReader } from './remaining-reader.ts';
 import { narrower, reuses, type Reuse } from './reuse.ts';
 import { policyOf } from './run-policy.ts';
+import type { AnswerMemory } from '../memory/answer-memory.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
 
 /** Look-ups in one run. Beyond this number the operation fails with LIMIT_EXCEEDED, since it would block the node for everyone else. */
 const lookupsPerRunMax = 100_000;
+const lookupsPerPayment = 128;
 
 type KeyOf<Kind> = Extract<CacheKey, { readonly kind: Kind }>;
 
@@ -43,6 +46,8 @@ interface RunOptions {
  * deletion will remove is absent.
  */
 export class Reader {
+  /** Counts the memory of the look-ups. Null if they are not for the answer to an operation. */
+  readonly memory: AnswerMemory | null;
   readonly #session: ReadSession | null;
   /** The errors of failed fills, by key. Null if no fill has failed. */
   #failures: Map<string, unknown> | null = null;
@@ -62,6 +67,8 @@ export class Reader {
   #lookups = 0;
   /** The look-ups of loops, which have a bound of their own. */
   #looped = 0;
+  /** Up to this number of look-ups, their memory is counted. */
+  #paidLookups = lookupsPerPayment;
   #hasLooked = false;
   #run = 0;
   /** What the answer depends on. Null if dependencies are not recorded (`noteDependencies`). */
@@ -76,7 +83,8 @@ export class Reader {
   #remaining: MaybePromise<RemainingReader | null> | undefined;
 
   /** `session`: null if the operation does not read the graph. */
-  constructor(session: ReadSession | null) {
+  constructor(session: ReadSession | null, memory: AnswerMemory | null = null) {
+    this.memory = memory;
     this.#session = session;
   }
 
@@ -88,6 +96,7 @@ export class Reader {
     this.#isFindingMore = isFindingMore;
     this.#lookups = 0;
     this.#looped = 0;
+    this.#paidLookups = lookupsPerPayment;
     this.#hasLooked = false;
     this.#remaining = undefined;
     this.#prepared = null;
@@ -124,7 +133,11 @@ export class Reader {
 
   /** Counts other work against the limit on look-ups. A negative number gives back look-ups that will be repeated. */
   charge(lookups: number): void {
-    if ((this.#lookups += lookups) > lookupsPerRunMax) throw this.#tooMany();
+    if ((this.#lookups += lookups) <= this.#paidLookups) return;
+    if (this.#lookups > lookupsPerRunMax) throw this.#tooMany();
+    const paid = Math.min(this.#lookups + lookupsPerPayment, lookupsPerRunMax);
+    this.memory?.add((paid - this.#paidLookups) * estimatedBytes.lookup);
+    this.#paidLookups = paid;
   }
 
   /** Records the dependencies of every look-up from now on. Call it before the first run. */
@@ -395,6 +408,7 @@ export class Reader {
     find: (session: ReadSession) => Value | undefined,
     need: Need,
   ): MaybePromise<Value> {
+    this.memory?.add(estimatedBytes.miss);
     for (const key of this.#onMiss?.(need) ?? []) (this.#ahead ??= []).push(key);
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
       cacheKeyFn: needText,

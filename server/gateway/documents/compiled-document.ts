@@ -6,6 +6,8 @@ import { compileOperation, type OperationProgram } from '../execution/operation-
 import type { FieldTraits } from '../resolvers/resolver.ts';
 import { responseKeyOf, rootFields } from './root-fields.ts';
 import { estimateCost, type CostEstimate } from './operation-cost.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
+import type { SharedMemory } from '../memory/memory-budget.ts';
 
 /** A valid document, with all that is determined once for every request with its text. `DocumentCache` creates and keeps it. */
 export class CompiledDocument {
@@ -13,11 +15,14 @@ export class CompiledDocument {
   readonly node: DocumentNode;
   /** Whether it contains `@defer` at all. */
   readonly mayDefer: boolean;
+  /** Requests keep a document in memory, also if it is not cached. */
+  readonly memory: SharedMemory;
   readonly #operations = new Map<OperationDefinitionNode, CompiledOperation>();
 
   constructor(schema: GraphQLSchema, node: DocumentNode) {
     this.schema = schema;
     this.node = node;
+    this.memory = { bytes: (node.tokenCount ?? 0) * estimatedBytes.token, users: 0, payer: '' };
     let mayDefer = false;
     visit(node, { [Kind.DIRECTIVE]: ({ name }) => void (mayDefer ||= name.value === 'defer') });
     this.mayDefer = mayDefer;

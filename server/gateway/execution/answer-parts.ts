@@ -217,7 +217,7 @@ export class AnswerParts implements CachedParts {
   }
 
   #mark(text: string, run: ProgramRun): string {
-    run.bytes += text.length;
+    run.addBytes(text.length);
     const position = this.#texts.push(text) - 1;
     return firstMarks[position] ?? `${mark}${position}`;
   }

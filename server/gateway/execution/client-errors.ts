@@ -84,10 +84,15 @@ export function located(at: GraphQLError | null, message: string, extensions: Re
   return Object.assign(error, { locations: at?.locations });
 }
 
+const statusOfCode: ReadonlyMap<unknown, number> = new Map<ErrorCode, number>([
+  ['INTERNAL_SERVER_ERROR', 500],
+  ['OVERLOADED', 503],
+]);
+
 /** The error of an operation that was not executed at all, with the HTTP status that GraphQL over HTTP requires. */
 export function asRequestError(error: GraphQLError): GraphQLError {
   if (error.extensions['http'] !== undefined) return error;
-  const status = error.extensions['code'] === 'INTERNAL_SERVER_ERROR' ? 500 : 400;
+  const status = statusOfCode.get(error.extensions['code']) ?? 400;
   // `spec`: with the older content type application/json the status stays 200, as GraphQL over HTTP specifies.
   return located(error, error.message, { ...error.extensions, http: { status, spec: status === 400 } });
 }

@@ -61,6 +61,9 @@ async function* incrementalResults(
   const begun = await execute({ ...shared, operation: withoutFragments(request.operation, labels) });
   if (begun.data === undefined || begun.data === null) return yield begun;
   yield { ...begun, hasNext: true };
+  // The first answer stays in memory, to be compared with the second.
+  request.memory?.resize('kept', request.memory.bytesOf('answer'));
+  request.memory?.resize('answer', 0);
   const whole = await execute(shared);
   const { data, extensions } = whole;
   const sent = { ...(extensions === undefined ? {} : { extensions }), hasNext: false };

@@ -11,12 +11,13 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inBackground, inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { JsonText, dataJson } from './answer-parts.ts';
-import type { CallTurns } from './call-turns.ts';
+import { ClientTurns } from './client-turns.ts';
 import { badRequest } from './client-errors.ts';
 import { LiveSharing, type Holders } from './live-sharing.ts';
 import { directiveValues, type LiveProgress, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { reuses } from '../context/reuse.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
 
 /** Temporary errors. They end without an action of the client, for example when a new leader is elected. */
 const transientCodes: ReadonlySet<unknown> = new Set<ErrorCode>([
@@ -39,6 +40,14 @@ const pausesAfterFailedCall = { firstMs: retryMs, maxMs: 30_000 };
 /** If the dependencies of an answer are not watched, any commit wakes the query. It then polls: it looks for changes at most once in this time. */
 const pollMs = 1_000;
 const shortAnswerLength = 16_384;
+/** How many live queries call functions at a time. The threads of a node divide its number among them. */
+const callingMax = { ofNode: 32, ofClient: 2 } as const;
+
+/** The turns of live queries with async fields. One commit may wake thousands, which would take all the room for calls. */
+export function callTurnsOf(threads: number): ClientTurns {
+  const { ofNode, ofClient } = callingMax;
+  return new ClientTurns({ all: Math.max(2 * ofClient, Math.floor(ofNode / threads)), ofClient });
+}
 
 interface LiveQueryOptions extends LiveOptions {
   readonly service: Pick<NodeService, 'untilTouched'>;
@@ -46,7 +55,7 @@ interface LiveQueryOptions extends LiveOptions {
   readonly execute: (request: OperationRequest) => MaybePromise<ExecutionResult>;
   readonly request: OperationRequest;
   readonly holders: Holders;
-  readonly callTurns: CallTurns;
+  readonly callTurns: ClientTurns;
   /** The live queries with async fields. Each adds and removes itself. */
   readonly withCalls: Set<{ runAgain(): void }>;
 }
@@ -97,6 +106,8 @@ class LiveQuery implements LiveProgress {
   async next(): Promise<ExecutionResult | null> {
     const { signal } = this.#ended;
     while (!signal.aborted) {
+      // The last answer has been sent, or was not new.
+      this.#options.request.memory?.resize('answer', 0);
       const read = this.#read;
       if (read !== null && !this.#mustRunAgain) await this.#untilChanged(read, this.#signalUntil(read.outdatedAtMs));
       const result = await this.#answerInTurn();
@@ -181,6 +192,7 @@ class LiveQuery implements LiveProgress {
     this.#read = { reuse: reuses.untracked, dependencies: null, trueSince: 0 as LogIndex };
     const request = this.#sharing.nextRequest((read) => void (this.#read = read));
     const result = await this.#options.execute(callReads ? { ...request, callReads } : request);
+    this.#keep(this.#read);
     const hasFailed = hasPassingError(result);
     this.#failures = hasFailed ? this.#failures + 1 : 0;
     if (hasFailed && this.#failures < hiddenFailuresMax) return null;
@@ -189,6 +201,16 @@ class LiveQuery implements LiveProgress {
     if (digest === this.#sentDigest) return null;
     this.#sentDigest = digest;
     return result;
+  }
+
+  /** Counts the memory of the dependencies. If the client's share has no room for them, the query polls. */
+  #keep(read: WhatWasRead): void {
+    const { memory } = this.#options.request;
+    const { stream, dependency } = estimatedBytes;
+    if (memory?.tryKeep(stream + dependency * (read.dependencies?.length ?? 0)) !== false) return;
+    this.#read = { ...read, dependencies: null };
+    this.#sharing.forgetVerdicts();
+    memory.resize('kept', stream);
   }
 
   /**

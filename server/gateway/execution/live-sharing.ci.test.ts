@@ -15,6 +15,7 @@ import { LiveSharing, type Holders } from './live-sharing.ts';
 import { OperationExecutor } from './operation-executor.ts';
 import type { OperationRequest, WhatWasRead } from './operation-plan.ts';
 import { ResponseCache } from './response-cache.ts';
+import { MemoryBudget } from '../memory/memory-budget.ts';
 
 const documents = new DocumentCache({ schema: served.schema, depthMax: 16 });
 const actors = new Actors(served.declarations);
@@ -37,7 +38,14 @@ function requestOf(subject: string | null, query: string): OperationRequest {
 function liveGateway(node: MemoryNode) {
   const responseCache = new ResponseCache(2 ** 22);
   const options = { moduleServices: [], costMax: 1e12, counters: noCounters };
-  const executor = new OperationExecutor({ ...served, ...options, service: node, log: recordingLog(), responseCache });
+  const executor = new OperationExecutor({
+    budget: new MemoryBudget(Infinity),
+    ...served,
+    ...options,
+    service: node,
+    log: recordingLog(),
+    responseCache,
+  });
   const holders: Holders = new Map();
   const isTouched = ({ dependencies, trueSince }: WhatWasRead): boolean =>
     !dependencies || isTouchedIn(node.state, dependencies, trueSince);

@@ -50,6 +50,10 @@ export class LiveSharing {
     this.#setView(null);
   }
 
+  forgetVerdicts(): void {
+    this.#setView(null);
+  }
+
   /** The request for the next answer. `onRead` gets all that this answer depends on for this client. */
   nextRequest(onRead: (read: WhatWasRead) => void): OperationRequest {
     const hasOwnKey = this.#isFirst || this.#isShared(this.#ownKey);

@@ -1,5 +1,5 @@
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
-import { cacheParts } from '#server/config/memory.ts';
+import { cacheParts, inFlightBytesOfThread } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
@@ -16,15 +16,17 @@ import { newClientCounts } from '../http/client-counts.ts';
 import { OpenLimit } from '../http/open-limit.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
 import { ResponseCache, type ResponseCacheKey } from './response-cache.ts';
-import { ResultStream, type Results } from './result-stream.ts';
-import { liveOptionsOf, liveStream } from './live-queries.ts';
-import { CallTurns } from './call-turns.ts';
+import { ResultStream, takenWith, type Results } from './result-stream.ts';
+import { callTurnsOf, liveOptionsOf, liveStream } from './live-queries.ts';
+import type { ClientTurns } from './client-turns.ts';
 import { badRequest, requestError } from './client-errors.ts';
 import { answerInParts } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
 import { OperationExecutor, type RequestErrorResult, type ResponseText } from './operation-executor.ts';
 import { planOperation, type OperationRequest } from './operation-plan.ts';
 import type { ResponseReport } from './response-report.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
+import { MemoryBudget, noMemory } from '../memory/memory-budget.ts';
 
 /** An operation as a client has sent it, with the members of GraphQL over HTTP. None of this has been checked. */
 export interface SentOperation extends AskedDocument {
@@ -56,6 +58,7 @@ const resizeEveryMs = 1_000;
 
 /** Executes the operations of all protocols. */
 export class OperationEngine {
+  readonly budget: MemoryBudget;
   readonly #options: EngineOptions;
   readonly #documents: DocumentCache;
   readonly #trusted: TrustedDocuments;
@@ -66,7 +69,7 @@ export class OperationEngine {
   readonly #streams = new Set<ResultStream<ExecutionResult>>();
   readonly #liveHolders = new Map<ResponseCacheKey, number>();
   readonly #liveWithCalls = new Set<{ runAgain(): void }>();
-  readonly #callTurns: CallTurns;
+  readonly #callTurns: ClientTurns;
   readonly #subscribed: OpenLimit;
   #clusterId: string | null = null;
 
@@ -91,7 +94,10 @@ export class OperationEngine {
       kind: 'subscriptions',
       row: thread?.position ?? 0,
     });
-    this.#callTurns = new CallTurns(thread?.clients.connections.length ?? 1);
+    const threads = thread?.clients.connections.length ?? 1;
+    this.#callTurns = callTurnsOf(threads);
+    this.budget = new MemoryBudget(inFlightBytesOfThread(limits.inFlightBytesMax, threads));
+    counters.exposeMemoryBudget(() => this.budget.stats());
     const { answers } = cacheParts(limits.cacheBytesMax);
     this.#responseCache = new ResponseCache(limits.responseCache === 0 ? 0 : answers.max);
     const resize = (): void => this.#responseCache.resize(answers.min + service.freeCacheBytes());
@@ -107,6 +113,7 @@ export class OperationEngine {
       log,
       counters,
       responseCache: this.#responseCache,
+      budget: this.budget,
     });
   }
 
@@ -141,6 +148,7 @@ export class OperationEngine {
       if (text === undefined) throw badRequest('the request has no document: send `query` or `documentId`');
       const document = this.#documents.compile(text);
       if (!(document instanceof CompiledDocument)) return this.refused(document);
+      if (from.memory?.tryShare(document.memory) === false) throw noMemory;
       const request = { ...from, operation: document.operation(operationName), variableValues: variables };
       if (!asksForPlans(sent.extensions)) return request;
       // Nothing may be cached under the bytes of this request. An operator who views as the same person would get it, without plans.
@@ -192,8 +200,8 @@ export class OperationEngine {
 
   async #subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | RequestErrorResult> {
     const { client, subscriptions } = request;
-    if (!this.#subscribed.take(client)) return this.#tooMany();
-    subscriptions?.add(request);
+    const refusal = this.#admitStream(request);
+    if (refusal !== null) return refusal;
     const stream = await this.#executor.subscribe(request);
     if (stream instanceof ResultStream) return heldBack(this.#opened(stream, request), request);
     subscriptions?.delete(request);
@@ -208,8 +216,8 @@ export class OperationEngine {
       const live = liveOptionsOf(request);
       if (live === null) return null;
       planOperation(request, config.limits.operationCostMax);
-      if (!this.#subscribed.take(request.client)) return this.#tooMany();
-      request.subscriptions?.add(request);
+      const refusal = this.#admitStream(request);
+      if (refusal !== null) return refusal;
       const stream = liveStream({
         ...live,
         service,
@@ -248,7 +256,13 @@ export class OperationEngine {
     }
   }
 
-  #tooMany(): RequestErrorResult {
+  /** Counts a subscription or a live query. Returns its errors if the client may not have another one. */
+  #admitStream(request: OperationRequest): RequestErrorResult | null {
+    if (request.memory?.tryKeep(estimatedBytes.stream) === false) return this.refused(noMemory);
+    if (this.#subscribed.take(request.client)) {
+      request.subscriptions?.add(request);
+      return null;
+    }
     const { subscriptionsPerClientMax } = this.#options.config.limits;
     const message = `a client may have at most ${subscriptionsPerClientMax} subscriptions at once`;
     return this.refused(new GraphError('LIMIT_EXCEEDED', message));
@@ -296,12 +310,7 @@ function heldBack(
   { beforeResult }: OperationRequest,
 ): ResultStream<ExecutionResult> {
   if (beforeResult === undefined) return events;
-  const next = async (): Promise<ExecutionResult | null> => {
-    const event = await events.next();
-    await beforeResult();
-    return event.done === true ? null : event.value;
-  };
-  return new ResultStream(new AbortController(), next, () => events.return());
+  return takenWith(events, (take) => take().then((event) => andThen(beforeResult(), () => event)));
 }
 
 /** Throws GraphQLError if a member has the wrong type. Clients whose texts are never null send an empty name. */

@@ -268,7 +268,7 @@ describe('what is asked of the node', () => {
     await gateway.execute(query, { i: '7' }, 3);
     await gateway.execute('{ user(handle: "a") { id } }', {}, 5);
     await gateway.execute('query @read(consistency: LOCAL) { user(handle: "a") { id } }');
-    expect(gateway.node.opened).toEqual([
+    expect(gateway.node.opened).toMatchObject([
       { consistency: 'LINEARIZABLE', atLeast: 7, client: 'tester' },
       { consistency: 'SESSION', atLeast: 5, client: 'tester' },
       { consistency: 'LOCAL', atLeast: 0, client: 'tester' },
@@ -356,7 +356,7 @@ describe('mutations', () => {
       b: { user: { name: 'B' }, commit: { index: '2' } },
     });
     expect(result.extensions?.['instaface']).toMatchObject({ index: '2' });
-    expect(gateway.node.opened).toEqual([{ consistency: 'LOCAL', atLeast: 0, client: 'tester' }]);
+    expect(gateway.node.opened).toMatchObject([{ consistency: 'LOCAL', atLeast: 0, client: 'tester' }]);
   });
 
   test('one that fails is null at its path, and leaves the others', async () => {

@@ -3,13 +3,13 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
+import type { NodeService, ReadOptions, ReadSession } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { AsyncFunctions } from '../context/async-functions.ts';
 import { ListPlans } from '../context/list-plans.ts';
 import type { ModuleService } from '../context/module-services.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
-import { andThen, isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
+import { andThen, isPromise, orElse, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { PlanReader } from '../context/plan-reader.ts';
 import { policyOf, runsMax } from '../context/run-policy.ts';
@@ -29,6 +29,10 @@ import { SharedAnswer } from './shared-answers.ts';
 import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { cacheKeyFor, type CachedResponse, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
+import { AnswerMemory } from '../memory/answer-memory.ts';
+import { noMemory, unanswered, type MemoryBudget, type Reservation } from '../memory/memory-budget.ts';
+import { MemoryRetries } from '../memory/memory-retries.ts';
+import { sentBytes } from '../memory/estimates.ts';
 
 /** The log index of an answer that was made without a read session. */
 const none = 0 as LogIndex;
@@ -37,6 +41,7 @@ interface Begun {
   readonly request: OperationRequest;
   readonly plan: OperationPlan;
   readonly startedMs: number;
+  readonly memory: AnswerMemory;
 }
 
 interface Execution extends Begun {
@@ -76,6 +81,7 @@ interface ExecutorOptions {
   readonly log: Log;
   readonly counters: GatewayCounters;
   readonly responseCache: ResponseCache;
+  readonly budget: MemoryBudget;
 }
 
 /**
@@ -86,6 +92,7 @@ export class OperationExecutor {
   readonly #options: ExecutorOptions;
   readonly #rules: RulesInForce;
   readonly #slow: SlowOperations;
+  readonly #retries = new MemoryRetries();
 
   constructor(options: ExecutorOptions) {
     this.#options = options;
@@ -95,25 +102,55 @@ export class OperationExecutor {
 
   /** Never rejects and never throws: errors are in the result, in the form that clients see. `rootValue`: the event of a subscription. */
   execute(request: OperationRequest, rootValue?: unknown): MaybePromise<ExecutionResult> {
-    return inSlice(request.client, () => this.#execute(request, rootValue));
+    const reservation = request.memory?.retain() ?? this.#options.budget.open(request.client);
+    const memory = new AnswerMemory(reservation, isMutation(request) ? 'payload' : 'answer');
+    const recover = (error: unknown): MaybePromise<ExecutionResult> =>
+      error === noMemory ? this.#retry(request, rootValue, reservation, memory) : this.refused(error);
+    return withEnd(
+      () => orElse(() => this.#attempt(request, rootValue, memory), recover),
+      () => reservation.release(),
+    );
   }
 
-  #execute(request: OperationRequest, rootValue: unknown): MaybePromise<ExecutionResult> {
-    const startedMs = performance.now();
+  /** Executes an operation again that has run out of memory, unless it has had effects. */
+  async #retry(
+    request: OperationRequest,
+    rootValue: unknown,
+    reservation: Reservation,
+    { wantedBytes }: AnswerMemory,
+  ): Promise<ExecutionResult> {
+    reservation.resize(isMutation(request) ? 'payload' : 'answer', 0);
+    if (isMutation(request)) return this.#withoutData(unanswered);
+    if (request.operation.asyncFields.size > 0) return this.#withoutData(noMemory);
+    // The verdicts of the first attempt are incomplete. Only another run replaces them, so no cached response may answer.
+    const again = request.onVerdicts === undefined ? request : { ...request, cacheKeyAt: () => null };
+    const attempt = (memory: AnswerMemory) => this.#attempt(again, rootValue, memory);
     try {
-      const plan = planOperation(request, this.#options.costMax);
-      const { operation } = request;
-      const session = andThen(this.#open(operation.readsGraph, plan, request.client), (open) =>
-        this.#withRules(request, open),
-      );
-      // For an event of a subscription, the session must include the commit that the event is about.
-      const isEvent = operation.type === OperationTypeNode.SUBSCRIPTION && plan.atLeast > 0;
-      const opened = isEvent ? andThen(session, (open) => advanced(open, plan.atLeast)) : session;
-      const result = andThen(opened, (open) => this.#begin({ request, plan, startedMs }, open, rootValue));
-      return isPromise(result) ? result.catch((error: unknown) => this.refused(error)) : result;
+      const result = await this.#retries.run({ reservation, wantedBytes, signal: request.signal, attempt });
+      return result ?? this.#withoutData(noMemory);
     } catch (error) {
       return this.refused(error);
     }
+  }
+
+  #withoutData(error: GraphError): ExecutionResult {
+    this.#options.counters.error(error.code);
+    return { errors: [clientError(error, this.#options.log)], data: null };
+  }
+
+  /** Throws `noMemory`, or the reason why the operation is refused. */
+  #attempt(request: OperationRequest, rootValue: unknown, memory: AnswerMemory): MaybePromise<ExecutionResult> {
+    return inSlice(request.client, () => {
+      const startedMs = performance.now();
+      const plan = planOperation(request, this.#options.costMax);
+      const { client, operation } = request;
+      const read = { consistency: plan.consistency, atLeast: plan.atLeast, client, memory };
+      const session = andThen(this.#open(operation.readsGraph, read), (open) => this.#withRules(request, open));
+      // For an event of a subscription, the session must include the commit that the event is about.
+      const isEvent = operation.type === OperationTypeNode.SUBSCRIPTION && plan.atLeast > 0;
+      const opened = isEvent ? andThen(session, (open) => advanced(open, plan.atLeast)) : session;
+      return andThen(opened, (open) => this.#begin({ request, plan, startedMs, memory }, open, rootValue));
+    });
   }
 
   /** Starts a subscription. Resolves to its results, one for each event, or to the errors if it cannot start. Never rejects. */
@@ -146,6 +183,8 @@ export class OperationExecutor {
       const events = (source as AsyncIterable<StreamEvent<unknown>>)[Symbol.asyncIterator]();
       const next = async (): Promise<ExecutionResult | null> => {
         try {
+          // The last result has been sent.
+          request.memory?.resize('answer', 0);
           const event = await events.next();
           if (event.done === true || signal.aborted) return null;
           return await this.execute({ ...request, atLeast: event.value.atLeast }, event.value);
@@ -194,20 +233,15 @@ export class OperationExecutor {
   }
 
   /** Opens a read session. If that fails, fields that need no look-up are still answered, and every look-up fails with the reason. */
-  #open(
-    readsGraph: boolean,
-    read: Pick<OperationPlan, 'consistency' | 'atLeast'>,
-    client?: string,
-  ): MaybePromise<Opened> {
+  #open(readsGraph: boolean, read: ReadOptions): MaybePromise<Opened> {
     if (!readsGraph) return { session: null, failure: null };
-    const { consistency, atLeast } = read;
     const { service } = this.#options;
     const failed = (error: unknown): Opened => {
       if (error instanceof GraphError) return { session: null, failure: error };
       throw error;
     };
     try {
-      const session = service.openRead({ consistency, atLeast, client });
+      const session = service.openRead(read);
       if (!isPromise(session)) return { session, failure: null };
       return session.then((open) => ({ session: open, failure: null }), failed);
     } catch (error) {
@@ -230,7 +264,7 @@ export class OperationExecutor {
   }
 
   #begin(begun: Begun, { session, failure }: Opened, rootValue: unknown): MaybePromise<ExecutionResult> {
-    const { request } = begun;
+    const { memory, request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
     const { service, declarations, moduleServices, responseCache } = this.#options;
     const requested = failure === null && !responseCache.isOff ? cacheKeyFor(request, session) : null;
@@ -238,7 +272,7 @@ export class OperationExecutor {
     if (cached !== null) return cached;
     const cacheKey = requested !== null && responseCache.wants(requested, operation) ? requested : null;
     const plans = request.wantsPlans === true ? new ListPlans(fieldPlacesIn(operation.document.node)) : null;
-    const reader = plans === null ? new Reader(session) : new PlanReader(session, plans);
+    const reader = plans === null ? new Reader(session, memory) : new PlanReader(session, memory, plans);
     if (cacheKey !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
     const keyOf = idempotencyKey === null ? null : keysFromHeader(idempotencyKey, operation);
@@ -276,25 +310,29 @@ export class OperationExecutor {
         misses: null,
       });
     };
-    return withEnd(start, () => session?.close());
+    return withEnd(start, () => {
+      memory.end();
+      session?.close();
+    });
   }
 
   /** The cached response, if it is still true. */
   #fromCache(
     cacheKey: ResponseCacheKey,
-    { request, plan, startedMs }: Begun,
+    { request, plan, startedMs, memory }: Begun,
     session: ReadSession | null,
   ): ExecutionResult | null {
     const { responseCache, counters, service, costMax } = this.#options;
     const answer = responseCache.find(cacheKey);
     if (answer === undefined || !responseCache.isTrueAt(cacheKey, answer, session)) return null;
+    session?.close();
+    memory.finish(answer.data.length);
     request.onRead?.({
       reuse: answer.reuse,
       outdatedAtMs: answer.outdatedAtMs,
       dependencies: this.#rules.isWaiting ? null : answer.dependencies,
       trueSince: session?.index() ?? none,
     });
-    session?.close();
     const totalMs = performance.now() - startedMs;
     counters.operation(request.operation.type, totalMs);
     const { isRestricted } = answer;
@@ -320,10 +358,11 @@ export class OperationExecutor {
   /** Mutations and async fields take effect before the first run, so that no run waits for them at an old log index. */
   #actAndRun(execution: Execution): MaybePromise<ExecutionResult> {
     const { program, request } = execution;
-    const { asyncFields, type } = request.operation;
-    const isMutation = type === OperationTypeNode.MUTATION;
-    if (!isMutation && asyncFields.size === 0) return this.#run(execution);
-    const acted = inSlice(request.client, () => (isMutation ? program.act() : program.actTogether(asyncFields)));
+    const { asyncFields } = request.operation;
+    if (!isMutation(request) && asyncFields.size === 0) return this.#run(execution);
+    const acted = inSlice(request.client, () =>
+      isMutation(request) ? program.act() : program.actTogether(asyncFields),
+    );
     return andThen(acted, () => this.#run(execution));
   }
 
@@ -333,12 +372,14 @@ export class OperationExecutor {
 
   #runNow(execution: Execution): MaybePromise<ExecutionResult> {
     execution.runs++;
+    execution.memory.beginRun();
     const { program, reader, session, shared } = execution;
     reader.beginRun({ isFindingMore: () => program.isFindingMore, onMiss: (need) => noteMiss(execution, need) });
     execution.context.followRules();
     execution.context.plans?.beginRun(() => program.askingField);
     const failed = (error: unknown): MaybePromise<ExecutionResult> => {
       if (error === oversized) return this.#giveUp(execution, oversized);
+      if (error === noMemory) return this.#outOfMemory(execution);
       throw error;
     };
     let result: MaybePromise<ProgramResult>;
@@ -357,6 +398,8 @@ export class OperationExecutor {
   #endRun(execution: Execution, result: ProgramResult): MaybePromise<ExecutionResult> {
     const { session, reader, request } = execution;
     const { failure, hasLooked, hasMissed } = reader;
+    // A resolver may have caught the error.
+    if (execution.memory.wantedBytes > 0) return this.#outOfMemory(execution);
     if (failure !== null && hasMissed) return this.#giveUp(execution, failure);
     if (failure !== null || !hasLooked) return this.#finish(execution, result);
     const isFinal = !hasMissed || !needsWarmRun(execution, result);
@@ -382,13 +425,22 @@ export class OperationExecutor {
     }
   }
 
+  /** A mutation still tells of its commits. For other operations it throws `noMemory`, so that they begin again. */
+  #outOfMemory(execution: Execution): MaybePromise<ExecutionResult> {
+    // Another instance of the error fails single fields, and does not end the run.
+    if (isMutation(execution.request)) return this.#giveUp(execution, new GraphError(noMemory.code, noMemory.message));
+    execution.reader.fail(noMemory);
+    throw noMemory;
+  }
+
   /** Runs the operation a last time, with every look-up failing: its commits, and fields that need no look-up, still reach the client. */
   #giveUp(execution: Execution, error: GraphError): MaybePromise<ExecutionResult> {
     const { program, reader } = execution;
     reader.fail(error);
+    execution.memory.beginRun();
     execution.context.plans?.stop();
     if (!isTooLarge(execution)) return andThen(program.run(), (made) => this.#finish(execution, made));
-    return this.#finish(execution, { data: null, errors: [], errorsLeftOut: 0 });
+    return this.#finish(execution, { data: null, errors: [], errorsLeftOut: 0, bytes: 0 });
   }
 
   #finish(execution: Execution, result: ProgramResult): ExecutionResult {
@@ -400,7 +452,11 @@ export class OperationExecutor {
       ? [clientError(failure, log)]
       : fittingErrors(result.errors.map((error) => clientError(error, log, requestId)));
     const errorsLeftOut = isRefused ? 0 : result.errorsLeftOut + result.errors.length - errors.length;
-    const { runs, startedMs, plan } = execution;
+    const { runs, startedMs, plan, parts, cacheKey, memory } = execution;
+    const { data } = result;
+    const isWritten = errors.length === 0 && data !== null && (parts !== null || cacheKey !== null);
+    const text = isWritten ? (parts?.textOf(data) ?? JSON.stringify(data)) : null;
+    memory.finish(text === null ? result.bytes : sentBytes(text));
     const shown = this.#tellReads(execution);
     const totalMs = performance.now() - startedMs;
     counters.operation(operation.type, totalMs);
@@ -412,12 +468,9 @@ export class OperationExecutor {
       cost: { estimated: plan.cost, max: costMax },
     };
     if (isRefused) return { errors, data: null, extensions };
-    const { data } = result;
-    const { parts, cacheKey } = execution;
     if (errors.length > 0)
       return { errors, data: parts === null || data === null ? data : parts.plain(data), extensions };
-    if (data === null || (parts === null && cacheKey === null)) return { data, extensions };
-    const text = parts?.textOf(data) ?? JSON.stringify(data);
+    if (text === null) return { data, extensions };
     this.#cache(execution, text);
     return { data: parts === null || data instanceof JsonText ? data : new JsonText(text), extensions };
   }
@@ -478,6 +531,10 @@ export class OperationExecutor {
     for (const { extensions } of refusals) counters.error(String(extensions['code']));
     return { errors: refusals.map(asRequestError) };
   }
+}
+
+function isMutation({ operation }: OperationRequest): boolean {
+  return operation.type === OperationTypeNode.MUTATION;
 }
 
 const decodedTexts = new WeakMap<CachedResponse, WeakRef<JsonText>>();

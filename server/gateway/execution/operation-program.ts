@@ -34,7 +34,6 @@ import {
   type SelectionSetNode,
 } from 'graphql';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
-import { heapBytes } from '#server/graph/heap-bytes.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
@@ -42,7 +41,7 @@ import type { OperationContext } from '../context/operation-context.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
-import { answerBytesMax, nulled, objectsPerClockReading, oversized, ProgramRun } from './program-run.ts';
+import { nulled, objectsPerClockReading, ProgramRun } from './program-run.ts';
 import type { CachedParts, Complete, ProgramResult, Readable, RunParts, Slot } from './program-run.ts';
 
 export interface OperationProgram {
@@ -76,6 +75,7 @@ interface Selected {
 
 const objectBytes = 32;
 const fieldBytes = 32;
+const itemBytes = 16;
 
 /** How many variants of an operation are cached that differ in what `@skip` and `@include` leave out. */
 const variantsMax = 16;
@@ -193,7 +193,7 @@ export class StartedProgram {
     await Promise.allSettled(steps.map(async ({ read }) => read(this.#source, run)));
   }
 
-  /** Throws or rejects with `oversized` if the answer would be too large. `onLate`: called if the run goes on in later macrotasks. */
+  /** Throws or rejects with `oversized` or `noMemory` if the answer would be too large. `onLate`: called if the run goes on in later macrotasks. */
   run(onLate?: () => void): MaybePromise<ProgramResult> {
     const run = (this.#run = new ProgramRun(this.#parts, onLate));
     return withEnd(
@@ -227,7 +227,7 @@ function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonl
   const { steps, bytes, hasProto } = selected;
   const answer = (hasProto ? Object.create(null) : {}) as Record<string, unknown>;
   const { unfinished } = run;
-  if ((run.bytes += bytes) > answerBytesMax) throw oversized;
+  run.addBytes(bytes);
   // A closure in this loop would take memory for every field.
   for (const step of steps) {
     const { responseName: key, weight } = step;
@@ -488,7 +488,10 @@ function listCompleter(slot: Slot, weight: number): Complete {
   return (list, run) => {
     const items: unknown[] = [];
     const { unfinished } = run;
-    for (const value of list as readonly unknown[]) {
+    const values = list as readonly unknown[];
+    // Objects count themselves.
+    if (weight === 0) run.addBytes(values.length * itemBytes);
+    for (const value of values) {
       const [before, key] = [unfinished.length, items.length];
       let hasFailed = false;
       try {
@@ -516,10 +519,10 @@ function leaf(type: GraphQLLeafType, absent: Absent): Complete {
     if (isAbsent(value)) return absent(value);
     const written: unknown = type.serialize(value);
     if (written === null || written === undefined) throw new Error(`${type.name} cannot hold ${String(value)}`);
-    if (typeof written === 'string') run.bytes += written.length;
+    if (typeof written === 'string') run.addText(written);
     if (typeof written !== 'object') return written;
     // The schema's scalars write nothing but JSON.
-    run.bytes += heapBytes(written as JsonValue);
+    run.addJson(written as JsonValue);
     // The value may belong to the cache.
     return run.context.ownsData ? JSON.parse(JSON.stringify(written)) : written;
   };
@@ -531,7 +534,7 @@ function leaf(type: GraphQLLeafType, absent: Absent): Complete {
   return (value, run) => {
     if (typeof value !== 'string') return serialize(value, run);
     // Short texts are within the bytes of their field, so that most texts cost nothing here.
-    if (value.length > fieldBytes) run.bytes += value.length;
+    if (value.length > fieldBytes) run.addText(value);
     return value;
   };
 }

@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { compileOperation, StartedProgram } from './operation-program.ts';
+import { Reader } from '../context/reader.ts';
 
 const fields = 'number: Int!  may: Tree  must: Tree!  loose: [Tree]  strict: [Tree!]!  either: [Tree!]';
 const schema = buildSchema(`type Query { ${fields} } type Tree { ${fields} }`);
@@ -32,8 +33,9 @@ test('a value that fails in a later time slice makes the same values null', asyn
       const right = await execute({ schema, document, rootValue });
       let nowMs = performance.now();
       using _clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += draw(7)));
-      // Values without resolvers do not read the context.
-      const started = program.start({ rootValue, context: {} as OperationContext, variableValues: {}, parts: null });
+      // Values without resolvers read nothing else of the context.
+      const context = { unfiltered: new Reader(null) } as OperationContext;
+      const started = program.start({ rootValue, context, variableValues: {}, parts: null });
       if (!(started instanceof StartedProgram)) throw new Error('the operation has no variables');
       const made = await started.run(() => (seen.interrupted += 1));
       expect(JSON.stringify(made?.data)).toBe(JSON.stringify(right.data));

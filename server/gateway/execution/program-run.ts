@@ -5,14 +5,19 @@ import { askingField } from '../context/asking-field.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from '../context/time-slices.ts';
-import type { Entity } from '#server/graph/entity.ts';
+import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import type { FieldInfo } from '../resolvers/resolver.ts';
 import type { Inputs } from './compiled-inputs.ts';
+import type { AnswerMemory } from '../memory/answer-memory.ts';
+import { noMemory } from '../memory/memory-budget.ts';
+import { heapBytes } from '#server/graph/heap-bytes.ts';
 
 /** Errors in one answer. Of the others, only the first of each code is listed. */
 export const errorsMax = 100;
 /** The memory that the data of one answer may take. */
 export const answerBytesMax = 32 * 1024 * 1024;
+const uncheckedBytesMax = 256 * 1024;
+const escaped = /[^ !#-[\]-\uffff]/;
 /** The clock is read after this many objects. Reading it for each one would slow short answers. */
 export const objectsPerClockReading = 8;
 
@@ -81,6 +86,8 @@ export interface ProgramResult {
   readonly errors: readonly GraphQLError[];
   /** How many more errors there were. */
   readonly errorsLeftOut: number;
+  /** An estimate of the memory that the data takes. */
+  readonly bytes: number;
 }
 
 /** A field, as far as it is needed to read its value. */
@@ -97,7 +104,8 @@ export class ProgramRun {
   readonly parts: CachedParts | null;
   readonly unfinished: Unfinished[] = [];
   /** An estimate of the memory that the data takes. */
-  bytes = 0;
+  #bytes = 0;
+  readonly #memory: AnswerMemory | null;
   /** The weight of what was completed since the clock was last read. */
   #weight = 0;
   readonly #number = ++lastRun;
@@ -127,6 +135,22 @@ export class ProgramRun {
     this.args = args;
     this.parts = parts;
     this.#onLate = onLate;
+    this.#memory = context.unfiltered.memory;
+  }
+
+  /** Counts data of the answer. Throws an error that ends the run. */
+  addBytes(bytes: number): void {
+    if ((this.#bytes += bytes) > answerBytesMax) throw oversized;
+    this.#memory?.add(bytes);
+  }
+
+  /** The same for a string. Escapes can make its JSON six times as long, which is only worth checking in a large answer. */
+  addText(text: string): void {
+    this.addBytes(this.#bytes > uncheckedBytesMax && escaped.test(text) ? JSON.stringify(text).length : text.length);
+  }
+
+  addJson(value: JsonValue): void {
+    this.addBytes(Math.max(heapBytes(value), this.#bytes > uncheckedBytesMax ? JSON.stringify(value).length : 0));
   }
 
   read(field: Readable, source: unknown): unknown {
@@ -231,7 +255,7 @@ export class ProgramRun {
 
   /** Returns the value of a field or an item that has failed. Throws if the run ends. */
   fail(error: unknown, nodes: readonly FieldNode[]): null {
-    if (error === oversized) throw error;
+    if (error === oversized || error === noMemory) throw error;
     if (error === nulled) return null;
     this.#errors += 1;
     const code = codeOf(error);
@@ -279,7 +303,7 @@ export class ProgramRun {
     const errors = this.unfinished.flatMap(({ failure, path }) =>
       failure === null ? [] : [errorAt(failure.error, failure.nodes, path.toReversed())],
     );
-    return { data, errors, errorsLeftOut: this.#errors - errors.length };
+    return { data, errors, errorsLeftOut: this.#errors - errors.length, bytes: this.#bytes };
   }
 }
 

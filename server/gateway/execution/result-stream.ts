@@ -29,12 +29,6 @@ export class ResultStream<Result> implements AsyncGenerator<Result, void, void> 
     else signal.addEventListener('abort', listener, { once: true });
   }
 
-  /** The same stream with other results. */
-  map<Other>(change: (result: Result) => Other): ResultStream<Other> {
-    const make = () => this.#make().then((result) => (result === null ? null : change(result)));
-    return new ResultStream(this.#ended, make, this.#release);
-  }
-
   async next(): Promise<IteratorResult<Result, void>> {
     const value = this.#ended.signal.aborted ? null : await this.#make();
     return value === null ? this.return() : { done: false, value };
@@ -57,6 +51,19 @@ export class ResultStream<Result> implements AsyncGenerator<Result, void, void> 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.return();
   }
+}
+
+/** The same results, each passed through `around`. Unlike a loop in a generator, this keeps none while it waits for the next. */
+export function takenWith(
+  results: Results,
+  around: (take: () => Promise<ExecutionResult | null>) => Promise<ExecutionResult | null>,
+): ResultStream<ExecutionResult> {
+  const next = () => results.next().then(({ value }) => value ?? null);
+  return new ResultStream(
+    new AbortController(),
+    () => around(next),
+    () => results.return(),
+  );
 }
 
 /** A controller that is aborted with the signal. It removes its listener when it ends, since one connection carries many streams. */

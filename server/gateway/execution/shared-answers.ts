@@ -84,5 +84,5 @@ function completeData(result: Result): ProgramResult['data'] {
 const resultOfPart = oncePer(({ data }: CachedPart) => resultOf(data));
 
 function resultOf(text: string): ProgramResult {
-  return { data: new JsonText(text), errors: [], errorsLeftOut: 0 };
+  return { data: new JsonText(text), errors: [], errorsLeftOut: 0, bytes: text.length };
 }

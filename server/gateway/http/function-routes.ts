@@ -17,11 +17,14 @@ import type { Client } from './client.ts';
 import type { RateLimit } from './rate-limit.ts';
 import { commonHeaders, refuse, refuseHaste, refuseLarge, refuseStranger, refuseWith, type Exchange } from './reply.ts';
 import { wholeBody } from './request-body.ts';
+import { noMemory, unanswered, type MemoryBudget } from '../memory/memory-budget.ts';
+import { memoryOf, openMemory } from './request-memory.ts';
 
 interface RoutesOptions extends Pick<GatewayOptions, 'config' | 'declarations' | 'service'> {
   readonly asyncFunctions: AsyncFunctions;
   readonly access: Access;
   readonly rate: RateLimit;
+  readonly budget: MemoryBudget;
 }
 
 interface Asked {
@@ -65,7 +68,7 @@ export class FunctionRoutes {
 
   async serve(exchange: Exchange, asked: Asked): Promise<void> {
     const { request, response } = exchange;
-    const { config, rate } = this.#options;
+    const { budget, config, rate } = this.#options;
     const route = asked.routes.find(({ method }) => method === routeMethod(request));
     if (route === undefined) {
       const allow = methodsOf(asked.routes);
@@ -80,7 +83,7 @@ export class FunctionRoutes {
     if (request.destroyed) return;
     const retryAfterSeconds = rate.take(early.name);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    if (isRefused(exchange, route, early)) return;
+    if (isRefused(exchange, route, early) || !openMemory(exchange, budget, early.name)) return;
     const bytesMax = config.limits.requestBodyBytesMax;
     if (Number(request.headers['content-length'] ?? 0) > bytesMax) return refuseLarge(exchange, bytesMax);
     const body = await wholeBody(exchange, bytesMax);
@@ -166,7 +169,12 @@ function sentRequest(request: IncomingMessage, body: Buffer, site: string): Sent
   };
 }
 
-function respond({ request, response }: Exchange, { status, headers: given, body }: SentResponse): void {
+/** Throws GraphError if the client has not read its earlier responses, so that its share of memory is used up. */
+function respond(exchange: Exchange, { status, headers: given, body }: SentResponse): void {
+  const { request, response } = exchange;
+  if (request.socket.destroyed) return;
+  if (!memoryOf(exchange).tryResize('payload', body.length))
+    throw routeMethod(request) === 'GET' ? noMemory : unanswered;
   const headers = new Headers(withoutHopByHop(given));
   // Node adds the length only if it sends the body.
   if (request.method === 'HEAD' && status !== 204 && status !== 304) headers.set('content-length', String(body.length));

@@ -20,6 +20,11 @@ import { traceparentOf } from './request-ids.ts';
 import { nextStage } from './request-stages.ts';
 import { commonHeaders, refuseStranger, type Exchange, reply } from './reply.ts';
 import { yogaServer } from './yoga-server.ts';
+import { memoryOf } from './request-memory.ts';
+import { shortTextLengthMax } from '../memory/estimates.ts';
+import { joinedBytes } from './result-text.ts';
+
+const largeResultBytes = 256 * 1024;
 
 const isJson = memoized((type = '') => /^application\/json *(;|$)/i.test(type));
 
@@ -70,7 +75,7 @@ export class GraphqlRoute {
       const cacheKey = cacheKeyIn(request, body, { role: client.role, actor });
       const cached = cacheKey === null ? null : engine.cachedResponse(cacheKey, atLeast);
       await nextStage;
-      if (cached !== null)
+      if (cached !== null && memoryOf(exchange).tryResize('answer', cached.data.length))
         return this.#write(exchange, asked, {
           data: cached.data,
           extensions: cached.extensions,
@@ -79,12 +84,14 @@ export class GraphqlRoute {
         });
       if (body === null) return await this.#serveByYoga(exchange, asked);
       const prepared = await inSlice(client.name, () =>
-        engine.prepare(
-          operationInBody(request, body),
-          originOf(request, asked, { access, actor, cacheKey, atLeast, asText: true }),
-        ),
+        response.destroyed
+          ? null
+          : engine.prepare(
+              operationInBody(request, body),
+              originOf(exchange, asked, { access, actor, cacheKey, atLeast, asText: true }),
+            ),
       );
-      if (response.destroyed) return;
+      if (prepared === null || response.destroyed) return;
       // Only the document shows whether it is a subscription, or has deferred parts.
       if ('operation' in prepared && takenBy(accept, prepared.operation) !== 'one')
         return await this.#serveByYoga(exchange, asked);
@@ -92,7 +99,11 @@ export class GraphqlRoute {
     } catch (error) {
       result = engine.refused(error);
     }
-    if (response.writableEnded) return;
+    return this.#writeResult(exchange, asked, { result, type });
+  }
+
+  async #writeResult(exchange: Exchange, asked: GraphqlRequest, { result, type }: TypedResult): Promise<void> {
+    if (exchange.response.writableEnded) return;
     if (result.errors !== undefined) return this.#writeErrors(exchange, asked, { result, type });
     const [data, extensions] = [dataJson(result.data ?? null), JSON.stringify(result.extensions)];
     await nextStage;
@@ -109,12 +120,15 @@ export class GraphqlRoute {
       const actor = engine.actorOf(client);
       const cacheKey = body === null ? cacheKeyIn(request, body, { role: client.role, actor }) : undefined;
       const asText = wholeAnswerType(accept) !== null;
-      return engine.prepare(sent, originOf(request, asked, { access, actor, cacheKey, atLeast, asText }));
+      return engine.prepare(sent, originOf(exchange, asked, { access, actor, cacheKey, atLeast, asText }));
     };
     const execute = (prepared: OperationRequest): ReturnType<OperationEngine['answer']> => {
       if (response.destroyed) return {};
       const takes = takenBy(accept, prepared.operation);
-      if (takes === 'one') return this.#answerOnce(exchange, asked, prepared);
+      if (takes === 'one')
+        return andThen(this.#answerOnce(exchange, asked, prepared), (result) =>
+          this.#unlessLarge(exchange, asked, result),
+        );
       // The answer to a mutation must arrive even if the mutation ends its own session.
       const held = prepared.operation.type === OperationTypeNode.MUTATION ? {} : this.#hold(response, asked);
       return engine.answer({ ...prepared, asText: true, ...held }, takes);
@@ -122,6 +136,13 @@ export class GraphqlRoute {
     response.setHeaders(new Map(Object.entries({ ...commonHeaders, 'x-request-id': requestId })));
     watchPace(response);
     await this.#yoga.handle(request, response, { exchange, client: client.name, body, prepare, execute });
+  }
+
+  /** Writes a large result, and leaves Yoga an empty one. Yoga would keep several copies until the client has read it. */
+  #unlessLarge(exchange: Exchange, asked: GraphqlRequest, result: ExecutionResult): MaybePromise<ExecutionResult> {
+    const type = wholeAnswerType(exchange.request.headers.accept);
+    if (type === null || memoryOf(exchange).bytes < largeResultBytes) return result;
+    return this.#writeResult(exchange, asked, { result, type }).then(() => ({}));
   }
 
   /** Server-sent events must not end in good order: clients would take their subscription for complete, and not connect to another node. */
@@ -153,23 +174,24 @@ export class GraphqlRoute {
     const headers: OutgoingHttpHeaders = { ...commonHeaders, 'content-type': type, 'x-request-id': requestId };
     if (body === null && tagAnswer(exchange, type, Buffer.from(data, encoding)) === 'known')
       return void response.writeHead(304, headers).end();
-    const text = `{"data":${data},"extensions":${extensions}}`;
-    const length = encoding === 'latin1' ? text.length : Buffer.byteLength(text);
-    headers['content-length'] = length;
-    response.writeHead(200, headers);
-    // If each character is one byte, both encodings give the same bytes. `latin1` is faster, since it need not look for longer characters.
-    response.end(text, length === text.length ? 'latin1' : encoding);
+    if (data.length > shortTextLengthMax) {
+      const bytes = joinedBytes(['{"data":', data, `,"extensions":${extensions}}`], encoding);
+      headers['content-length'] = bytes.length;
+      response.writeHead(200, headers).end(bytes);
+    } else {
+      const text = `{"data":${data},"extensions":${extensions}}`;
+      const length = encoding === 'latin1' ? text.length : Buffer.byteLength(text);
+      headers['content-length'] = length;
+      // If each character is one byte, both encodings give the same bytes. `latin1` is faster, since it need not look for longer characters.
+      response.writeHead(200, headers).end(text, length === text.length ? 'latin1' : encoding);
+    }
     if (!response.destroyed && response.writableLength > 0) this.#options.watchPace(response);
   }
 
   /** The status follows from the errors, by Yoga's rules. */
-  async #writeErrors(
-    exchange: Exchange,
-    { requestId }: GraphqlRequest,
-    { result, type }: { readonly result: ExecutionResult; readonly type: string },
-  ): Promise<void> {
+  async #writeErrors(exchange: Exchange, { requestId }: GraphqlRequest, { result, type }: TypedResult): Promise<void> {
     const answer = processRegularResult(result, this.#yoga.fetchAPI, type.slice(0, type.indexOf(';')));
-    const body = await answer.text();
+    const body = Buffer.from(await answer.text());
     if (exchange.response.destroyed) return;
     this.#options.watchPace(exchange.response);
     reply(exchange, { status: answer.status, headers: { 'content-type': type, 'x-request-id': requestId }, body });
@@ -200,7 +222,7 @@ export class GraphqlRoute {
 }
 
 function originOf(
-  { headers, socket }: IncomingMessage,
+  exchange: Exchange,
   { address, client, requestId, token }: GraphqlRequest,
   {
     access,
@@ -210,7 +232,9 @@ function originOf(
     cacheKey,
   }: Required<Pick<OperationRequest, 'access' | 'actor' | 'cacheKey' | 'atLeast' | 'asText'>>,
 ): RequestOrigin {
+  const { headers, socket } = exchange.request;
   return {
+    memory: memoryOf(exchange),
     client: client.name,
     address: clientAt(address),
     origin: headers.origin,
@@ -262,6 +286,12 @@ function isPlain({ url, headers }: IncomingMessage): boolean {
 /** The cache key of a GET request or a plain POST request, whose bytes say all that is asked for. */
 function cacheKeyIn({ url = '' }: IncomingMessage, body: Buffer | null, scope: CacheScope): ResponseCacheKey | null {
   return body === null ? cacheKeyOf('url', url, scope) : cacheKeyOf('body', body, scope);
+}
+
+interface TypedResult {
+  readonly result: ExecutionResult;
+  /** The content type. */
+  readonly type: string;
 }
 
 /** `data` and `extensions` are JSON. With `latin1`, each of their characters stands for one byte of the UTF-8 text. */

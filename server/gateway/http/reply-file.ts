@@ -2,6 +2,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { commonHeaders, refuse, reply, type Exchange } from './reply.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
+import { reserve } from './request-memory.ts';
 
 /** Both ends are included. */
 interface AskedRange {
@@ -32,6 +34,7 @@ export async function replyFile(
     ...(range && { 'content-range': `bytes ${range.start}-${range.end}/${bytes}` }),
     ...own,
   };
+  if (!(await reserve(exchange, 'answer', Math.min(bytes, estimatedBytes.transfer)))) return;
   const [status, body] = [range ? 206 : wholeStatus, await file.read(range ?? undefined)];
   if (Buffer.isBuffer(body)) return reply(exchange, { status, headers, body });
   exchange.response.writeHead(status, { ...commonHeaders, ...headers });

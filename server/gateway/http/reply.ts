@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorCode, GraphError } from '#server/graph/errors.ts';
 import { rateLimitedMessage } from './rate-limit.ts';
 import { originAdvice } from './refused-origins.ts';
+import type { Reservation } from '../memory/memory-budget.ts';
 
 const headerNamesCharactersMax = 1_000;
 
@@ -17,7 +18,9 @@ export function reply(
   const { request, response } = exchange;
   const body = answer.body ?? '';
   const hasBody = answer.status !== 204 && answer.status !== 304;
-  const length = hasBody ? { 'content-length': String(Buffer.byteLength(body)) } : {};
+  const bytes = Buffer.byteLength(body);
+  const length = hasBody ? { 'content-length': String(bytes) } : {};
+  exchange.memory?.resize('answer', bytes);
   response.writeHead(answer.status, { ...commonHeaders, ...length, ...answer.headers });
   if (exchange.dropping === undefined) return void response.end(request.method === 'HEAD' ? undefined : body);
   response.write(body);
@@ -85,6 +88,8 @@ export interface Exchange {
   isRead?: boolean;
   /** Resolves when the rest of a refused body has been dropped. The connection stays open until then. */
   dropping?: Promise<void>;
+  /** What the request holds of its client's share. Set when the request is admitted. */
+  memory?: Reservation;
   /** Called with the error code when the request is rejected, to count it. */
   readonly onRefused?: (code: string) => void;
 }

@@ -1,17 +1,38 @@
-import type { MaybePromise } from '../context/maybe-promise.ts';
-import { allowSlowBody } from './public-port.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { refuseLarge, type Exchange } from './reply.ts';
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
-import { finished } from 'node:stream/promises';
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
 import { badRequest } from '../execution/client-errors.ts';
 import type { SentOperation } from '../execution/operation-engine.ts';
+import { estimatedBytes, parsedRequestBytes } from '../memory/estimates.ts';
+import { memoryOf, refuseForMemory, reserve } from './request-memory.ts';
 
-/** Reads the body of a request. Null: the client has disconnected, or the body has more than `bytesMax`, and the request was refused. */
+/** Node.js reads this much of a body before anybody asks for it. */
+const readAheadBytes = 128 * 1024;
+
+/**
+ * Reads the body of a request, once its client's share of memory has room for it. Null: the client has disconnected, or
+ * the request was refused.
+ */
 export function wholeBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | null> {
+  const length = Math.min(Number(exchange.request.headers['content-length'] ?? 0), bytesMax);
+  const bytes = length * estimatedBytes.perBodyByte;
+  const mayWait = memoryOf(exchange).tryResize('body', Math.min(bytes, readAheadBytes)) || refuseForMemory(exchange);
+  const read = andThen(mayWait && reserve(exchange, 'body', bytes), (hasRoom) =>
+    hasRoom ? readBody(exchange, bytesMax) : null,
+  );
+  return andThen(
+    read,
+    (body) =>
+      body && andThen(reserve(exchange, 'request', parsedRequestBytes(body)), (hasRoom) => (hasRoom ? body : null)),
+  );
+}
+
+function readBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | null> {
   const { request } = exchange;
+  if (request.destroyed) return null;
   // Most bodies have come with their headers. Taking them is much cheaper than listening for their parts.
   const isThere = request.readableLength > 0 && request.readableLength === Number(request.headers['content-length']);
   const body = isThere ? (request.read() as Buffer | null) : null;
@@ -24,40 +45,29 @@ export function wholeBody(exchange: Exchange, bytesMax: number): MaybePromise<Bu
 
 function bodyInParts(exchange: Exchange, bytesMax: number): Promise<Buffer | null> {
   const { request } = exchange;
+  const memory = memoryOf(exchange);
   return new Promise((resolve) => {
-    const parts: Buffer[] = [];
+    // The parts are copied at once, since each takes a hundred bytes, however short it is.
+    let body = Buffer.allocUnsafe(Math.min(Number(request.headers['content-length'] ?? 0), bytesMax));
     let bytes = 0;
     const take = (part: Buffer): void => {
-      parts.push(part);
-      bytes += part.length;
-      if (bytes <= bytesMax) return;
+      const needed = bytes + part.length;
+      const length = Math.min(2 * needed, bytesMax);
+      if (needed > body.length && memory.tryResize('body', length * estimatedBytes.perBodyByte))
+        body = Buffer.concat([body], length);
+      if (needed <= body.length) return void (bytes += part.copy(body, bytes));
       // What still comes is read and dropped.
       request.off('data', take);
       request.resume();
-      refuseLarge(exchange, bytesMax);
+      if (needed > bytesMax) refuseLarge(exchange, bytesMax);
+      else refuseForMemory(exchange);
       resolve(null);
     };
     request.on('data', take);
-    request.on('end', () => resolve(parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts)));
+    request.on('end', () => resolve(body.subarray(0, bytes)));
     request.on('error', () => resolve(null));
     request.on('close', () => resolve(null));
   });
-}
-
-/** A body that is dropped has no limit of its size, so its time is limited. */
-const dropMsMax = 600_000;
-
-/**
- * Reads and drops the rest of an upload. Call it before a refusal: a client that is still sending would otherwise see a
- * broken connection. It resolves at once, so that a client that listens can stop. Behind a proxy it waits for the end of
- * the body, since the proxy would close the connection soon after the answer.
- */
-export async function dropBody(exchange: Exchange): Promise<void> {
-  const { request } = exchange;
-  allowSlowBody(exchange);
-  if (request.complete) return;
-  exchange.dropping = finished(request.resume(), { signal: AbortSignal.timeout(dropMsMax) }).catch(() => undefined);
-  if (request.headers['x-forwarded-for'] !== undefined) await exchange.dropping;
 }
 
 /** Reads the operation from the body of a POST request. Throws GraphQLError. */

@@ -22,6 +22,7 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
   const slowConsumers = new SlowConsumers(() => now);
   const limits = {
     responseCache: 1,
+    inFlightBytesMax: 2 ** 30,
     cacheBytesMax: 2 ** 20,
     requestBodyBytesMax: 1e6,
     queryDepthMax: 16,

@@ -2,20 +2,8 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { setImmediate as nextTick, setTimeout as pause } from 'node:timers/promises';
 import { GraphQLError, OperationTypeNode } from 'graphql';
-import type {
-  ExecutionArgs,
-  ExecutionResult,
-  FormattedExecutionResult,
-  GraphQLErrorExtensions,
-  GraphQLFormattedError,
-} from 'graphql';
-import {
-  GRAPHQL_TRANSPORT_WS_PROTOCOL,
-  handleProtocols,
-  makeServer,
-  type ExecutionResult as SentResult,
-  type Server,
-} from 'graphql-ws';
+import type { ExecutionArgs, ExecutionResult, GraphQLErrorExtensions, GraphQLFormattedError } from 'graphql';
+import { GRAPHQL_TRANSPORT_WS_PROTOCOL, handleProtocols, makeServer, type Server } from 'graphql-ws';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { assert, type GraphError } from '#server/graph/errors.ts';
@@ -25,7 +13,7 @@ import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationEngine, SentOperation } from '../execution/operation-engine.ts';
 import type { RequestErrorResult } from '../execution/operation-executor.ts';
 import type { LiveProgress, OperationRequest } from '../execution/operation-plan.ts';
-import type { Results } from '../execution/result-stream.ts';
+import { takenWith, type Results } from '../execution/result-stream.ts';
 import { bearerToken, type Access, type Held } from './access.ts';
 import type { KnownClient } from './client.ts';
 import { rateLimitedMessage, type RateLimit } from './rate-limit.ts';
@@ -33,17 +21,18 @@ import { clientAt } from './client-addresses.ts';
 import { OpenLimit } from './open-limit.ts';
 import { takenBytes, type Consumer, type SlowConsumers } from './slow-consumers.ts';
 import { optionsIn } from './request-options.ts';
-import { resultText } from './result-text.ts';
+import { joinedBytes, resultPieces } from './result-text.ts';
 import { endSocket } from './public-port.ts';
 import { tokenProblems, type TokenProblem } from './reply.ts';
+import { countUnfinishedMessages } from './unfinished-messages.ts';
+import { estimatedBytes, parsedRequestBytes, shortTextLengthMax } from '../memory/estimates.ts';
+import { noMemory, type Reservation } from '../memory/memory-budget.ts';
 
 const connectionsMax = 10_000;
 /** How long running queries and mutations may still take when the node stops. */
 const answersMs = 2_000;
 /** The interval of pings. A client that disappears without closing its connection is noticed after twice this time. */
 const keepAliveMs = 12_000;
-/** The limit of unsent data on one connection. It is checked whenever the client sends a message. */
-const unsentBytesMax = 16 * 1024 * 1024;
 /**
  * Close codes of RFC 6455 and IANA. Those from 4400 on belong to graphql-transport-ws. Its clients connect again after 4403, with a new
  * token if they have one, but never after 4401.
@@ -99,10 +88,15 @@ interface Extra {
    * on in the same tick of the event loop in which it arrived, so this value belongs to it.
    */
   roundedNumber: string | null;
+  /** The memory of the current message, likewise. Null if the client's share has no room for it. */
+  memory: Reservation | null;
 }
 
 /** The context that the protocol library passes on with an operation. */
 interface Prepared {
+  readonly id: string;
+  /** False once the client has ended the operation. */
+  readonly isWanted: () => boolean;
   readonly request: OperationRequest;
   readonly extra: Extra;
 }
@@ -121,6 +115,7 @@ export class WebSocketEndpoint {
     this.#options = options;
     this.#sockets = new WebSocketServer({
       noServer: true,
+      autoPong: false,
       maxPayload: options.messageBytesMax,
       // Without an accepted subprotocol, clients would report a failed handshake and not what is wrong.
       handleProtocols: (offered) => handleProtocols(offered) || (offered.has(formerProtocol) && formerProtocol),
@@ -131,7 +126,10 @@ export class WebSocketEndpoint {
       engine.refused(new GraphQLError(message, { extensions })).errors;
     this.#protocol = makeServer<Record<string, unknown>, Extra>({
       // Returning false closes the connection with 4403, as the protocol requires.
-      onConnect: async ({ connectionParams, extra }) => {
+      onConnect: async (context) => {
+        const { connectionParams, extra } = context;
+        // The library would keep them for as long as the connection is open.
+        Object.assign(context, { connectionParams: {} });
         const token = socketToken(connectionParams) ?? extra.headerToken;
         const client = await access.clientOf(token, extra.address);
         // The payload of the acknowledgement: what the token allows, and whether another node is a better choice.
@@ -146,7 +144,7 @@ export class WebSocketEndpoint {
         extra.refuse(client.problem);
         return false;
       },
-      onSubscribe: (context, _id, payload) => {
+      onSubscribe: (context, id, payload) => {
         const { client, roundedNumber: rounded } = context.extra;
         assert(client !== null, 'an operation before the connection was acknowledged');
         const retryAfterSeconds = rate.take(client.name);
@@ -158,11 +156,14 @@ export class WebSocketEndpoint {
           return refused(`a connection may have at most ${operationsPerConnectionMax} operations at once`, {
             code: 'LIMIT_EXCEEDED',
           });
-        return this.#prepare(payload, context.extra, client);
+        return this.#prepare(
+          payload,
+          { id, isWanted: () => id in context.subscriptions, extra: context.extra },
+          client,
+        );
       },
       execute: (args) => this.#answer(args),
       subscribe: (args) => this.#answer(args),
-      onNext: ({ extra }, id, _payload, _args, result) => payloadOf(result, id, extra.socket),
       onError: (_context, _id, _payload, errors) => errors.map(withoutHttp),
     });
   }
@@ -205,24 +206,37 @@ export class WebSocketEndpoint {
 
   #answer({ contextValue }: ExecutionArgs): Promise<ExecutionResult | Results> {
     // `#prepare` has created it.
-    const { extra, request } = contextValue as Prepared;
+    const { extra, id, isWanted, request } = contextValue as Prepared;
     const { type } = request.operation;
     const execution = Promise.resolve(this.#options.engine.answer(request, 'stream'));
     if (type !== OperationTypeNode.SUBSCRIPTION) track(execution, this.#running);
     if (type === OperationTypeNode.MUTATION) track(execution, extra.mutations);
-    return execution;
+    const sent = (result: ExecutionResult): MaybePromise<ExecutionResult> =>
+      isWanted() ? sendResult(result, id, extra.socket).then(empty) : {};
+    return execution.then((answer): MaybePromise<ExecutionResult | Results> =>
+      Symbol.asyncIterator in answer
+        ? takenWith(answer, (take) => take().then((result) => result && sent(result)))
+        : sent(answer),
+    );
   }
 
   /** Returns the arguments for `execute` and `subscribe`, or the errors of the operation. */
-  #prepare(sent: SentOperation, extra: Extra, client: KnownClient): ExecutionArgs | readonly GraphQLError[] {
+  #prepare(
+    sent: SentOperation,
+    message: Omit<Prepared, 'request'>,
+    client: KnownClient,
+  ): ExecutionArgs | readonly GraphQLError[] {
     const { access, engine, nextRequestId } = this.#options;
+    const { extra } = message;
     const { name, owner, role, session, subject } = client;
-    const { address, beforeResult, liveQueries, origin, signal, subscriptions } = extra;
+    const { address, beforeResult, liveQueries, memory, origin, signal, subscriptions } = extra;
+    if (memory === null) return engine.refused(noMemory).errors;
     let prepared: OperationRequest | RequestErrorResult;
     try {
       prepared = engine.prepare(sent, {
         ...optionsIn(sent.extensions),
         client: name,
+        memory,
         address: clientAt(address),
         origin,
         subject,
@@ -246,7 +260,7 @@ export class WebSocketEndpoint {
     if ('errors' in prepared) return prepared.errors;
     const { document, definition } = prepared.operation;
     const operationName = definition.name?.value ?? null;
-    const contextValue: Prepared = { request: prepared, extra };
+    const contextValue: Prepared = { ...message, request: prepared };
     return { schema: document.schema, document: document.node, operationName, contextValue };
   }
 
@@ -269,6 +283,7 @@ export class WebSocketEndpoint {
       subscriptions: new Set(),
       liveQueries: new Set(),
       roundedNumber: null,
+      memory: null,
       mutations: new Set(),
       beforeResult: () => token.beforeResult(),
       refuse: (problem) => refuse(socket, problem),
@@ -288,7 +303,14 @@ export class WebSocketEndpoint {
         return true;
       },
     };
-    const transport = transportOf(socket, extra, log);
+    const open = (): Reservation => engine.budget.open(holder);
+    countUnfinishedMessages({
+      socket,
+      connection,
+      open,
+      onRefused: () => end(socket, closeCodes.tryAgainLater, 'no memory left for this client'),
+    });
+    const transport = transportOf(extra, open, log);
     // A subscription on a node that is cut off from the cluster is silent, as if nothing happened. The pong shows the difference.
     const onPing = (payload: unknown = pongOf(engine, extra)): Promise<void> =>
       transport.send(JSON.stringify({ type: 'pong', payload })) as Promise<void>;
@@ -376,35 +398,56 @@ function track(execution: Promise<unknown>, running: Set<Promise<unknown>>): voi
 /** How the message of an empty result ends. Such a message is dropped. */
 const emptyResult = '"type":"next","payload":{}}';
 
-/** What the protocol library sends for a result. It takes no JSON text, so that is sent from here, and the library gets an empty result. */
-async function payloadOf(result: SentResult, id: string, socket: WebSocket): Promise<FormattedExecutionResult> {
-  const text = resultText(result);
-  if (text === null)
-    return { ...result, ...(result.errors && { errors: result.errors.map(withoutHttp) }) } as FormattedExecutionResult;
-  await send(socket, `{"id":${JSON.stringify(id)},"type":"next","payload":${text}}`);
-  return {};
+const empty = (): ExecutionResult => ({});
+
+/**
+ * Results are sent from here, and the protocol library gets empty ones. It takes no JSON text, and would keep each result
+ * of a stream in memory until the next one.
+ */
+function sendResult(result: ExecutionResult, id: string, socket: WebSocket): Promise<void> {
+  const [before, data, after] = resultPieces(result) ?? [
+    '',
+    JSON.stringify({ ...result, errors: result.errors?.map(withoutHttp) }),
+    '',
+  ];
+  const head = `{"id":${JSON.stringify(id)},"type":"next","payload":${before}`;
+  return send(
+    socket,
+    data.length > shortTextLengthMax ? joinedBytes([head, data, after, '}'], 'utf8') : `${head}${data}${after}}`,
+  );
 }
 
-/** A connection as the protocol library sees it. */
-function transportOf(socket: WebSocket, extra: Extra, log: Log): Parameters<Server<Extra>['opened']>[0] {
+/** A connection as the protocol library sees it. Each message holds its memory until all answers to it have been sent. */
+function transportOf(extra: Extra, open: () => Reservation, log: Log): Parameters<Server<Extra>['opened']>[0] {
+  const { socket } = extra;
   return {
     protocol: socket.protocol,
-    send: (text) => (text.endsWith(emptyResult) ? undefined : send(socket, text)),
+    send: (text) => (text.endsWith(emptyResult) ? undefined : sendCounted(socket, text, open)),
     close: (code, reason) => socket.close(code, reason),
     onMessage: (take) => {
       socket.on('message', (data) => {
         // Messages on a connection that is being closed are ignored.
         if (socket.readyState !== socket.OPEN) return;
-        if (socket.bufferedAmount > unsentBytesMax) return cutOff(socket, log);
         // `ws` delivers text and binary messages as Buffers by default.
-        const text = Buffer.isBuffer(data) ? data.toString('utf8') : '';
+        const bytes = Buffer.isBuffer(data) ? data : Buffer.alloc(0);
+        const text = bytes.toString('utf8');
         const tooLarge = jsonTextError(text);
         if (tooLarge !== null) return socket.close(closeCodes.tooLarge, tooLarge.message);
         extra.roundedNumber = roundedNumber(text, 'payload', 'variables');
-        take(text).catch((error: unknown) => {
-          log.error({ err: error }, 'a WebSocket message could not be handled');
-          socket.close(closeCodes.internalError, 'Internal server error');
-        });
+        const memory = open();
+        const hasRoom =
+          memory.tryResize('body', bytes.length * estimatedBytes.perBodyByte) &&
+          memory.tryResize('request', parsedRequestBytes(bytes));
+        extra.memory = hasRoom ? memory : null;
+        if (!hasRoom) memory.release();
+        // Even the refusals would pile up.
+        if (!hasRoom && socket.bufferedAmount > 0) return cutOff(socket, log);
+        void take(text)
+          .catch((error: unknown) => {
+            log.error({ err: error }, 'a WebSocket message could not be handled');
+            socket.close(closeCodes.internalError, 'Internal server error');
+          })
+          .finally(() => memory.release());
       });
     },
   };
@@ -417,11 +460,21 @@ function withoutHttp(error: GraphQLError): GraphQLFormattedError {
 }
 
 /** Resolves when the operating system has accepted the data. So the next result of a stream waits for a client that reads slowly. */
-function send(socket: WebSocket, text: string): Promise<void> {
-  return new Promise((resolve, reject) => {
+function send(socket: WebSocket, text: string | Buffer): Promise<void> {
+  return new Promise((resolve) => {
     if (socket.readyState !== socket.OPEN) return resolve();
-    return socket.send(text, (error) => (error ? reject(error) : resolve()));
+    // An error closes the connection, which ends its operations.
+    return socket.send(text, { binary: false }, () => resolve());
   });
+}
+
+/** The same for a message that is no result. The errors of a document may be far longer than the document. */
+function sendCounted(socket: WebSocket, text: string, open: () => Reservation): Promise<void> {
+  const sending = send(socket, text);
+  if (socket.bufferedAmount === 0) return sending;
+  const memory = open();
+  memory.resize('answer', text.length * estimatedBytes.perBodyByte);
+  return sending.finally(() => memory.release());
 }
 
 /**
@@ -455,6 +508,7 @@ function refuseProtocol(socket: WebSocket): void {
 function keepAlive(socket: WebSocket): () => void {
   let isAnswered = true;
   socket.on('pong', () => (isAnswered = true));
+  answerPings(socket);
   const timer = setInterval(() => {
     // A ping would wait behind the unsent data. `SlowConsumers` decides about a client that is behind.
     if (socket.bufferedAmount > 0) return void (isAnswered = true);
@@ -463,6 +517,20 @@ function keepAlive(socket: WebSocket): () => void {
     return socket.ping();
   }, keepAliveMs);
   return () => clearInterval(timer);
+}
+
+/** While a pong is unsent, only the latest ping waits for its own (RFC 6455, 5.5.3). So pongs cannot pile up. */
+function answerPings(socket: WebSocket): void {
+  let latest: Buffer | null = null;
+  const answer = (ping: Buffer): void =>
+    socket.pong(ping, false, () => {
+      if (latest === ping || latest === null) latest = null;
+      else answer(latest);
+    });
+  socket.on('ping', (ping) => {
+    if (latest === null) answer(ping);
+    latest = ping;
+  });
 }
 
 /** Names under which client libraries and their manuals send a token in `connectionParams`. `token` is the documented one. */

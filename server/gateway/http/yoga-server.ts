@@ -9,12 +9,13 @@ import { badRequest, isForClients } from '../execution/client-errors.ts';
 import type { OperationEngine, SentOperation } from '../execution/operation-engine.ts';
 import type { RequestErrorResult } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
-import { ResultStream, type Results } from '../execution/result-stream.ts';
+import { ResultStream, takenWith, type Results } from '../execution/result-stream.ts';
 import { eventStream, wholeAnswerType } from './accepted-types.ts';
 import { tagAnswer } from './entity-tags.ts';
 import type { Exchange } from './reply.ts';
 import { operationInBody } from './request-body.ts';
-import { resultText } from './result-text.ts';
+import { resultPieces } from './result-text.ts';
+import { untilSent } from './request-memory.ts';
 
 /** What the gateway adds to a request that Yoga serves. */
 interface YogaContext {
@@ -75,15 +76,18 @@ function useInputLimits(engine: OperationEngine): YogaPlugin {
 /** The engine finds, parses and validates a document in one step, which is cached. It also stands in for `execute` and `subscribe`. */
 function useEngine(engine: OperationEngine): YogaPlugin {
   const executeIn =
-    ({ execute, prepared, request }: YogaContext & YogaInitialContext) =>
+    ({ exchange, execute, prepared, request }: YogaContext & YogaInitialContext) =>
     async () => {
       assert(prepared !== undefined, 'Yoga executes an operation only after `onParams`');
       const result = await execute(prepared);
       if (!(Symbol.asyncIterator in result)) return withText(result);
-      if (!(result instanceof ResultStream)) return result;
       // Yoga would write a live query in parts if the client takes that, too.
-      request.headers.set('accept', eventStream);
-      return result.map(withText);
+      if (result instanceof ResultStream) request.headers.set('accept', eventStream);
+      return takenWith(result, (take) =>
+        untilSent(exchange)
+          .then(take)
+          .then((made) => made && withText(made)),
+      );
     };
   return {
     async onParams({ params, setParams, context }) {
@@ -108,8 +112,8 @@ function useEngine(engine: OperationEngine): YogaPlugin {
 
 /** Yoga writes a result with its `stringify`, if it has one. */
 function withText(result: ExecutionResult): ExecutionResult & { readonly stringify?: () => string } {
-  const text = resultText(result);
-  return text === null ? result : { ...result, stringify: () => text };
+  const pieces = resultPieces(result);
+  return pieces === null ? result : { ...result, stringify: () => pieces[0] + pieces[1] + pieces[2] };
 }
 
 /** Runs a step in a time slice. If it throws, Yoga answers with the error in the form that clients see. */

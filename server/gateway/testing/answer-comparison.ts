@@ -12,6 +12,7 @@ import { fieldDocuments } from './field-documents.ts';
 import { randomSelection } from './random-selection.ts';
 import { RandomChanges, type Send } from './random-changes.ts';
 import { declarations, noCounters, recordingLog, schema } from './test-gateway.ts';
+import { MemoryBudget } from '../memory/memory-budget.ts';
 
 /** Queries for random entities or for the state of the cluster. Two fresh answers to them may differ. */
 const unsteady = /\{ (cluster|random\w+)\b/;
@@ -100,8 +101,13 @@ export class AnswerComparison {
   constructor(service: NodeService, responseCache: ResponseCache) {
     const options = { service, declarations, moduleServices: [new BotControl()] };
     const more = { costMax: 1e12, log: recordingLog(), counters: noCounters };
-    this.#cached = new OperationExecutor({ ...options, ...more, responseCache });
-    this.#fresh = new OperationExecutor({ ...options, ...more, responseCache: new ResponseCache(0) });
+    this.#cached = new OperationExecutor({ budget: new MemoryBudget(Infinity), ...options, ...more, responseCache });
+    this.#fresh = new OperationExecutor({
+      budget: new MemoryBudget(Infinity),
+      ...options,
+      ...more,
+      responseCache: new ResponseCache(0),
+    });
   }
 
   /** How the answers differ. Null if they are equal, or belong to different log indexes. */

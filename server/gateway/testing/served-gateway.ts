@@ -29,6 +29,7 @@ export const gatewayConfig: GatewayConfig = {
   timings: { slowOperationMs: 0, keepAliveMs: 65_000 },
   limits: {
     responseCache: 1,
+    inFlightBytesMax: 2 ** 30,
     cacheBytesMax: 2 ** 23,
     requestBodyBytesMax: bodyBytesMax,
     queryDepthMax: 16,
@@ -94,6 +95,7 @@ export async function serveGateway(
     errorCodes,
     counted,
     deliveries,
+    budget: gateway.engine.budget,
     renewCredentials: gateway.renewCredentials,
     fetch: (path: string, options: FetchOptions = {}) => fetchText(gateway.port, path, options),
     post: (query: string, more: object = {}, headers: Record<string, string> = {}) =>

@@ -19,6 +19,7 @@ import type { ResultStream } from '../execution/result-stream.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { Actors } from '../rules/actors.ts';
 import { MemoryNode } from './memory-node.ts';
+import { MemoryBudget } from '../memory/memory-budget.ts';
 
 const builtIn = readNodeSchema();
 export const { declarations } = builtIn;
@@ -48,6 +49,7 @@ export const noCounters: GatewayCounters = {
   subscriptionClosed: () => {},
   liveQueryPolled: () => {},
   exposeResponseCache: () => {},
+  exposeMemoryBudget: () => {},
 };
 
 /** A log that records its messages. */
@@ -85,6 +87,7 @@ export class TestGateway {
     this.#documents = documentCaches.get(served.schema) ?? new DocumentCache({ schema: served.schema, depthMax: 16 });
     documentCaches.set(served.schema, this.#documents);
     this.#executor = new OperationExecutor({
+      budget: new MemoryBudget(Infinity),
       ...served,
       service: this.node,
       moduleServices: [this.botControl],

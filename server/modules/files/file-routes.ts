@@ -5,7 +5,7 @@ import { allowSlowBody, replyJson } from '#server/gateway/http/public-port.ts';
 import { rateLimitedMessage, type RateLimit } from '#server/gateway/http/rate-limit.ts';
 import { replyFile } from '#server/gateway/http/reply-file.ts';
 import { refuse, reply, type Exchange } from '#server/gateway/http/reply.ts';
-import { dropBody } from '#server/gateway/http/request-body.ts';
+import { dropBody } from '#server/gateway/http/dropped-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';

@@ -1,6 +1,5 @@
 /** `GET /my-data`: what the deletion of a person would remove, as lines of JSON. */
 import { once } from 'node:events';
-import type { ServerResponse } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { jsonLine, type CutLine, type EndLine } from '#schema/graph-lines.ts';
 import type { ModuleHost, Route, RouteCaller } from '#server/gateway/context/module-services.ts';
@@ -25,6 +24,8 @@ import { TransferSlots } from '../files/transfer-slots.ts';
 import { fileLines } from './file-lines.ts';
 import type { DataLine } from './lines.ts';
 import { omissionsOf, PersonWalk, type ReadAsPerson } from './person-walk.ts';
+import { memoryOf } from '#server/gateway/http/request-memory.ts';
+import { noMemory } from '#server/gateway/memory/memory-budget.ts';
 
 const name = 'my-data';
 const perHourMax = 10;
@@ -89,7 +90,7 @@ export class MyDataRoute {
       await this.#slots.hold(String(person), () => {
         this.#count(person);
         response.writeHead(200, headers).write(jsonLine(firstLine));
-        return send(response, walk.lines(), ended.signal);
+        return send(exchange, walk.lines(), ended.signal);
       });
     } catch (error) {
       if (ended.signal.aborted) return;
@@ -179,17 +180,17 @@ async function findPerson(
 }
 
 /** Writes the lines as fast as the client takes them, and then their numbers. Rejects if the client leaves. */
-async function send(
-  response: ServerResponse,
-  parts: AsyncIterable<readonly DataLine[]>,
-  signal: AbortSignal,
-): Promise<void> {
+async function send(exchange: Exchange, parts: AsyncIterable<readonly DataLine[]>, signal: AbortSignal): Promise<void> {
+  const [{ response }, memory] = [exchange, memoryOf(exchange)];
   const counts = { entity: 0, association: 0, file: 0, 'left-out': 0 };
   let writtenAtMs = performance.now();
   for await (const lines of parts) {
     for (const { kind } of lines) counts[kind]++;
     if (lines.length > 0 || performance.now() - writtenAtMs > silentMsMax) {
-      if (!response.write(lines.map(jsonLine).join('') || ' ')) await once(response, 'drain', { signal });
+      const part = Buffer.from(lines.map(jsonLine).join('') || ' ');
+      if (!memory.tryResize('answer', part.length) && !(await memory.waitToResize('answer', part.length)))
+        throw noMemory;
+      if (!response.write(part)) await once(response, 'drain', { signal });
       writtenAtMs = performance.now();
     }
     // Reads from memory never wait, and would keep other requests waiting.

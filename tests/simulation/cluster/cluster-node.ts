@@ -261,6 +261,7 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
     nodesPerMachine: 1,
     cores: 0,
     memoryBytes: 0,
+    inFlightBytesMax: 0,
     cacheBytesMax,
     preloadPercent: profile.preloadPercent,
     memoryIndexes: 1,

@@ -9,6 +9,7 @@ import { Actors } from '#server/gateway/rules/actors.ts';
 import { noCounters, recordingLog } from '#server/gateway/testing/test-gateway.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { MemoryBudget } from '#server/gateway/memory/memory-budget.ts';
 
 /** Subject undefined: an operator asks. Null: a client whose token names no subject. */
 export type Execute = (subject: string | null | undefined, text: string) => Promise<ExecutionResult>;
@@ -21,6 +22,7 @@ export function gatewayOf(
   const documents = new DocumentCache({ schema: served.schema, depthMax: 16 });
   const actors = new Actors(served.declarations);
   const executor = new OperationExecutor({
+    budget: new MemoryBudget(Infinity),
     ...served,
     service,
     moduleServices: [new BotControl()],

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { CallTurns } from './call-turns.ts';
+import { ClientTurns } from './client-turns.ts';
 
 test('clients take turns, and a query that has ended leaves the queue', async () => {
-  const turns = new CallTurns(8);
+  const turns = new ClientTurns({ all: 4, ofClient: 2 });
   const begun = new Map<string, () => void>();
   const run = (name: string, { signal } = new AbortController()) =>
     turns.run(name.charAt(0), signal, () => new Promise<void>((end) => begun.set(name, end)));

@@ -1,19 +1,16 @@
 import { ClientTally, FairQueue } from '#consensus/collections/fair-queue.ts';
 
-/** How many live queries call functions at a time. The threads of a node divide its number among them. */
-const runsMax = { ofNode: 32, ofClient: 2 } as const;
+/** How much work runs at a time. */
+type RunsMax = Readonly<Record<'all' | 'ofClient', number>>;
 
-/**
- * Lets the clients take turns at running their live queries with async fields. One commit may wake thousands of them,
- * which would otherwise take all the room for calls. The queue is bounded by the live queries that a node admits.
- */
-export class CallTurns {
-  readonly #max: number;
+/** Lets clients take turns at work of which only some may run at a time. Its user bounds how much may wait. */
+export class ClientTurns {
+  readonly #max: RunsMax;
   readonly #waiting = new FairQueue<() => void>();
   readonly #running = new ClientTally();
 
-  constructor(threads: number) {
-    this.#max = Math.max(2 * runsMax.ofClient, Math.floor(runsMax.ofNode / threads));
+  constructor(max: RunsMax) {
+    this.#max = max;
   }
 
   /** Does the work in the client's turn. Resolves to null if the signal aborts before that. */
@@ -45,7 +42,7 @@ export class CallTurns {
   }
 
   #beginNext(): void {
-    if (this.#running.total < this.#max)
-      this.#waiting.take((client) => this.#running.of(client) < runsMax.ofClient)?.();
+    if (this.#running.total < this.#max.all)
+      this.#waiting.take((client) => this.#running.of(client) < this.#max.ofClient)?.();
   }
 }
