@@ -1,10 +1,14 @@
 // Goal: while one person uses a shared queue or pool to its limit, all ordinary requests of another succeed at their
-// first attempt. Method: three real nodes with accounts. Both people ask a follower that leaves its queries to SQL.
+// first attempt. Method: three real nodes with accounts and a small heap. Both people ask a follower that
+// leaves its queries to SQL.
 import { randomUUID } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createClient } from 'graphql-ws';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { WebSocket } from 'ws';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { photo } from '#server/modules/files/testing/photos.ts';
 import { ask, askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
@@ -19,6 +23,7 @@ const schema = `
     owner: Person @association(type: "ownedby", inverse: "owns", onDelete: CASCADE)
   }
   extend type Person { rows: [Row!]! @association(type: "owns", inverse: "ownedby") }
+  type Essay @entity { body: String! @constraint(maxLength: 200000) }
   extend type Query { work(how: String): Int @async }
   extend type Mutation { send(count: Int!, how: String): Note! }`;
 
@@ -49,6 +54,12 @@ const times = <Item>(length: number, item: (nth: number) => Item): Item[] =>
   Array.from({ length }, (_, nth) => item(nth));
 const aliases = (count: number, field: (nth: number) => string): string =>
   times(count, (nth) => `a${nth}: ${field(nth)}`).join(' ');
+
+interface RawRequest {
+  readonly headers?: string;
+  readonly body?: string;
+  readonly length?: number;
+}
 
 class Person {
   readonly id: string;
@@ -98,6 +109,27 @@ class Person {
     return answers;
   }
 
+  /** Sends the text of an HTTP request, and reads only the beginning of the answer. */
+  open(line: string, { headers = '', body = '', length = body.length }: RawRequest = {}): Socket {
+    const socket = connect(Number(new URL(this.#url).port), '127.0.0.1').on('error', () => undefined);
+    onTestFinished(() => void socket.destroy());
+    const common = `host: localhost\r\nauthorization: Bearer ${this.#token}\r\ncontent-type: application/json`;
+    socket.write(`${line} HTTP/1.1\r\n${common}\r\ncontent-length: ${length}\r\n${headers}\r\n${body}`);
+    return socket;
+  }
+
+  async webSocket(): Promise<WebSocket> {
+    const socket = new WebSocket(`${this.#url}/graphql`, 'graphql-transport-ws', bearing(this.#token));
+    onTestFinished(() => socket.terminate());
+    await once(
+      socket.on('error', () => undefined),
+      'open',
+    );
+    socket.send(JSON.stringify({ type: 'connection_init' }));
+    await once(socket, 'message');
+    return socket;
+  }
+
   /** Sends a picture, and asks for a size that the decoder must make. Returns the last status. */
   async showPicture(): Promise<number> {
     const sent = await this.fetch('pictures', await photo(randomUUID()));
@@ -112,8 +144,11 @@ class Person {
   }
 }
 
+const memoryBytes = 768 * 2 ** 20;
+
 let cluster: TestCluster;
 let url = '';
+let pid: number | null | undefined;
 /** It makes each query differ from the cached ones. */
 let serial = 0;
 const sum = (): string => `rowsAggregate(where: { size: { gt: ${-++serial} } }) { sum { size } }`;
@@ -127,11 +162,20 @@ beforeAll(async () => {
   writeFileSync(join(folder, 'instaface.graphql'), schema);
   writeFileSync(join(folder, 'instaface.functions.mjs'), functions);
   const app = { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), INSTAFACE_SOCIAL: '0', INSTAFACE_ACCOUNTS: '1' };
-  const limits = { INSTAFACE_QUEUE_COMMANDS_MAX: '32', INSTAFACE_CALL_DEADLINE_MS: '15000' };
-  cluster = await startSteadyCluster({ env: { ...app, ...limits, ...sqlOnly } });
-  url = (await cluster.followers())[0]?.url ?? '';
+  const limits = {
+    INSTAFACE_QUEUE_COMMANDS_MAX: '32',
+    INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
+    INSTAFACE_CALL_DEADLINE_MS: '15000',
+  };
+  cluster = await startSteadyCluster({
+    env: { ...app, ...limits, ...sqlOnly, INSTAFACE_MEMORY_BYTES: String(memoryBytes) },
+  });
+  const [follower] = await cluster.followers();
+  [url, pid] = [follower?.url ?? '', follower?.pid];
   const owner = await Person.signUp(url);
   for (let nth = 0; nth < 40; nth++) await owner.addRows();
+  for (const body of [...times(20, () => 'plain text '.repeat(18_000)), `ế${'\u0001'.repeat(100_000)}`])
+    await owner.get(batch, { input: { operations: [{ createEssay: { body } }] } });
 });
 afterAll(() => cluster?.stop());
 
@@ -147,6 +191,73 @@ async function useOrdinarily(person: Person): Promise<void> {
   });
   await person.get(`{ ${sum()} }`);
   expect([await person.showPicture(), (await person.fetch('my-data')).status]).toEqual([200, 200]);
+}
+
+/** About 18 MB. */
+const longTexts = (): string => `n${++serial}: essays(first: 21) { nodes { ${aliases(4, () => 'body')} } }`;
+const manyObjects = (): string =>
+  `n${++serial}: me { rows(first: 150) { nodes { owner { rows(first: 500) { nodes { id size createdAt } } } } } }`;
+const asking = (fields: string): RawRequest => ({ body: JSON.stringify({ query: `query @live { ${fields} }` }) });
+const largeBody = JSON.stringify({
+  query: '{ work(how: "hangs") }',
+  unused: times(100_000, () => ({ a: 'x'.repeat(25) })),
+});
+const begun = (socket: Socket): Promise<unknown> =>
+  new Promise((resolve) => socket.once('readable', () => resolve(null)).once('close', resolve));
+
+/** Without a budget, each would take more than the node has. */
+const floodsOfMemory: typeof floods = [
+  ['memory with large answers', 40, (greedy) => greedy.attempt(`{ ${manyObjects()} }`)],
+  [
+    'memory with escapes',
+    3,
+    (greedy) => greedy.attempt(`{ essays(first: 1) { nodes { ${aliases(240, () => 'body')} } } }`),
+  ],
+  ['memory with large requests', 150, (greedy) => begun(greedy.open('POST /graphql', { body: largeBody }))],
+  ['memory with unread answers', 80, (greedy) => begun(greedy.open('POST /graphql', asking(longTexts())))],
+  [
+    'memory with unread answers to GET',
+    80,
+    (greedy) => begun(greedy.open(`GET /graphql?query=${encodeURIComponent(`{ ${longTexts()} }`)}`)),
+  ],
+  [
+    'memory with unread events',
+    80,
+    (greedy) =>
+      begun(greedy.open('POST /graphql', { ...asking(longTexts()), headers: 'accept: text/event-stream\r\n' })),
+  ],
+  [
+    'memory with unread messages',
+    10,
+    async (greedy) => {
+      const socket = await greedy.webSocket();
+      socket.pause();
+      for (const id of times(20, String))
+        socket.send(JSON.stringify({ id, type: 'subscribe', payload: { query: `query @live { ${longTexts()} }` } }));
+    },
+  ],
+  [
+    'memory with unfinished messages',
+    200,
+    async (greedy) => (await greedy.webSocket()).send(largeBody, { fin: false }),
+  ],
+  [
+    'memory with live queries that it has read',
+    1,
+    async (greedy) => {
+      const socket = await greedy.webSocket();
+      for (const id of times(40, String)) {
+        socket.send(JSON.stringify({ id, type: 'subscribe', payload: { query: `query @live { ${longTexts()} }` } }));
+        expect((await once(socket, 'message'))[0].length).toBeGreaterThan(15e6);
+      }
+    },
+  ],
+];
+
+/** The most memory that the node has had so far. Only Linux tells it. */
+function peakBytes(): number {
+  if (process.platform !== 'linux') return 0;
+  return 1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
 }
 
 const slowNotes = { input: { operations: times(300, () => ({ createNote: { takesMs: 2 } })) } };
@@ -174,12 +285,14 @@ const floods: readonly (readonly [string, number, (greedy: Person) => Promise<un
   ['async calls that block their process', 200, (greedy) => greedy.attempt('{ work(how: "blocks") }')],
 ];
 
-test.each(floods)('a person who exhausts %s does not stop another', async (_, count, send) => {
+test.each([...floodsOfMemory, ...floods])('a person who exhausts %s does not stop another', async (_, count, send) => {
   const [greedy, other] = [await Person.signUp(url), await Person.signUp(url)];
   await greedy.addRows();
+  const peakBefore = peakBytes();
   const requests = times(count, () => send(greedy));
   const flood = Promise.all(requests);
   await Promise.race([flood, ...requests]);
   for (let round = 0; round < 2; round++) await useOrdinarily(other);
   await flood;
+  expect(peakBytes() - peakBefore).toBeLessThan(memoryBytes / 2);
 });

@@ -1,7 +1,8 @@
+import { bound } from '#server/graph/bound.ts';
 import { noMemory, type Reservation } from './memory-budget.ts';
 
-/** An answer takes its memory in steps of at least this size. The first is part of what every request holds. */
-const stepBytes = { first: 8 * 1024, later: 32 * 1024 };
+/** An answer takes its memory in steps of at least this size. The first needs no permission. */
+const stepBytes = { first: bound(8 * 1024, { small: 128 }), later: bound(32 * 1024, { small: 256 }) };
 
 /** The memory of one answer while it is built: its data, the work of its look-ups, and the values that it has loaded. */
 export class AnswerMemory {

@@ -1,0 +1,23 @@
+import { OperationTypeNode } from 'graphql';
+import { OperationExecutor } from '#server/gateway/execution/operation-executor.ts';
+import { Reservation } from '#server/gateway/memory/memory-budget.ts';
+
+/**
+ * Lets some queries and events of the nodes in this process run out of memory once, at a random point. They must then
+ * answer as the others do.
+ */
+export function refuseMemoryAtRandom(): void {
+  const mayFail = new WeakSet<Reservation>();
+  // oxlint-disable-next-line typescript/unbound-method -- They are called with their objects.
+  const [{ execute }, { tryResize }] = [OperationExecutor.prototype, Reservation.prototype];
+  OperationExecutor.prototype.execute = function (request, rootValue) {
+    const { memory, operation } = request;
+    if (memory && operation.type !== OperationTypeNode.MUTATION && operation.asyncFields.size === 0)
+      mayFail.add(memory);
+    return execute.call(this, request, rootValue);
+  };
+  Reservation.prototype.tryResize = function (use, bytes) {
+    const isRefused = use === 'answer' && Math.random() < 0.03 && mayFail.delete(this);
+    return !isRefused && tryResize.call(this, use, bytes);
+  };
+}
