@@ -185,9 +185,10 @@ export class FunctionsOfApp implements AppFunctions {
 
   /** Begins the time of a command's functions, unless its sender has to rest first. */
   #beginLimit(name: string, { budget, key, now: { progress } }: FunctionContext): TimeLimit {
-    const ms = this.#lateRuns.restMs({ name, key, sender: progress.sender }, performance.now());
+    const [run, nowMs] = [{ name, key, sender: progress.sender }, performance.now()];
+    const ms = this.#lateRuns.restMs(run, nowMs);
     if (ms > 0) progress.pause({ kind: 'rest', ms });
-    const limit = new TimeLimit(name);
+    const limit = new TimeLimit(name, { seemsEndless: this.#lateRuns.seemsEndless(run, nowMs) });
     this.#limits.set(budget, limit);
     return limit;
   }
@@ -299,8 +300,9 @@ export class FunctionsOfApp implements AppFunctions {
    * callers have to wait.
    */
   async #stopRun(): Promise<void> {
-    if (!(await hasStopped(this.#thread))) await this.#restart();
-    this.#lateRuns.noteReady(performance.now());
+    const wasKilled = !(await hasStopped(this.#thread));
+    if (wasKilled) await this.#restart();
+    this.#lateRuns.noteReady(performance.now(), { wasKilled });
   }
 
   async #restart(): Promise<void> {

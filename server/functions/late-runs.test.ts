@@ -50,3 +50,17 @@ test.each([1, 3, 50, Infinity])('%d senders of an endless function leave half of
   }
   expect(late).toBeLessThan(503);
 });
+
+test('a function seems endless for a sender whose runs had to be killed twice', () => {
+  const runs = new LateRuns();
+  const after = [true, false, true].map((wasKilled) => {
+    outcomes('a', { runs });
+    runs.noteReady(300, { wasKilled });
+    return runs.seemsEndless(usual, 300);
+  });
+  expect(after).toEqual([false, false, true]);
+  expect([runs.seemsEndless({ ...usual, sender: 'bob' }, 300), runs.seemsEndless(usual, 11_000)]).toEqual([
+    false,
+    false,
+  ]);
+});

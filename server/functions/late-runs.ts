@@ -27,6 +27,8 @@ interface LateRun extends Run {
   endMs: number;
   /** The process had to wait for a processor. */
   readonly wasStarved: boolean;
+  /** It did not stop when it was told to, so its thread was replaced. */
+  wasKilled?: boolean;
   /** It is a small part of a large deletion, and is repeated whatever else its sender has done. */
   readonly isPart: boolean;
 }
@@ -58,9 +60,15 @@ export class LateRuns {
   }
 
   /** Charges the last late run for the time until the thread was ready again. */
-  noteReady(nowMs: number): void {
+  noteReady(nowMs: number, { wasKilled = false } = {}): void {
     const last = this.#runs.at(-1);
-    if (last !== undefined) last.endMs = nowMs;
+    if (last !== undefined) [last.endMs, last.wasKilled] = [nowMs, wasKilled];
+  }
+
+  /** Whether the function had to be killed more than once lately, for this sender. */
+  seemsEndless({ name, sender }: Run, nowMs: number): boolean {
+    const killed = this.#runs.filter((run) => run.wasKilled && nowMs - run.endMs < latelyMs);
+    return killed.filter((run) => run.name === name && run.sender === sender).length > 1;
   }
 
   /** How long a run has to wait before it may begin. */
