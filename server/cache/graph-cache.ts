@@ -18,7 +18,7 @@ import { CacheTransfer } from './cache-transfer.ts';
 import { Coverage, uncountedEdgesMax } from './coverage.ts';
 import { CachedIndexes } from './indexes/cached-indexes.ts';
 import { IndexChanges } from './indexes/index-changes.ts';
-import { stepsFor } from './indexes/steps.ts';
+import { stepsFor } from '#server/graph/query/steps.ts';
 import { marks } from './record-table.ts';
 import { PastValues, rollForward, valueInTail, valueOf, type LazyEffect } from './values-in-tail.ts';
 import { Tail } from './tail.ts';

@@ -29,7 +29,7 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { indexedValue, Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { foundAnswer } from '#server/graph/testing/found-answer.ts';
-import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
+import { indexedAnswer, unmetered } from '#server/graph/testing/indexed-answer.ts';
 import { searchedTypes, type FindQuery } from '#server/graph/query/word-search.ts';
 import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
@@ -212,6 +212,7 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
   const byId = new Map(entities.map((entity) => [entity.id, entity]));
   const resultsOf = oncePer((_condition: Condition) => new Map<EntityId | string, boolean | undefined>());
   const graph: ScannedGraph = {
+    ...unmetered,
     once: (condition, part, search) =>
       resultsOf(condition).get(part) ?? resultsOf(condition).set(part, search()).get(part),
     entity: (id) => byId.get(id) ?? null,
@@ -429,7 +430,7 @@ it.each([1, 2, 3, 4])(
 
 function positionOf(entity: Entity, sorted: readonly IndexOrder[]): IndexedQuery['after'] {
   const [first = null, ...others] = sorted.map(
-    (order) => indexedValue(declarations, { entity, edge: null }, order) ?? '',
+    (order) => indexedValue(declarations, { entity, edge: null }, order, unmetered) ?? '',
   );
   return { value: others.length === 0 || first === null ? first : [first, ...others], id: entity.id };
 }

@@ -15,6 +15,7 @@ import { associated, ruleStepsMax } from '#server/graph/query/where.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryPrivateStore } from '#tests/support/services/test-databases.ts';
+import { unmetered } from '#server/graph/testing/indexed-answer.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
@@ -90,6 +91,7 @@ it('a scan finds what a walk through all entries does', () => {
   const property = fc.property(graphs, questions, fc.boolean(), (edges, asked, isFrozen) => {
     const listOf = (from: EntityId, name: string) => edges.filter((edge) => edge.from === from && edge.type === name);
     const graph: ScannedGraph = {
+      ...unmetered,
       entity: entityOf,
       association: (from, name, to) => listOf(from, name).find((edge) => edge.to === to) ?? null,
       list: (from, name, length) => ({

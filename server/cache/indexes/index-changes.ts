@@ -11,7 +11,7 @@ import type { CachedIndexes } from './cached-indexes.ts';
 import { edgesShape, keyOfTime, type IndexedValues } from './index-shapes.ts';
 import type { InvertedIndex } from './inverted-index.ts';
 import type { OrderedIndex } from './ordered-index.ts';
-import { charactersPerStep, stepsFor, stepsForTexts } from './steps.ts';
+import { charactersPerStep, stepsFor, stepsForTexts } from '#server/graph/query/steps.ts';
 
 /** The most work for one entry. Indexes that it changes beyond that are dropped, since the consensus waits meanwhile. */
 const stepsMax = bound(20_000, { small: 200 });

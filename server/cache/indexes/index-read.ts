@@ -12,15 +12,13 @@ import { thresholds, type Thresholds } from '#server/graph/query/thresholds.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
 import { positionOfColumn, tableShape, type ColumnName, type Holders, type IndexShape } from './index-shapes.ts';
 import { defineIndex, type IndexDefinition, type IndexScope, type OrderedIndex } from './ordered-index.ts';
-import { stepsFor, stepsForTexts } from './steps.ts';
+import { stepsFor } from '#server/graph/query/steps.ts';
 
 /** The most work for one plan of a query. It cannot pause. */
 const stepsMax = bound(4_000, { small: 40 });
 
 /** Unpacking so many edges of a list is one step. */
 const edgesPerStep = 8;
-/** Folding a text of up to so many steps is counted with the reading of its entity. */
-const shortTextSteps = 5;
 
 /** Where the candidates of a list come from, as operators read it. */
 export const sources = {
@@ -240,14 +238,6 @@ export class IndexRead implements ScannedGraph {
     const id = this.#read({ kind: 'unique', type: space, key }, this.graph.view.unique(space, key), 2);
     if (id === undefined) return undefined;
     return id === null ? [] : [id];
-  }
-
-  maySplit(texts: readonly string[]): boolean {
-    return this.charge(stepsForTexts(texts));
-  }
-
-  mayFold(values: readonly unknown[]): boolean {
-    return this.charge(Math.max(0, stepsForTexts(values) - shortTextSteps));
   }
 
   askDatabase(): Truth {

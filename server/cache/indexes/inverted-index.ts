@@ -8,7 +8,7 @@ import { byNewest, type Document, type DocumentSet } from './document-set.ts';
 import { keptLists, keptNearWords, KeptValues } from './kept-values.ts';
 import { PostingLists } from './posting-lists.ts';
 import { SortedRows } from './sorted-rows.ts';
-import { stepsForTexts } from './steps.ts';
+import { stepsForTexts } from '#server/graph/query/steps.ts';
 
 interface DocumentWithTexts extends Document {
   texts: readonly Text[];

@@ -9,6 +9,7 @@ import { rowValues, sortedShape, type Holders, type IndexShape } from './index-s
 import type { OrderedIndex } from './ordered-index.ts';
 import { rangeOfPrefix, sortKey } from './sort-keys.ts';
 import { compareRows, isWithin, narrowed, type Range, type Row, type Walk } from './sorted-rows.ts';
+import { stepsToFold } from '#server/graph/query/steps.ts';
 
 /** The rows of one range. Their keys can be compared with those of all other ranges of the query. */
 export interface RowsOfRange {
@@ -64,7 +65,7 @@ export class SortedRanges {
     const rows: Row[] = [];
     for (const { id, edge } of entries) {
       const values = rowValues(shape, this.#read.entity(id) ?? null, edge);
-      const [key] = values !== null && this.#read.mayFold(values) ? shape.keysOf(values) : [];
+      const [key] = values !== null && this.#read.charge(stepsToFold(values)) ? shape.keysOf(values) : [];
       if (key === undefined) continue;
       const row = { key, id: shape.sign * id };
       const group = groups.find(({ range }) => isWithin(range, row));

@@ -12,6 +12,7 @@ import { IdScope } from './search-scope.ts';
 import { wordKey } from './sort-keys.ts';
 import { narrowed, rangeOfKey, type Range } from './sorted-rows.ts';
 import { rangeOfBeginning, WordRows } from './word-rows.ts';
+import { stepsForTexts } from '#server/graph/query/steps.ts';
 
 /** The ranges of the index that have all entities of one stage, by one word of the query. */
 interface Source {
@@ -107,7 +108,7 @@ function sourcesOf(
 function wordsOf(read: IndexRead, { hasParts }: FindQuery, searched: SearchedType, id: EntityId) {
   const entity = read.entity(id);
   const texts = entity?.type === searched.type ? searchedTexts(searched, entity) : [];
-  read.maySplit(texts);
+  read.charge(stepsForTexts(texts));
   const words = searchedWords(searched, texts);
   const parts = hasParts === true ? indexParts(words, searched) : [];
   return { words: words.toSorted(compareValues), parts: parts.toSorted(compareValues) };

@@ -1,7 +1,7 @@
 import { edgesShape, keyOfTime, rowValues } from '#server/cache/indexes/index-shapes.ts';
 import type { InvertedIndex, LongText } from '#server/cache/indexes/inverted-index.ts';
 import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
-import { stepsFor, stepsForTexts } from '#server/cache/indexes/steps.ts';
+import { stepsFor, stepsForTexts } from '#server/graph/query/steps.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';

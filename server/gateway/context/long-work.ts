@@ -2,12 +2,28 @@ import { GraphError } from '#server/graph/errors.ts';
 import { askingField } from './asking-field.ts';
 import { allOf, handled, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from './time-slices.ts';
+import type { Meter } from '#server/graph/query/steps.ts';
 
 /** How long one operation may work in later time slices, in all of its runs together. */
 export const longWorkMsMax = 5_000;
 
 /** A long computation as a generator, which yields between short steps. */
 export type Steps<Result> = Generator<void, Result, void>;
+
+/** The work on values that a query may do without a pause. */
+const unpausedStepsMax = 50_000;
+
+/** Counts the work between two points at which a query can pause. One value is always allowed, however long it is. */
+export class StepMeter implements Meter {
+  steps = 0;
+
+  charge(steps: number): true {
+    if (this.steps > unpausedStepsMax && steps >= 1)
+      throw new GraphError('LIMIT_EXCEEDED', 'the conditions compare too many long texts for one entity: use fewer');
+    this.steps += steps;
+    return true;
+  }
+}
 
 interface LongWorkOptions {
   readonly client: string;

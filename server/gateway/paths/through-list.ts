@@ -31,6 +31,7 @@ import { IndexedEntries } from './indexed-entries.ts';
 import { Merge } from './merge.ts';
 import { growth, Walk } from './walk.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
+import { StepMeter } from '../context/long-work.ts';
 
 /** How many entries are checked against `except` and `where`, for one page or count. */
 const checkedMax = 10_000;
@@ -328,7 +329,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       const values = this.#orders.map((order, index) => {
         const field = fields[index];
         if (field !== undefined) return entry[field];
-        return (entity && indexedValue(this.#context.declarations, { entity, edge: null }, order)) ?? '';
+        return (
+          (entity && indexedValue(this.#context.declarations, { entity, edge: null }, order, new StepMeter())) ?? ''
+        );
       });
       // Several times faster than a spread.
       return { time, to, from, type, properties, path, pathCount, distance, values };

@@ -23,7 +23,7 @@ export function inMemory<Value>(value: MaybePromise<Value>): Value {
  */
 export class CachedGraph implements ScannedGraph {
   readonly #context: OperationContext;
-  /** The present loop ends when the run has made so many look-ups. */
+  /** The present loop ends when the run has made so many look-ups. Other work lowers it. */
   lookupsMax = 0;
 
   constructor(context: OperationContext) {
@@ -65,6 +65,11 @@ export class CachedGraph implements ScannedGraph {
   holdersOf({ space }: KeyedCombination, key: string): readonly EntityId[] {
     const id = this.#known(this.#context.unfiltered.unique(space, key));
     return id === null ? [] : [id];
+  }
+
+  charge(steps: number): true {
+    this.lookupsMax -= steps;
+    return this.#known(true);
   }
 
   #known<Value>(value: MaybePromise<Value>): Value {

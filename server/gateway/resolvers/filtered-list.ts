@@ -37,6 +37,7 @@ import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { TwoWayList } from './paging.ts';
 import type { FieldInfo } from './resolver.ts';
+import { StepMeter } from '../context/long-work.ts';
 
 /** The list of associations of one row. */
 export interface RowList {
@@ -243,7 +244,7 @@ function sortedBeyond(
   const { plan } = field;
   const rows = edges.map((edge) => {
     const entity = field.entityOf(edge);
-    return { id: edge.to, value: plan.columns.map(({ valueOf }) => valueOf(entity, edge)), entity, edge };
+    return { id: edge.to, value: plan.columns.map(({ valueOf }) => valueOf(entity, edge, field.meter)), entity, edge };
   });
   return (start === null ? rows : rows.filter((row) => sign * compareSorted(plan.orders, row, start) > 0))
     .sort((one, other) => sign * compareSorted(plan.orders, one, other))
@@ -286,6 +287,7 @@ class SortedEdge implements Edge {
   readonly #plan: ListPlan;
   readonly #entity: Entity;
   readonly #edge: Edge;
+  #cursor: string | undefined;
 
   constructor(plan: ListPlan, entity: Entity, edge: Edge) {
     this.time = edge.time;
@@ -304,9 +306,14 @@ class SortedEdge implements Edge {
     return this.#edge.properties;
   }
 
+  /** It is kept, since each alias would fold the texts again. */
   cursor(): string {
+    return (this.#cursor ??= this.#encode(new StepMeter()));
+  }
+
+  #encode(meter: StepMeter): string {
     const { columns, orders, isSearch } = this.#plan;
-    const [value = '', ...others] = columns.map(({ valueOf }) => valueOf(this.#entity, this.#edge));
+    const [value = '', ...others] = columns.map(({ valueOf }) => valueOf(this.#entity, this.#edge, meter));
     const order = isSearch || others.length > 0 || columns[0]?.isChanging === true ? orderKey(orders) : undefined;
     return encodeIndexCursor({ value: others.length === 0 ? value : [value, ...others], id: this.to, order });
   }

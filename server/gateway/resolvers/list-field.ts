@@ -32,6 +32,7 @@ import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { LoopPlan } from './loop-plan.ts';
 import { readPage } from './pages.ts';
 import type { FieldInfo } from './resolver.ts';
+import type { Meter } from '#server/graph/query/steps.ts';
 
 /** The part of a list in its own order that a page needs. */
 interface Head {
@@ -130,6 +131,11 @@ export class ListField {
       if (noted !== undefined) noted.steps += reader.lookups - before;
       reader.endLoop(before);
     }
+  }
+
+  /** Counts the work of `use`. */
+  get meter(): Meter {
+    return this.#graph;
   }
 
   /** The entity of a match, with its hidden properties. */

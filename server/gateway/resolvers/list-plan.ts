@@ -9,17 +9,18 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
-import { sortForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
+import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
-import { valueIn } from '#server/graph/schema-names.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { ConnectionArguments } from './connections.ts';
 import { filterableOf, hasShortenedBound } from './filterable.ts';
 import { isForLoop, planLoop, type LoopPlan } from './loop-plan.ts';
 import type { FieldInfo } from './resolver.ts';
+import type { Meter } from '#server/graph/query/steps.ts';
+import { meteredValue } from '#server/graph/query/scan.ts';
 
 export interface ListArguments extends ConnectionArguments {
   readonly where?: Where | null;
@@ -33,7 +34,7 @@ export interface ListArguments extends ConnectionArguments {
 export interface Column {
   /** The order of its values may change with the schema, so a cursor must name it. */
   readonly isChanging: boolean;
-  readonly valueOf: (entity: Entity, edge: Pick<Association, 'properties'>) => string;
+  readonly valueOf: (entity: Entity, edge: Pick<Association, 'properties'>, meter: Meter) => string;
 }
 
 export interface ListPlan {
@@ -141,16 +142,16 @@ function newPlan(
   return { plan, isPartial: hasShortenedBound(filter), inForce, stored: context.storedSchema(), formOf };
 }
 
-function columnOf(asked: Filterable, { property: key, isOfAssociation = false }: IndexOrder, formOf: FormOf): Column {
+function columnOf(asked: Filterable, order: IndexOrder, formOf: FormOf): Column {
+  const { property: key, isOfAssociation = false } = order;
   const found = asked.properties
     .values()
     .find((each) => each.isOfAssociation === isOfAssociation && formOf(each.property).key === key);
   assert(found !== undefined, 'a list is sorted by one of its properties');
   const { property } = found;
-  const { valueOf } = formOf(property);
+  const index = { property, form: formOf(property) };
   return {
     isChanging: key !== property.name,
-    valueOf: (entity, edge) =>
-      valueOf(isOfAssociation ? valueIn(property, edge.properties) : valueOfEntity(property, entity)),
+    valueOf: (entity, edge, meter) => meteredValue(index, entity, edge, order, meter) ?? '',
   };
 }

@@ -13,6 +13,7 @@ import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
 import { unknownHolder } from './past-reader.ts';
 import { boundConditions } from '#server/graph/query/id-parameters.ts';
+import { StepMeter } from '../context/long-work.ts';
 
 /** Reads the whole graph, including hidden entities. */
 export type UnfilteredReader = GraphReader &
@@ -40,6 +41,7 @@ export class ScannedReader implements ScannedGraph {
   /** Of the present attempt at a decision. */
   #loading: Promise<unknown>[] | null = null;
   #lookups = 0;
+  readonly #meter = new StepMeter();
 
   constructor(reader: RuleReader, declarations: Declarations, options: ScanOptions = {}) {
     this.#reader = reader;
@@ -77,6 +79,8 @@ export class ScannedReader implements ScannedGraph {
       const outerLookups = this.#lookups;
       this.#loading = null;
       this.#lookups = 0;
+      // The query could have paused here.
+      this.#meter.steps = 0;
       try {
         const decision = attempt();
         return decision === undefined ? this.#decideWhenLoaded(attempt, ifUnknown) : decision;
@@ -92,6 +96,10 @@ export class ScannedReader implements ScannedGraph {
     // The next attempt repeats them. A query that is within the limit with a full cache must also be with an empty one.
     this.#reader.charge(-this.#lookups);
     return andThen(allOf(this.#loading), () => this.decide(attempt, ifUnknown));
+  }
+
+  charge(steps: number): boolean {
+    return this.#meter.charge(steps);
   }
 
   entity(id: EntityId): Entity | null | undefined {

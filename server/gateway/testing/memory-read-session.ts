@@ -11,7 +11,7 @@ import { Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { searchedTypes } from '#server/graph/query/word-search.ts';
 import { foundAnswer } from '#server/graph/testing/found-answer.ts';
-import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
+import { indexedAnswer, unmetered } from '#server/graph/testing/indexed-answer.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import type { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import type { Commit, ReadCost, ReadSession } from '#server/cluster/node-service.ts';
@@ -296,6 +296,7 @@ function withLists(graph: ReplayedGraph): ScannedGraph {
     ({ from, type }) => `${from} ${type}`,
   );
   return {
+    ...unmetered,
     entity: (id) => graph.entity(id),
     association: (from, type, to) => graph.association(from, type, to),
     list: (from, type) => ({ edges: lists.get(`${from} ${type}`) ?? [], complete: true }),

@@ -14,8 +14,11 @@ import { KeysMissing, type GraphView } from './graph-view.ts';
 /** The leader serves nobody and sends no heartbeat while it checks a command. So a check may only read so many values and edges. */
 export interface Budget {
   readonly readsMax: number;
-  readonly exceeded: () => Error;
+  readonly exceeded: (need: string) => Error;
 }
+
+/** The work of one check on the values that it has read. It takes about a tenth of a second. */
+const stepsMax = 80_000;
 
 /** In a command with more effects, searching them costs more than a key saves. */
 const searchedEffectsMax = bound(200, { small: 20 });
@@ -30,6 +33,7 @@ export class CheckedGraph implements GraphView, ScannedGraph {
   readonly #missing: CacheKey[] = [];
   readonly #searched = new SearchResults();
   #reads = 0;
+  #steps = 0;
 
   /** `draft`: that of the command which is being evaluated. Without it, no key of a combination is used. */
   constructor(view: GraphOverlay, declarations: Declarations, budget: Budget, draft: GraphDraft | null = null) {
@@ -103,10 +107,17 @@ export class CheckedGraph implements GraphView, ScannedGraph {
 
   #noted<Value>(value: Value | undefined, key: CacheKey): Value | undefined {
     if (value === undefined) this.#missing.push(key);
-    if (++this.#reads <= this.#budget.readsMax) return value;
+    return ++this.#reads <= this.#budget.readsMax ? value : this.#refuse(`more than ${this.#budget.readsMax} look-ups`);
+  }
+
+  charge(steps: number): true {
+    return (this.#steps += steps) <= stepsMax || this.#refuse('too much work on long values');
+  }
+
+  #refuse(need: string): never {
     // With the missing values, the check may end sooner.
     this.needAll();
-    throw this.#budget.exceeded();
+    throw this.#budget.exceeded(need);
   }
 }
 

@@ -68,6 +68,10 @@ export class GraphWithout implements ScannedGraph {
     this.#leftOut = leftOut;
   }
 
+  charge(steps: number): boolean {
+    return this.#after.charge(steps);
+  }
+
   entity(id: EntityId): Entity | null | undefined {
     const after = this.#after.entity(id);
     return after && this.#leftOut.has(id) ? (this.#pending.entities.get(id) ?? null) : after;

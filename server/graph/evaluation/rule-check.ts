@@ -22,11 +22,8 @@ import { Refusal } from './refusal.ts';
 /** As many look-ups as a query may make. */
 const budget: Budget = {
   readsMax: 100_000,
-  exceeded: () =>
-    new Refusal(
-      'LIMIT_EXCEEDED',
-      `checking the rules of this mutation needs more than ${budget.readsMax} look-ups: change less at once`,
-    ),
+  exceeded: (need) =>
+    new Refusal('LIMIT_EXCEEDED', `checking the rules of this mutation needs ${need}: change less at once`),
 };
 
 /** The draft as rules see it: large deletions count as ended. */

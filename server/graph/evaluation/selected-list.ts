@@ -51,7 +51,7 @@ const furtherMin = bound(32, { small: 1 });
 
 const budget: Budget = {
   readsMax: 50_000,
-  exceeded: () => new Refusal('LIMIT_EXCEEDED', `the conditions of a list need more than ${budget.readsMax} look-ups`),
+  exceeded: (need) => new Refusal('LIMIT_EXCEEDED', `the conditions of a list need ${need}`),
 };
 
 /** For one read. Everything throws KeysMissing if it lacks a value, and Refusal past a bound. */
@@ -165,7 +165,10 @@ export class SelectedList {
     const rows = readEach(edges, (edge) => {
       const entity = graph.entity(edge.to);
       if (!entity) return [];
-      return { id: edge.to, values: orders.map((order) => indexedValue(graph.declarations, { entity, edge }, order)) };
+      return {
+        id: edge.to,
+        values: orders.map((order) => indexedValue(graph.declarations, { entity, edge }, order, graph)),
+      };
     }).flat();
     graph.needAll();
     const sign = hasAscendingIds({ order: orders }) ? 1 : -1;

@@ -38,6 +38,12 @@ export function unparsedProperties(holder: Holder): string | undefined {
   return texts.get(holder);
 }
 
+/** How many characters reading the properties would parse now. */
+export function lengthToParse(holder: Holder): number {
+  const text = texts.get(holder);
+  return text === undefined || recent.some((known) => known.text === text) ? 0 : text.length;
+}
+
 export function propertiesJson(holder: Holder): string {
   const text = texts.get(holder);
   if (text !== undefined) return text;

@@ -5,6 +5,7 @@ import { longTextsOf, wordsInEntity } from './counted-texts.ts';
 import type { WordsCondition } from './indexed-query.ts';
 import { partBeginning, queryWords } from './search-words.ts';
 import { searchedTexts, searchedWords, wordsAndParts, type SearchedType } from './word-search.ts';
+import { stepsForTexts, type Meter } from './steps.ts';
 
 /** For each word of the text, how the words of the index begin that match it. */
 export function soughtBeginnings(condition: WordsCondition): readonly (readonly string[])[] {
@@ -19,15 +20,12 @@ export function hasWords(
   searched: SearchedType,
   sought: ReturnType<typeof soughtBeginnings>,
   entity: Entity,
-  graph: {
-    entity(id: EntityId): Entity | null | undefined;
-    maySplit?(texts: readonly string[]): boolean;
-  },
+  graph: Meter & { entity(id: EntityId): Entity | null | undefined },
 ): boolean | undefined {
   const stored = longTextsOf(searched, entity).map(({ id }) => graph.entity(id));
   if (stored.includes(undefined)) return undefined;
   const [own, long] = [searchedTexts(searched, entity), stored.map(textIn)];
-  if (graph.maySplit?.([...own, ...long]) === false) return undefined;
+  if (!graph.charge(stepsForTexts([...own, ...long]))) return undefined;
   const words =
     searched.isRanked === true
       ? [...wordsInEntity(searched, entity).counts.keys(), ...searchedWords(searched, long)]

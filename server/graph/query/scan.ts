@@ -20,15 +20,16 @@ import type {
 import { operators } from './operators.ts';
 import { namedKey, type NamedKey } from './named-keys.ts';
 import { reverseLookup, hasReverseLookup } from './reverse-lookup.ts';
-import { declaredIndex, valueOfEntity } from './property-indexes.ts';
+import { absentValue, declaredIndex, valueForm, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
+import { comparisonsPerStep, stepsToFold, stepsToParse, type Meter } from './steps.ts';
 
 /** Whether something holds. Undefined: that depends on values that are not known. */
 export type Truth = boolean | undefined;
 
-/** The graph that conditions read. Undefined: the value is not known yet. */
-export interface ScannedGraph {
+/** The graph that conditions read. Undefined: the value is not known yet. It counts its own look-ups, and the scan charges it for all other work. */
+export interface ScannedGraph extends Meter {
   entity(id: EntityId): Entity | null | undefined;
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
@@ -39,10 +40,6 @@ export interface ScannedGraph {
   once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
   askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
-  /** Asked before these texts are split into words. False: that is too much work, so the condition stays undecided. */
-  maySplit?(texts: readonly string[]): boolean;
-  /** The same before the texts among these values are folded. */
-  mayFold?(values: readonly unknown[]): boolean;
 }
 
 /** Stands for properties of the past that are no longer known. Conditions on them stay undecided. */
@@ -65,20 +62,33 @@ const growth = 8;
 
 type AskedValue = Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>;
 
-/** The value of an entity, or of its association, in an index; for `contains`, all of it. Undefined: the schema declares no such index. */
+/** The value of an entity, or of its association, in an index; for `contains`, all of it. Undefined: the schema declares no such index, or the meter refuses. */
 export function indexedValue(
   declarations: IndexDeclarations,
   { entity, edge }: Scanned,
   asked: AskedValue,
+  meter: Meter,
 ): string | undefined {
   const { property, isOfAssociation = false } = asked;
   const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
   const index = declaredIndex(declarations, { type, property, isOfAssociation });
-  return index && comparedForm(index.form, asked.operator)(storedValue(index, entity, edge, asked));
+  return index && meteredValue(index, entity, edge, asked, meter);
 }
 
-function storedValue({ property }: IndexedProperty, entity: Entity, edge: Association | null, asked: AskedValue) {
-  return asked.isOfAssociation ? valueIn(property, edge?.properties ?? {}) : valueOfEntity(property, entity);
+/** The same for a known index. Undefined also if the properties are lost. */
+export function meteredValue(
+  { form, property }: Pick<IndexedProperty, 'form' | 'property'>,
+  entity: Entity,
+  edge: Pick<Association, 'properties'> | null,
+  { isOfAssociation, operator }: AskedValue,
+  meter: Meter,
+): string | undefined {
+  const holder = isOfAssociation ? edge : entity;
+  if (holder !== null && (!meter.charge(stepsToParse(holder)) || holder.properties === lostProperties))
+    return undefined;
+  const stored = isOfAssociation ? valueIn(property, edge?.properties ?? {}) : valueOfEntity(property, entity);
+  if (form.textOrder !== undefined && !meter.charge(stepsToFold([stored]))) return undefined;
+  return comparedForm(form, operator)(stored);
 }
 
 /** Whether an entity of the type meets the condition if it has no value of the property. */
@@ -252,26 +262,33 @@ function checkOfEntity(isMet: (entity: Entity, source: Source) => Truth): Check 
 
 function checkOfValue(condition: IndexCondition): Check {
   const { isOfAssociation = false, operator, property } = condition;
-  const key = `${operators[operator].needsWholeText} ${isOfAssociation} ${property}`;
+  // A text need not be folded to see that it is there.
+  const asksPresence = operator === '>' && condition.values[0] === absentValue;
+  const key = `${asksPresence} ${operators[operator].needsWholeText} ${isOfAssociation} ${property}`;
   let last: { declarations: IndexDeclarations; type: string; index: IndexedProperty | undefined } | undefined;
   return (candidate, { declarations, graph }) => {
     const { id, edge, values: earlier } = candidate;
     const entity = (candidate.entity ??= graph.entity(id));
     if (!entity) return entity === null ? false : undefined;
-    if ((isOfAssociation ? edge : entity)?.properties === lostProperties) return undefined;
     const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
-    if (last?.type !== type || last.declarations !== declarations)
-      last = { declarations, type, index: declaredIndex(declarations, { type, property, isOfAssociation }) };
+    if (last?.type !== type || last.declarations !== declarations) {
+      const index = declaredIndex(declarations, { type, property, isOfAssociation });
+      last = {
+        declarations,
+        type,
+        index: index && asksPresence ? { ...index, form: valueForm(index.property) } : index,
+      };
+    }
     if (last.index === undefined) return false;
     let known = earlier;
     while (known !== null && known.key !== key) known = known.earlier;
     if (known === null) {
-      const { form } = last.index;
-      const stored = storedValue(last.index, entity, edge, condition);
-      if (form.textOrder !== undefined && graph.mayFold?.([stored]) === false) return undefined;
-      known = candidate.values = { key, value: comparedForm(form, operator)(stored), earlier };
+      const value = meteredValue(last.index, entity, edge, condition, graph);
+      if (value === undefined) return undefined;
+      known = candidate.values = { key, value, earlier };
     }
-    return isInRange(known.value, condition);
+    const comparisons = condition.values.length + known.value.length / 8;
+    return graph.charge(comparisons / comparisonsPerStep) ? isInRange(known.value, condition) : undefined;
   };
 }
 
@@ -361,9 +378,9 @@ class ListSearch {
   }
 
   #hasOneOf(from: EntityId, entries: readonly EntityId[], source: Source): Truth {
-    return some(entries, (to) =>
-      this.#isMatch(source.graph.association(from, this.#condition.association, to), source),
-    );
+    const isMatch = (to: EntityId) =>
+      this.#isMatch(source.graph.association(from, this.#condition.association, to), source);
+    return this.#someInParts(entries, isMatch, (part) => `${from} to ${part.join()}`, source);
   }
 
   #leadsToOneOf(from: EntityId, ids: readonly EntityId[], source: Source): Truth {
@@ -402,13 +419,28 @@ class ListSearch {
     return this.#search(from, lengthMax, source);
   }
 
-  /** Many edges are checked in parts, between which a query can pause. */
   #hasMatch(from: EntityId, edges: readonly Association[], source: Source): Truth {
-    const isInPart = (start: number): Truth =>
-      some(edges.slice(start, start + headLength), (edge) => this.#isMatch(edge, source));
-    if (edges.length <= headLength) return isInPart(0);
-    const starts = Array.from({ length: Math.ceil(edges.length / headLength) }, (_, part) => part * headLength);
-    return some(starts, (start) => this.#once(`${from} ${start}`, source, () => isInPart(start)));
+    return this.#someInParts(
+      edges,
+      (edge) => this.#isMatch(edge, source),
+      (_, start) => `${from} ${start}`,
+      source,
+    );
+  }
+
+  /** Many items are checked in parts, between which a query can pause. */
+  #someInParts<Item>(
+    items: readonly Item[],
+    test: (item: Item) => Truth,
+    nameOf: (part: readonly Item[], start: number) => string,
+    source: Source,
+  ): Truth {
+    if (items.length <= headLength) return some(items, test);
+    const starts = Array.from({ length: Math.ceil(items.length / headLength) }, (_, part) => part * headLength);
+    return some(starts, (start) => {
+      const part = items.slice(start, start + headLength);
+      return this.#once(nameOf(part, start), source, () => some(part, test));
+    });
   }
 
   #once(part: EntityId | string, { graph }: Source, search: () => Truth): Truth {

@@ -23,8 +23,13 @@ import {
 } from '../query/property-indexes.ts';
 import { compareValues } from '../query/operators.ts';
 import { indexedValue, Scan, type Scanned, type ScannedGraph } from '../query/scan.ts';
+import type { Meter } from '../query/steps.ts';
+
+/** For tests, whose work has no bound. */
+export const unmetered: Meter = { charge: () => true };
 
 const noOthers: ScannedGraph = {
+  ...unmetered,
   entity: () => null,
   association: () => null,
   list: () => ({ edges: [], complete: true }),
@@ -76,7 +81,7 @@ export function indexedAnswer(
       values: orders.map((order) =>
         order.property === edgeTime.name
           ? indexValue(edgeTime, each.edge?.time)
-          : (indexedValue(declarations, each, order) ?? ''),
+          : (indexedValue(declarations, each, order, unmetered) ?? ''),
       ),
       id: each.entity.id,
     };
@@ -103,7 +108,7 @@ function groupsOf(
       const end = graph.list(each.entity.id, property.association, 1)?.edges[0]?.to;
       return endValue(end !== undefined && scan.meets(each, property.when) === true ? end : null);
     }
-    const value = indexedValue(declarations, each, { property });
+    const value = indexedValue(declarations, each, { property }, unmetered);
     assert(value !== undefined, `${property} has an index`);
     return value;
   };
