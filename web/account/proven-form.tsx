@@ -24,10 +24,15 @@ export function ProvenForm({ act, children, ...form }: ProvenFormProps): ReactNo
       {children}
       <KnownName />
       {usesLink ? (
-        <p role="status" className={isMailed ? undefined : 'faint'}>
-          {isMailed
-            ? 'Nothing has changed yet. Open the link that is on its way to your present address, and then send this form again within 5 minutes.'
-            : 'You have no password. Unless you have just signed in by a link, you first get one by mail.'}
+        <p role="status" className="faint">
+          {isMailed ? (
+            <strong>
+              Nothing has changed yet. Open the link that is on its way to your present address, and then send this form
+              again within 5 minutes.
+            </strong>
+          ) : (
+            'You have no password. Unless you have just signed in by a link, you first get one by mail.'
+          )}
         </p>
       ) : (
         <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
