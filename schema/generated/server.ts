@@ -2736,8 +2736,12 @@ export type Undeclared = {
   readonly entities: UndeclaredEntityConnection;
   /** The names of the entity types. */
   readonly entityTypes: ReadonlyArray<Scalars['String']['output']>;
+  /** The stored names of the single associations that have been lists. */
+  readonly formerLists: ReadonlyArray<Scalars['String']['output']>;
   /** What the cluster has recorded as protected by rules, declared or not. `instaface check` compares a new schema with it. */
   readonly guards: ReadonlyArray<UndeclaredGuard>;
+  /** What the cluster has recorded as read by rules, for `instaface check`. Its format may change. Null if nothing is recorded. */
+  readonly ruleInputs: Maybe<Scalars['JSON']['output']>;
 };
 
 

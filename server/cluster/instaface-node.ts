@@ -100,6 +100,7 @@ export class InstafaceNode implements NodeService {
   readonly backupState = () => this.#parts.backups.state();
   readonly cacheFill = () => this.#parts.readView.cacheFill;
   readonly databaseReport = (): DatabaseReport => this.#parts.database();
+  readonly schemaComparison = () => this.#parts.readView.schema.comparison;
   readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
 
   constructor(options: InstafaceNodeOptions) {
@@ -253,6 +254,7 @@ export class InstafaceNode implements NodeService {
       database,
       // A node that has been ready stays ready while a changed schema rewrites stored keys or computes properties.
       isAdaptingData: !this.#hasBeenReady && schemaChanges.isBusy,
+      isComparingSchema: readView.schema.comparison !== null,
       warming: this.#hasBeenReady ? null : this.#warmWait.reason(canLoad),
       warnings: [...readView.schema.warnings, ...this.#warnings()],
     });

@@ -28,6 +28,10 @@ import { missesUndeclared } from '#server/import-export/seed/declared-entities.t
 import { UsageError } from '#server/config/usage-error.ts';
 import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import type { Guard } from '#server/graph/former-rules.ts';
+import { joinTypes } from '#server/graph/declarations.ts';
+import type { SchemaRecord } from '#server/graph/schema-change/losses.ts';
+import type { RecordedInputs } from '#server/graph/schema-change/recorded-inputs.ts';
+import { defaultName } from '#server/graph/stored-schema.ts';
 import { GraphError } from '#server/client/client.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
 import { ExportReader, storedTypeOf, unknownRights } from '#server/import-export/transfer/export-reader.ts';
@@ -109,23 +113,21 @@ function withTriggers(
 }
 
 /** What the schema means for the stored data. With `errors`, no node may start with it. */
-export async function compareWithData(
-  { declarations, renames }: NodeSchema,
-  { data, urls }: Pick<CheckCommand, 'data' | 'urls'>,
-) {
+export async function compareWithData(schema: NodeSchema, { data, urls }: Pick<CheckCommand, 'data' | 'urls'>) {
   const findings =
     urls !== null
-      ? await compareSchema(declarations, await graphAt(urls))
+      ? await compareSchema(schema, await graphAt(urls))
       : data !== null
-        ? await withDatabase(databaseIn(data), (graph) => compareSchema(declarations, graph))
+        ? await withDatabase(databaseIn(data), (graph) => compareSchema(schema, graph))
         : [];
   const errors = findings
     .filter(({ code }) => code === 'RENAME_REFUSED')
     .map(({ subject, message, advice }) => {
-      const location = renames.find((rename) => rename.path === subject)?.location ?? 'schema';
+      const location = schema.renames.find((rename) => rename.path === subject)?.location ?? 'schema';
       return `${location}: ${subject}: ${message}\n  → ${advice}`;
     });
-  return { errors, findings };
+  const lost = findings.filter(({ code }) => code === 'MEANING_LOST');
+  return { errors: [...errors, ...lost.map(describeFinding)], findings };
 }
 
 /** The URL as the nodes of that folder read it. */
@@ -195,14 +197,15 @@ async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
   for (const { type } of reader.outline) {
     const declared = reader.types.find((each) => storedTypeOf(each) === type);
     const count = (await reader.entities(type, null)).totalCount ?? 0;
-    if (count > 0) types.push({ type, count, key: declared && storedKeyOf(declared) });
+    if (count > 0) types.push({ type, count, key: declared?.key && storedNameIn(declared, declared.key) });
   }
   const associationTypes = reader.usedAssociations;
   return {
     types,
     associationTypes,
     recordedAssociations: reader.recordedAssociations,
-    guards: await guardsAt(reader),
+    guards: (await recordedAt<readonly Guard[]>(reader, 'guards { kind type name right }')) ?? [],
+    record: await recordAt(reader),
     defaultOf: (owner, property) => defaultAt(reader, owner, property),
     entities: (type, after) => reader.entities(type, after),
     associations: async (positions) => {
@@ -213,15 +216,35 @@ async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
   };
 }
 
-async function guardsAt({ client }: ExportReader): Promise<readonly Guard[]> {
+/** A part of the cluster's record. Null: the nodes do not have it. */
+async function recordedAt<Part>({ client }: ExportReader, field: string): Promise<Part | null> {
   try {
-    const document = 'query Guards { undeclared { guards { kind type name right } } }';
-    return (await client.query<{ undeclared: { guards: readonly Guard[] } }>(document)).undeclared.guards;
+    const document = `query Recorded { undeclared { part: ${field} } }`;
+    return (await client.query<{ undeclared: { part: Part | null } }>(document)).undeclared.part;
   } catch (error) {
-    // For stored data of 0.3.0: before the upgrade it is checked through its own nodes, which lack the field.
-    if (error instanceof GraphError && error.code === 'BAD_INPUT') return [];
+    // For stored data of 0.7.0: before the upgrade it is checked through its own nodes, which may lack the field.
+    if (error instanceof GraphError && error.code === 'BAD_INPUT') return null;
     throw error;
   }
+}
+
+async function recordAt(reader: ExportReader): Promise<SchemaRecord> {
+  const ruleInputs = await recordedAt<RecordedInputs>(reader, 'ruleInputs');
+  const formerLists = await recordedAt<readonly string[]>(reader, 'formerLists');
+  const all = reader.recordedAssociations;
+  const associations = all.map(({ type, fromTypes, inverse, isList }) => {
+    const toType = joinTypes(all.find((each) => each.type === inverse)?.fromTypes ?? []);
+    const single = !isList && formerLists?.includes(type) === false;
+    return [type, { fromType: joinTypes(fromTypes), toType, single, inverses: [inverse] }] as const;
+  });
+  const defaults = reader.types.flatMap((declared) =>
+    declared.properties.flatMap(({ name }) => {
+      const owner = { kind: 'entity', type: storedTypeOf(declared) } as const;
+      const value = defaultAt(reader, owner, { name }) ?? null;
+      return value === null ? [] : [[defaultName(owner, storedNameIn(declared, name)), value] as const];
+    }),
+  );
+  return { associations: new Map(associations), defaults: new Map(defaults), ...(ruleInputs && { ruleInputs }) };
 }
 
 /** Hidden values would count as missing, and hidden entities would not be compared. */
@@ -265,6 +288,6 @@ function defaultAt(
   return found?.defaultValue as ReturnType<StoredGraph['defaultOf']>;
 }
 
-function storedKeyOf({ key, renamed }: DeclaredType): string | null {
-  return renamed.find(({ property, value }) => property === key && value === null)?.was ?? key;
+function storedNameIn({ renamed }: DeclaredType, name: string): string {
+  return renamed.find(({ property, value }) => property === name && value === null)?.was ?? name;
 }

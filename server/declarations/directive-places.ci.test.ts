@@ -9,6 +9,7 @@ import { SchemaError } from './schema-errors.ts';
 
 /** Each directive, with a type of field that fits it. */
 const samples: Readonly<Record<string, readonly [given: string, type: string]>> = {
+  abandon: ['(data: "Box.old")', 'String'],
   access: ['(read: [])', 'String'],
   aggregateOf: ['(association: "has")', 'String'],
   association: ['(type: "likes")', 'Box'],
@@ -74,7 +75,7 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
     ['extend type Mutation { give(x: Int HERE): Boolean }', ''],
     ['interface Unused { y(x: TYPE HERE): Int }', ''],
   ],
-  SCHEMA: [['extend schema HERE', 'strict']],
+  SCHEMA: [['extend schema HERE', 'abandon strict']],
   SCALAR: [['extend scalar DateTime HERE', '']],
   ENUM_VALUE: [
     ['enum Size { BIG HERE } extend type Box { size: Size }', 'was'],
@@ -86,7 +87,7 @@ function read(sdl: string) {
   try {
     const { declarations, warnings } = readNodeSchema({ social: false, functions: '' }, `${box}\n${sdl}`);
     const model = JSON.stringify({ ...declarations, modules: null }, (_, value: unknown) =>
-      value instanceof Map ? [...value] : value,
+      value instanceof Map || value instanceof Set ? [...value] : value,
     );
     // These are about directives that are missing. `rule-warnings.ci.test.ts` tests them.
     return { model, reports: warnings.filter((text) => !/no rule says|visitors can list/.test(text)) };

@@ -77,6 +77,17 @@ export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors
   return { entities, associations: read(associationNames(objects, declared)), properties, values, renames };
 }
 
+/** Reads `@abandon`, the opposite of `@was`: the stored data that the schema gives up. */
+export function abandonedIn({ definitions }: DocumentNode, errors: SchemaErrors): ReadonlySet<string> {
+  const stated = definitions
+    .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
+    .flatMap(({ directives = [] }) => directives.filter(({ name }) => name.value === 'abandon'));
+  for (const directive of stated)
+    if (!directiveText(directive, 'data'))
+      errors.add(directive, 'data of @abandon must be one string, such as "Person.isPrivate"');
+  return new Set(stated.flatMap((directive) => directiveText(directive, 'data') ?? []));
+}
+
 /** Rejects a former name that something else of the same kind has or had. */
 function checkedNames(named: readonly Named[], within: string, errors: SchemaErrors): readonly FormerName[] {
   const present = new Set(named.map(({ name }) => name));

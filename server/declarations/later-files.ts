@@ -139,6 +139,7 @@ export function withPossiblePaths(definition: DefinitionNode, all: readonly Defi
 
 /** Directives that were added later. */
 const laterDirectives: ReadonlySet<string> = new Set([
+  'abandon',
   'async',
   'deny',
   'intended',

@@ -13,7 +13,7 @@ import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
+import { abandonedIn, formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
 import { withNullableProperties, readRules } from './read-rules.ts';
 import { withCombinations } from './read-combinations.ts';
@@ -105,8 +105,9 @@ export function declarationsOf(
   const computed = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
   const entities = withCombinations(typeDefs, { entities: computed, associations }, errors);
   const through = readThrough(typeDefs, { entities, associations, ...(rules && { rules }) }, errors);
+  const abandoned = abandonedIn(typeDefs, errors);
   errors.end();
-  const declarations = { entities, associations, through, ...(rules && { rules }), modules };
+  const declarations = { entities, associations, through, abandoned, ...(rules && { rules }), modules };
   return {
     declarations: { ...declarations, digest: digestOf(declarations) },
     renames: names.renames,

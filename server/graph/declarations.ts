@@ -161,6 +161,8 @@ export interface Declarations {
   readonly rules?: AccessRules;
   /** The fields with `@through`. Absent: none. */
   readonly through?: ThroughFields;
+  /** The stored data that the schema gives up (`@abandon`). Absent: none. */
+  readonly abandoned?: ReadonlySet<string>;
   /** From the record of the schema (`declarationsInForce`). Absent: every computed property counts as done. */
   readonly progresses?: Progresses;
   /** From the record too: the entity types that the schema lacks, with only their keys. That is enough to delete their entities. */

@@ -1,7 +1,7 @@
 /**
  * The cluster's record of the schemas that its graph was written under. Nodes read their schema from files. A file can be missing at one
  * start or differ at the next, while the stored graph stays. So the leader records every association type, and for each entity type the
- * property whose values are stored as keys, which computed properties are kept true, and what has a rule.
+ * property whose values are stored as keys, which computed properties are kept true, what has a rule, and what rules read.
  *
  * The record is itself an entity, so it is in the log and in the database like all others. Every leader finds it, whichever of them it
  * starts from.
@@ -25,6 +25,7 @@ import { formerGuards, guardsOf, withFormerRules, type Guard } from './former-ru
 import { jsonEqual } from './json.ts';
 import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-inverses.ts';
 import type { KeyedCombination, KeyedProperty } from './query/indexed-query.ts';
+import { recordInputs, type RecordedInputs } from './schema-change/recorded-inputs.ts';
 
 /** No entry creates this id, clients cannot name it, and no type that begins with `__` can be declared. */
 export const schemaEntityId = 0 as EntityId;
@@ -76,6 +77,8 @@ export interface StoredSchema {
   /** The progress of each backfill (`backfillsOf`), and a mark for each combination (`withMarkedCombinations`). */
   readonly computed: Progresses;
   readonly guards: readonly Guard[];
+  /** Absent: no leader has written it yet, or one of 0.7.0 has dropped it. */
+  readonly ruleInputs?: RecordedInputs;
   /** The last declared `@default` of each property, by `defaultName`. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
   /** The kind of each property of a combination that has had no other since its type was declared, by `spaceOf`. */
@@ -96,7 +99,9 @@ export const emptyStoredSchema: StoredSchema = {
 export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): StoredSchema {
   if (entity === null) return emptyStoredSchema;
   const { associations, keys, computed = {}, defaults = {}, guards = [], kinds, upgradeIndex } = entity.properties;
+  const { ruleInputs } = membersOf<RecordedInputs>(entity.properties);
   return {
+    ...(ruleInputs && { ruleInputs }),
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
     computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
@@ -120,6 +125,7 @@ export function schemaProperties({
   defaults,
   guards,
   kinds,
+  ruleInputs,
   upgradeIndex,
 }: StoredSchema): Entity['properties'] {
   return {
@@ -130,6 +136,7 @@ export function schemaProperties({
     ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),
     ...(kinds !== undefined && { kinds }),
+    ...(ruleInputs && { ruleInputs }),
     ...(upgradeIndex !== undefined && { upgradeIndex }),
   };
 }
@@ -303,6 +310,12 @@ export function recordDefaults(stored: StoredSchema, { entities, associations }:
   return jsonEqual(Object.fromEntries(defaults), Object.fromEntries(stored.defaults))
     ? stored
     : { ...stored, defaults };
+}
+
+/** The record with what the rules of a schema read, or the same object if it has that. */
+export function recordRuleInputs(stored: StoredSchema, own: Declarations, isRunByAll: boolean): StoredSchema {
+  const ruleInputs = recordInputs(stored.ruleInputs, own, isRunByAll);
+  return jsonEqual(ruleInputs, stored.ruleInputs ?? null) ? stored : { ...stored, ruleInputs };
 }
 
 /** The present and former types of an end, since entities of former types keep their edges. Null: it has always had one type. */

@@ -21,6 +21,8 @@ import type { Metrics } from '#server/observability/metrics.ts';
 import { openAsyncFunctions } from './async-functions.ts';
 import { addressOf } from './node-address.ts';
 import { appDigestsOf } from './comparison/app-digests.ts';
+import { refusalError } from './comparison/loss-findings.ts';
+import { SchemaRefused } from '#server/graph/schema-change/losses.ts';
 import { functionLog } from '#server/observability/function-log.ts';
 import { openAppFunctions } from './node-functions.ts';
 import { checkFitsSettings, type NodeSchema } from './node-schema.ts';
@@ -30,7 +32,7 @@ import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
 import { buildNode, type BuildNodeOptions, type BuiltNode } from './build-node.ts';
 import type { FolderLock } from './folder-lock.ts';
 import type { GatewayThreads } from './gateway-threads.ts';
-import { untilCaughtUp, untilDatabaseAnswers, untilIndexesAreBuilt } from './until-serving.ts';
+import { untilCaughtUp, untilCompared, untilDatabaseAnswers, untilIndexesAreBuilt } from './until-serving.ts';
 
 interface StartNodeOptions extends Pick<
   BuildNodeOptions,
@@ -97,7 +99,7 @@ class OpenedParts {
 }
 
 async function startParts(options: StartNodeOptions, opened: OpenedParts): Promise<StartedNode> {
-  const { directory, input, isServed, log, metrics, schema, signal, version } = options;
+  const { directory, input, isServed, log, metrics, schema, version } = options;
   for (const text of options.config.ignored) log.warn({ code: 'SETTING_IGNORED' }, text);
   const tracing = await tracingOf(options.config, log, version);
   opened.add(() => tracing?.close());
@@ -126,16 +128,20 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const appDigests = followDigests(options, functions);
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
   const count = isServed ? threadCountOf(config) : 0;
-  const node = await buildInFolder({ ...built, functionLines: appLog.lines, threadCount: count }, waits);
+  const { ended, unlessRefused } = followRefusal(options);
+  const node = await buildInFolder({ ...built, ended, functionLines: appLog.lines, threadCount: count }, waits);
   opened.add(() => node.close());
   if (options.alone !== undefined) refuseOthers(node.service, config);
   waits.waitsFor = () => node.service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
-  await untilCaughtUp(() => node.service.health(), signal);
-  // A single node has no other leader to forward to, and its program asks as soon as the start is over.
-  if (options.alone !== undefined) {
-    await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
-    await untilIndexesAreBuilt(node.store, signal);
-  }
+  await unlessRefused(async (signal) => {
+    await untilCaughtUp(() => node.service.health(), signal);
+    // A single node has no other leader to forward to, and its program asks as soon as the start is over.
+    if (options.alone !== undefined) {
+      await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
+      await untilIndexesAreBuilt(node.store, signal);
+    }
+    await untilCompared(node.service.schemaComparison, signal);
+  });
   const counters = metrics.gateway;
   const { clusterId, service } = node;
   const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);
@@ -168,6 +174,20 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   await executeWith(operationsAt(gateway, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
   return { service, functions, engine: gateway.engine, url: config.publicUrl, stop };
+}
+
+/** A refused schema fails the start. If the node has had no leader or database until later, it ends then. */
+function followRefusal({ ended, schema, signal }: StartNodeOptions) {
+  const refusal = new AbortController();
+  let refuse = (error: Error): void => refusal.abort(error);
+  return {
+    ended: (error: Error) => (error instanceof SchemaRefused ? refuse(refusalError(error, schema)) : ended(error)),
+    unlessRefused: async (wait: (signal: AbortSignal) => Promise<void>): Promise<void> => {
+      await wait(AbortSignal.any([signal, refusal.signal]));
+      refusal.signal.throwIfAborted();
+      refuse = ended;
+    },
+  };
 }
 
 /** Returns a function that gives the digests of the app as it runs now. */

@@ -52,6 +52,11 @@ export function untilIndexesAreBuilt(
   return until(signal, (waitedMs) => store.isBuildingIndexes !== true || waitedMs > timeoutMs);
 }
 
+/** Resolves when the node has decided on its schema, or cannot for now. Only the size of the data bounds this wait. */
+export function untilCompared(comparison: () => 'running' | 'stalled' | null, signal: AbortSignal): Promise<void> {
+  return until(signal, () => comparison() !== 'running');
+}
+
 async function until(signal: AbortSignal, isOver: (waitedMs: number) => boolean): Promise<void> {
   const beganMs = performance.now();
   while (!signal.aborted && !isOver(performance.now() - beganMs)) await pause(pollMs);

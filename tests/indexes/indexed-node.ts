@@ -142,7 +142,7 @@ export class IndexedNode {
       client: 'ada',
       ...parts,
       ...read,
-      schema,
+      schema: { ...schema, checkUsable() {} },
       willArrive: () => true,
     });
   }

@@ -76,6 +76,20 @@ test('changed types are served without an outage, however an editor saves them',
   expect(readFileSync(join(app, 'schema.graphql'), 'utf8'), 'a file of the app').toBe('type Own { a: Int }');
 });
 
+test('a change that would open stored data leaves the former schema', { timeout: 4 * boundMs }, async () => {
+  const schema = (flag: string, was = '') => `${tool(`${flag}: Boolean @index ${was}`)}
+    extend type Tool @subject @deny(read: ["everybody"], where: { ${flag}: { eq: true } })`;
+  const { app, said, urls } = await up({ 'instaface.graphql': schema('isHidden') });
+  const [file, graph] = [join(app, 'instaface.graphql'), connect(urls)];
+  await graph.mutate('mutation { createTool(input: { name: "saw", isHidden: true }) { commit { index } } }');
+  writeFileSync(file, schema('isSecret'));
+  expect(await said('@abandon')).toMatch(/nodes cannot use it[^]*the rule to read Tool[^]*@was\(name: "isHidden"\)/);
+  expect(await graph.query('{ tool(name: "saw") { isHidden } }')).toEqual({ tool: { isHidden: true } });
+  writeFileSync(file, schema('isSecret', '@was(name: "isHidden")'));
+  await said(done);
+  expect(await graph.query('{ tool(name: "saw") { isSecret } }')).toEqual({ tool: { isSecret: true } });
+});
+
 test('the files of a folder may come and go, and the written schema follows', { timeout: 4 * boundMs }, async () => {
   const written = '# Written by `instaface schema`';
   const { app, said, urls } = await up({ 'schema/tool.graphql': tool('@subject') }, '--nodes', '1', '--accounts');

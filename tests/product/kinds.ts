@@ -107,6 +107,7 @@ export const kinds = {
   outcome: ['done', 'BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'UNAUTHENTICATED', 'REFUSED', 'FUNCTION_FAILED'],
   field: ['BAD_INPUT with a field', 'CONFLICT with a field', 'REFUSED with a field'],
   event: ['ADDED', 'CHANGED', 'REMOVED', 'an association that is reported', 'an association that is not reported'],
+  carelessChange: ['a refused change that would give a right', 'a careless change that is harmless'],
   formerName: ['a derived name that @was keeps'],
   schema: ['@was', 'a new default', 'a new rule', 'a new list along paths', 'a new computed property'],
 } as const;

@@ -11,6 +11,7 @@ import { fieldOf, type App } from './model/app.ts';
 import { Run, shortened } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import type { Setup } from './site/site.ts';
+import { carelessSteps } from './steps/careless-changes.ts';
 import { clientSessionSteps } from './steps/client-sessions.ts';
 import { deletedDataSteps } from './steps/deleted-data.ts';
 import { creationTimeSteps, fileSteps } from './steps/files.ts';
@@ -73,6 +74,7 @@ const closingSteps = {
   ...lostFileSteps,
   ...signInLinkSteps,
   ...liveFunctionSteps,
+  ...carelessSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(

@@ -15,6 +15,7 @@ import {
   type Backfill,
   conflictsMax,
   recordDefaults,
+  recordRuleInputs,
   recordTypes,
   schemaEntityId,
   schemaEntityType,
@@ -82,6 +83,7 @@ export class SchemaChanges implements OwnEntries {
     if (raftStatus.now.role !== 'leader' || this.#pages.hasFailed) return false;
     const { stored } = schema;
     if (stored === null || !schema.isSettled) return !schema.isSettled;
+    if (stored.ruleInputs?.running[0] !== declarations.digest) return true;
     if ([...stored.keys.values()].some(({ change }) => change !== null)) return true;
     if (unfinished(stored, declarations) !== null) return this.#computedPages < awaitedPagesMax;
     // The keys of a property that has just become unique may not be in the record yet.
@@ -94,7 +96,8 @@ export class SchemaChanges implements OwnEntries {
     const { declarations, isDeclaredByAll, schema } = this.#options;
     const { stored } = schema;
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
-    const recorded = recordDefaults(recordTypes(stored, declarations), declarations);
+    const declared = recordDefaults(recordTypes(stored, declarations), declarations);
+    const recorded = recordRuleInputs(declared, declarations, isDeclaredByAll() === true);
     if (recorded !== stored || stored.upgradeIndex === undefined) {
       this.#logChangedDefaults(stored, recorded);
       return this.#encode(entry, { upgradeIndex: entry.index, ...recorded }, []);
@@ -110,7 +113,8 @@ export class SchemaChanges implements OwnEntries {
     const isLate = this.#options.clock.monotonicMs() - this.#lookedMs > lookAgainMs;
     if (schema.touched.size > 0 && isLate) return this.#encode(entry, withoutConflicts(stored, schema.touched), []);
     // Check again later: other nodes may still be started with this schema, or more entities with a key conflict may soon be changed.
-    if (begun !== stored || schema.touched.size > 0) this.#options.background.scheduleLater();
+    const isMixed = stored.ruleInputs?.running.length !== 1;
+    if (begun !== stored || isMixed || schema.touched.size > 0) this.#options.background.scheduleLater();
     else this.#done = stored;
     if (begun !== stored) this.#logWaiting(stored);
     return null;

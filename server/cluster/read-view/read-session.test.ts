@@ -13,7 +13,7 @@ import type { NodeIndexes } from './memory-queries.ts';
 import { NodeReadSession, ReadGate } from './read-session.ts';
 
 const zero = 0 as LogIndex;
-const schema = { declarations: { entities: new Map(), associations: new Map(), digest: '' } };
+const schema = { declarations: { entities: new Map(), associations: new Map(), digest: '' }, checkUsable() {} };
 
 function sessionOver(cache: GraphCache, clock: ManualClock, fills: object = {}): NodeReadSession {
   return new NodeReadSession({

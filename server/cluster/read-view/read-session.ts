@@ -172,7 +172,7 @@ interface ReadSessionOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progres
   readonly touched: LastTouched;
   readonly fills: Pick<Fills, 'load' | 'query'>;
   readonly indexes: NodeIndexes;
-  readonly schema: { readonly declarations: Declarations };
+  readonly schema: { readonly declarations: Declarations; checkUsable(): void };
   /** Whether this node has the entry in its log or will receive it. It receives none after its removal from the cluster. */
   readonly willArrive: (index: LogIndex) => boolean;
   /** The index that the answer must include; 0 for `LOCAL`, which has no such bound. */
@@ -410,6 +410,7 @@ export class NodeReadSession implements ReadSession {
   }
 
   beginRun({ retriesIndexes = false, retriesInMemory = false } = {}): void {
+    this.#options.schema.checkUsable();
     this.#runIndex = this.#indexForRun();
     this.#state = this.#runIndex === this.#options.cache.appliedIndex ? 'at-start' : 'at-results';
     this.#pinned.readAt(this.#runIndex);

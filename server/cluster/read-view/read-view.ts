@@ -140,7 +140,13 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     this.fills = fills;
     this.#builds = new IndexBuilds({ ...core, fills });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
-    this.schema = new SchemaWatch({ ...core, fills, onRecord: options.onSchema });
+    this.schema = new SchemaWatch({
+      ...core,
+      fills,
+      ended: options.ended,
+      readIndex: () => this.reads.readIndex(),
+      onRecord: options.onSchema,
+    });
     this.indexes = {
       ...this.#nodeIndexes(),
       builds: this.#builds,

@@ -30,14 +30,12 @@ import type { StoredTypes } from '../node-service.ts';
 import { Signal } from '../signal.ts';
 import { type Fills, loadAndWait, fetchMsMax } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
+import { SchemaAdmission, type SchemaAdmissionOptions } from './schema-admission.ts';
 
 /** The part of `SchemaWatch` that the evaluation of commands needs. */
 export type SchemaInForce = Pick<SchemaWatch, 'own' | 'declarations' | 'isReadyFor' | 'changed'>;
 
-interface SchemaWatchOptions extends Pick<
-  NodeCore,
-  'declarations' | 'cache' | 'clock' | 'log' | 'raftStatus' | 'progress'
-> {
+interface SchemaWatchOptions extends SchemaAdmissionOptions, Pick<NodeCore, 'raftStatus'> {
   readonly fills: Fills;
   /**
    * Called when the record is known or has changed, and when an entity with a key conflict has changed: the leader may now have entries of its
@@ -63,6 +61,9 @@ const newLeaderMs = 50;
 export class SchemaWatch {
   readonly #options: SchemaWatchOptions;
   #stored: StoredSchema | null = null;
+  readonly #admission: SchemaAdmission;
+  /** The record, while the stored data may contradict the schema of this node. Nothing is read or evaluated meanwhile. */
+  #withheld: Entity | null = null;
   /** The commit that last changed the record. */
   #recordedAt = 0 as LogIndex;
   #isRecorded = false;
@@ -88,6 +89,9 @@ export class SchemaWatch {
   constructor(options: SchemaWatchOptions) {
     this.#options = options;
     this.#changed = new Signal(options.clock);
+    this.#admission = new SchemaAdmission(options, () => {
+      if (this.#withheld !== null) this.#set(this.#withheld);
+    });
     this.#declarations = { ...options.declarations, progresses: emptyStoredSchema.computed };
     // A log that reaches back to its first entry contains the record, if there is one.
     if (options.cache.tail.horizon === 0) this.#stored = emptyStoredSchema;
@@ -104,6 +108,18 @@ export class SchemaWatch {
   /** The stored schema, or null until it is known. */
   get stored(): StoredSchema | null {
     return this.#stored;
+  }
+
+  /** Set while the node may still refuse its schema. `stalled`: the leader or the database has not answered. */
+  get comparison(): 'running' | 'stalled' | null {
+    if (this.#withheld !== null) return this.#admission.hasFailed ? 'stalled' : 'running';
+    return !this.#admission.isAdmitted && this.#isAwaited ? 'running' : null;
+  }
+
+  /** Throws while the rules of this node may misread the stored data. */
+  checkUsable(): void {
+    if (this.#withheld !== null)
+      throw new GraphError('DATABASE_BEHIND', 'this node still compares its schema with the stored data: try again');
   }
 
   get recordedAt(): LogIndex {
@@ -215,7 +231,8 @@ export class SchemaWatch {
   /** Whether the record has been asked for, and is expected soon. */
   get #isAwaited(): boolean {
     const hasLeader = this.#options.raftStatus.now.leader !== null;
-    return this.#stored === null && this.#isAsking && hasLeader && !this.#hasFailed && !this.#isStopped;
+    const isComing = this.#withheld === null ? this.#isAsking && !this.#hasFailed : !this.#admission.hasFailed;
+    return this.#stored === null && isComing && hasLeader && !this.#isStopped;
   }
 
   /** Resolves when the record is known or cannot be read now, at the latest after this time. */
@@ -229,11 +246,14 @@ export class SchemaWatch {
   /** The log has jumped: the next entries do not follow those that were applied. */
   onRestart(): void {
     this.#stored = null;
+    this.#withheld = null;
+    this.#admission.forget();
     this.#ask();
   }
 
   stop(): void {
     this.#isStopped = true;
+    this.#admission.stop();
     this.#cancelLook();
     this.#cancel();
     this.#changed.wakeAll();
@@ -249,6 +269,7 @@ export class SchemaWatch {
     const stored = this.#stored;
     if (stored === null)
       return (
+        this.#withheld === null &&
         purges === undefined &&
         actor === undefined &&
         !operations.some((operation) => needsRecord(operation, declarations))
@@ -274,7 +295,9 @@ export class SchemaWatch {
   #set(entity: Entity | null): void {
     const { declarations: own } = this.#options;
     const stored = storedSchemaOf(entity);
-    this.#stored = stored;
+    this.#withheld = this.#admission.allows(stored) ? null : entity;
+    this.#stored = this.#withheld === null ? stored : null;
+    if (this.#withheld !== null) return;
     this.#recordedAt = entity?.version ?? (0 as LogIndex);
     this.#isRecorded = isRecorded(stored, own);
     this.#declarations = declarationsInForce(own, stored);
@@ -298,7 +321,7 @@ export class SchemaWatch {
    */
   #ask(): void {
     const { clock, raftStatus } = this.#options;
-    if (this.#isAsking || raftStatus.now.leader === null) return;
+    if (this.#isAsking || this.#withheld !== null || raftStatus.now.leader === null) return;
     const hidden = this.#undeclared();
     const wanted = JSON.stringify(hidden);
     if (this.#stored !== null && wanted === this.#lookedFor) return;
@@ -333,7 +356,7 @@ export class SchemaWatch {
     const entity = pinned.entity(schemaEntityId);
     if (entity === undefined) throw new Error('the record of the schema was dropped before it was read');
     // The log may have delivered it in the meantime.
-    if (this.#stored === null) this.#set(entity);
+    if (this.#stored === null && this.#withheld === null) this.#set(entity);
   }
 
   #undeclared(): Undeclared {

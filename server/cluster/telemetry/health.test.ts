@@ -37,6 +37,7 @@ function healthAt(
     links: [],
     database,
     isAdaptingData: false,
+    isComparingSchema: false,
     warming: null,
     warnings: [],
   });

@@ -81,6 +81,7 @@ export function healthOf(node: {
   readonly links: readonly LinkState[];
   readonly database: DatabaseTrouble | null;
   readonly isAdaptingData: boolean;
+  readonly isComparingSchema: boolean;
   /** See `WarmWait.reason`. */
   readonly warming: string | null;
   /** Other problems that do not stop the node from serving, such as types that its schema lacks. */
@@ -99,7 +100,9 @@ export function healthOf(node: {
     reasons.push(
       `catching up with the log: applied ${appliedIndex} of ${Math.max(committedBefore, lastIndex)} entries`,
     );
-  if (node.isAdaptingData) reasons.push('stored keys or computed properties are being written for the changed schema');
+  if (node.isComparingSchema) reasons.push('the schema is being compared with the stored data');
+  else if (node.isAdaptingData)
+    reasons.push('stored keys or computed properties are being written for the changed schema');
   const degraded: string[] = [...node.warnings];
   // The node follows and answers like any other, so it stays ready for requests.
   if (status.lost !== undefined)

@@ -32,6 +32,9 @@ export const undeclaredResolvers: ResolverMap = {
   },
   Undeclared: {
     guards: (_, _args, { service }) => service.storedSchema()?.guards ?? [],
+    ruleInputs: (_, _args, { service }) => service.storedSchema()?.ruleInputs ?? null,
+    formerLists: (_, _args, { declarations, service }) =>
+      [...declarations.associations.keys()].filter((type) => service.wasList(type)),
     entityTypes: ({ entities }: WantedTypes) => entities,
     associationTypes: (wanted: WantedTypes, _args, { declarations }) => associationTypesOf(wanted, declarations),
     entities: ({ entities }: WantedTypes, args: UndeclaredEntitiesArgs, context) => {

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Declarations, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
+import { emptyStoredSchema } from '#server/graph/stored-schema.ts';
+import { readNodeSchema } from '../node-schema.ts';
 import { compareSchema } from './compare-schema.ts';
 import type { StoredGraph } from './stored-graph.ts';
 import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
@@ -18,6 +20,7 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
     associationTypes: [],
     recordedAssociations: [],
     guards: [],
+    record: emptyStoredSchema,
     defaultOf: () => undefined,
     entities: async () => ({ items: photos.map((properties, nth) => ({ id: `p${nth}`, properties })), next: null }),
     associations: async (positions) =>
@@ -29,8 +32,12 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
   };
 }
 
+/** These declarations have no text, so an edit changes nothing. */
+const compare = (declarations: Declarations, graph: StoredGraph) =>
+  compareSchema({ declarations, readEdited: () => declarations }, graph);
+
 const codesOf = async (schema: Declarations, graph: StoredGraph): Promise<readonly string[]> =>
-  (await compareSchema(schema, graph)).map(({ code, subject }) => `${code} ${subject}`);
+  (await compare(schema, graph)).map(({ code, subject }) => `${code} ${subject}`);
 
 test('data that the schema fits has no findings', async () => {
   const properties = new Map([property('url', { required: true }), property('state', { values: ['DRAFT'] })]);
@@ -73,7 +80,7 @@ test('a property that became required, and values that are not allowed any more,
     property('state', { values: ['PUBLIC'] }),
   ]);
   const graph = graphOf([{ state: 'DRAFT' }, { width: 'wide' }], null);
-  const findings = await compareSchema(schemaOf({ type: 'Photo', key: null, properties }), graph);
+  const findings = await compare(schemaOf({ type: 'Photo', key: null, properties }), graph);
   expect(findings.map(({ code, subject, message }) => [code, subject, message.match(/\b\d+ stored/)?.[0]])).toEqual([
     ['VALUES_MISSING', 'Photo.width', '1 stored'],
     ['VALUES_REFUSED', 'Photo.state', '1 stored'],
@@ -87,7 +94,7 @@ test('values that break a new constraint are counted', async () => {
     property('labels', { list: true, constraint: { maxLength: 3 } }),
   ]);
   const graph = graphOf([{ width: 0, labels: ['new', 'sharp'] }, { width: -1, labels: [] }, { width: 1 }], null);
-  const findings = await compareSchema(schemaOf({ type: 'Photo', key: null, properties }), graph);
+  const findings = await compare(schemaOf({ type: 'Photo', key: null, properties }), graph);
   expect(findings.map(({ subject, message }) => `${subject}: ${message}`)).toEqual([
     'Photo.width: 2 stored with a value that the schema does not allow: Photo.width must be at least 1, not 0',
     'Photo.labels: 1 stored with a value that the schema does not allow: Photo.labels[1] must have at most 3 characters, not 5',
@@ -100,7 +107,7 @@ test('entities that lack an association which became required are named', async 
     ...schemaOf({ type: 'Photo', key: null, properties: new Map() }),
     associations: new Map([['ownedby', owned]]),
   };
-  const [finding, ...others] = await compareSchema(schema, graphOf([{}, { ownedby: 'ada' }, {}], null));
+  const [finding, ...others] = await compare(schema, graphOf([{}, { ownedby: 'ada' }, {}], null));
   expect(others).toEqual([]);
   expect(finding).toMatchObject({ code: 'ASSOCIATION_MISSING', subject: 'Photo', entities: ['p0', 'p2'] });
   expect(finding?.message).toContain('2 stored have none: p0, p2');
@@ -126,7 +133,7 @@ test('stored properties of associations are compared too, once for both ends', a
     [{ shownin: [{ rank: 'HOST' }, { role: 'LEAD' }, {}, { rank: 'GUEST' }] }, { shows: [{}] }, {}],
     null,
   );
-  const findings = await compareSchema(schema, graph);
+  const findings = await compare(schema, graph);
   expect(findings.map(({ code, subject, message }) => [code, subject, message.match(/\b\d+ stored/)?.[0]])).toEqual([
     ['VALUES_MISSING', 'Showing.role', '1 stored'],
     ['VALUES_REFUSED', 'Showing.role', '1 stored'],
@@ -134,8 +141,7 @@ test('stored properties of associations are compared too, once for both ends', a
 });
 
 test('a property that seems to have been renamed without @was is named, instead of a default for it', async () => {
-  const properties = new Map([property('maker', { required: true }), property('size', { kind: 'Int' })]);
-  const schema = schemaOf({ type: 'Photo', key: null, properties });
+  const schema = readNodeSchema({ social: false }, 'type Photo @entity { maker: String! size: Int }');
   const findings = await compareSchema(
     schema,
     graphOf(
@@ -151,9 +157,8 @@ test('a property that seems to have been renamed without @was is named, instead 
     expect.objectContaining({ code: 'VALUES_MISSING', subject: 'Photo.maker' }),
   ]);
   expect(findings[0]?.advice).toContain('@was(name: "brand")');
-  expect(await codesOf(schema, graphOf([{ brand: 'a' }, { maker: 'b' }], null))).toEqual([
-    'VALUES_MISSING Photo.maker',
-  ]);
+  for (const stored of [[{ brand: 'a' }, { maker: 'b' }], [{ 'no name': 'a' }]])
+    expect(await compareSchema(schema, graphOf(stored, null))).toMatchObject([{ code: 'VALUES_MISSING' }]);
 });
 
 test('a renaming says what it finds, and is refused where it would hide what is stored under the new name', async () => {

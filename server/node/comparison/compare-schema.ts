@@ -7,8 +7,13 @@ import { CombinationComparison } from './combination-comparison.ts';
 import { formerTargets } from './former-targets.ts';
 import { hiddenAssociations } from './hidden-associations.ts';
 import { RuleComparison } from './rule-comparison.ts';
-import { among, listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
-import { type StoredGraph } from './stored-graph.ts';
+import { formerLists } from './former-lists.ts';
+import { lossFindings } from './loss-findings.ts';
+import { SchemaCopy, wasEdit } from './schema-copy.ts';
+import type { NodeSchema } from '../node-schema.ts';
+import { lossesIn } from '#server/graph/schema-change/losses.ts';
+import { listedEntitiesMax, proposalsMax, type SchemaFinding } from './schema-finding.ts';
+import { dataOf, type StoredGraph } from './stored-graph.ts';
 import { UndeclaredProperties } from './undeclared-properties.ts';
 import { WidenedRules } from './widened-rules.ts';
 import {
@@ -22,8 +27,13 @@ import {
 const shownMax = 10;
 
 /** Reads every entity whose type the schema declares, and every association whose properties it declares or hides. */
-export async function compareSchema(declarations: Declarations, graph: StoredGraph): Promise<readonly SchemaFinding[]> {
-  const findings: SchemaFinding[] = [];
+export async function compareSchema(
+  schema: Pick<NodeSchema, 'declarations' | 'readEdited'>,
+  graph: StoredGraph,
+): Promise<readonly SchemaFinding[]> {
+  const [{ declarations }, { record }, copy] = [schema, graph, new SchemaCopy(schema)];
+  const losses = await lossesIn(dataOf(graph), declarations, record);
+  const findings = [...lossFindings(losses, { declarations, record, copy })];
   const undeclared = declarations.rules?.isStrict === true ? new UndeclaredProperties() : null;
   const edges = new AssociationProperties(declarations, graph, undeclared);
   const rules = new RuleComparison(declarations, graph.guards);
@@ -39,11 +49,16 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
       continue;
     }
     if (declaration === undefined) {
+      const fitting = newTypes
+        .filter((name) => copy.defines(name))
+        .slice(0, proposalsMax)
+        .filter((name) => copy.passes([wasEdit(name, type)], ({ entities }) => entities.has(type)));
+      const renaming = `if ${type} was renamed, add @was(name: "${type}") to its new name (${fitting.join(', ')}?); otherwise `;
       findings.push({
         code: 'TYPES_HIDDEN',
         subject: type,
         message: `${count} stored, and the schema does not declare the type: they are hidden and not deleted`,
-        advice: `if ${type} was renamed, add @was(name: "${type}") to its new name${among(newTypes)}; otherwise declare it again, or delete them after the restart with \`instaface purge ${type}\``,
+        advice: `${fitting.length > 0 ? renaming : ''}declare it again, or delete them after the restart with \`instaface purge ${type}\``,
       });
       continue;
     }
@@ -66,12 +81,17 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
       await edges.add(type, page);
       await widened.add(type, page);
     }
-    findings.push(...renames.findings(), ...comparison.findings(), ...combinations.flatMap((each) => each.findings()));
+    findings.push(
+      ...renames.findings(),
+      ...comparison.findings(copy),
+      ...combinations.flatMap((each) => each.findings()),
+    );
     for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
   }
   findings.push(...rules.findings(graph.associationTypes), ...widened.findings(), ...(undeclared?.findings() ?? []));
-  findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
-  return [...findings, ...hiddenAssociations(declarations, graph), ...(await formerTargets(declarations, graph))];
+  findings.push(...edges.findings(copy), ...refusedAssociations(declarations, graph.associationTypes));
+  findings.push(...hiddenAssociations(declarations, graph, copy), ...(await formerLists(declarations, graph)));
+  return [...findings, ...(await formerTargets(declarations, graph))];
 }
 
 /** The entities of one type that lack an association which the schema requires. */
@@ -141,8 +161,8 @@ class AssociationProperties {
     }
   }
 
-  findings(): readonly SchemaFinding[] {
-    return [...this.#comparisons.values()].flatMap((comparison) => comparison.findings());
+  findings(copy: SchemaCopy): readonly SchemaFinding[] {
+    return [...this.#comparisons.values()].flatMap((comparison) => comparison.findings(copy));
   }
 }
 

@@ -2,7 +2,7 @@
 import { allAssociations, allEntities } from '#server/import-export/transfer/graph-pages.ts';
 import { isOneOf, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
-import { placeOf } from './hidden-associations.ts';
+import { placeOf } from './association-edits.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import type { StoredGraph } from './stored-graph.ts';
 

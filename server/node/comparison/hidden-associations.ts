@@ -1,20 +1,17 @@
 /** Finds the stored associations that a schema does not declare, and the fields that may be meant to show them. */
-import { typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
-import { inverseName, isDerivedName, isInverseName } from '#server/graph/derived-names.ts';
-import { associationTypeName, entityTypeName, isOwnAssociationName } from '#server/graph/schema-names.ts';
-import { among, type SchemaFinding } from './schema-finding.ts';
+import { typesIn, type Declarations } from '#server/graph/declarations.ts';
+import { isDerivedName, isInverseName } from '#server/graph/derived-names.ts';
+import { isOwnAssociationName } from '#server/graph/schema-names.ts';
+import { associationEdits, type Proposal } from './association-edits.ts';
+import type { SchemaCopy } from './schema-copy.ts';
+import { proposalsMax, type SchemaFinding } from './schema-finding.ts';
 import type { StoredAssociationType, StoredGraph } from './stored-graph.ts';
 
-/** How many fields a finding proposes. */
-const proposalsMax = 4;
-
-/** A field that would show the associations of a stored type, if it had that name. */
-interface Proposal {
-  readonly declared: AssociationDeclaration;
-  readonly stored: StoredAssociationType;
-}
-
-export function hiddenAssociations(declarations: Declarations, graph: StoredGraph): readonly SchemaFinding[] {
+export function hiddenAssociations(
+  declarations: Declarations,
+  graph: StoredGraph,
+  copy: SchemaCopy,
+): readonly SchemaFinding[] {
   const lost = new Set(graph.associationTypes.filter((type) => !isOwnAssociationName(declarations, type)));
   const findings: SchemaFinding[] = [];
   // The order of the record may differ from one source to the next.
@@ -23,14 +20,14 @@ export function hiddenAssociations(declarations: Declarations, graph: StoredGrap
     const back = graph.recordedAssociations.find(({ type }) => type === stored.inverse);
     const names = [...new Set([stored.type, back?.type ?? stored.type])].filter((type) => lost.has(type)).toSorted();
     const proposals = proposalsFor({ stored, back }, declarations, graph);
-    // A stated name that has become another stated name needs only `@was`, as the last finding says.
-    if (![...names, ...proposals.map(({ declared }) => declared.type)].some(isDerivedName)) continue;
+    const ways = proposals.slice(0, proposalsMax).flatMap((each) => verifiedAdvice(each, declarations, graph, copy));
+    // The last finding lists the stated names for which there is no edit.
+    if (ways.length === 0 && !names.some(isDerivedName)) continue;
     for (const name of names) lost.delete(name);
-    const ways = proposals.slice(0, proposalsMax).map((each) => adviceOn(each, declarations));
-    const more = proposals.length > proposalsMax ? ['likewise for another field'] : [];
+    const more = ways.length > 0 && proposals.length > proposalsMax ? ['likewise for another field'] : [];
     const purged = names.find((name) => !declarations.associations.has(name) && !isInverseName(name)) ?? stored.type;
     const otherwise =
-      proposals.length === 0
+      ways.length === 0
         ? `declare the field again, or add @was to what was renamed; to delete them, run \`instaface purge ${purged}\` after the restart`
         : 'otherwise they stay hidden until you declare or purge them';
     findings.push({
@@ -40,7 +37,7 @@ export function hiddenAssociations(declarations: Declarations, graph: StoredGrap
       advice: [...ways, ...more, otherwise].join('; '),
     });
   }
-  return lost.size === 0 ? findings : [...findings, statedFinding([...lost], declarations, graph)];
+  return lost.size === 0 ? findings : [...findings, statedFinding([...lost])];
 }
 
 /** The fields without stored associations that join the same types, the most alike ones only. */
@@ -91,39 +88,29 @@ function overlap(types: string, others: readonly string[]): boolean {
   return typesIn(types).some((type) => others.includes(type));
 }
 
-function adviceOn({ declared, stored }: Proposal, declarations: Declarations): string {
-  const { type, inverse } = stored;
-  const place = placeOf(declared, declarations);
-  const isShort = isDerivedName(declared.type) && declared.type !== type;
-  const derivedInverse = declared.inverse === declared.type ? type : inverseName(type);
-  if (isShort && isDerivedName(type) && inverse === derivedInverse) {
-    const owner = declared.type.slice(0, declared.type.indexOf('.') + 1);
-    const was = type.startsWith(owner) && !isInverseName(type) ? type.slice(owner.length) : type;
-    return `if ${place} should show them, give it @was(name: "${was}")`;
-  }
-  const other = declarations.associations.get(declared.inverse ?? '');
-  const hasOtherEnd = other?.field !== undefined && other !== declared;
-  // The field at the other end needs an inverse, even if the stored associations have none.
-  const back = inverse ?? (hasOtherEnd ? inverseName(type) : null);
-  const names = `type: "${type}"${back === null ? '' : `, inverse: "${back}"`}`;
-  const otherEnd = hasOtherEnd ? `, and ${placeOf(other, declarations)} @association(of: "${declared.field}")` : '';
-  return `if ${place} should show ${type === place ? 'them' : type}, give it @association(${names})${otherEnd}`;
+/** An edit must show both directions of the associations, and hide no others. */
+function verifiedAdvice(
+  proposal: Proposal,
+  declarations: Declarations,
+  graph: StoredGraph,
+  copy: SchemaCopy,
+): string | [] {
+  const { type, inverse } = proposal.stored;
+  const shown = graph.associationTypes.filter((each) => each === inverse || declarations.associations.has(each));
+  const showsAll = ({ associations }: Declarations): boolean =>
+    associations.get(type)?.field === proposal.declared.field && shown.every((each) => associations.has(each));
+  const edits = associationEdits(proposal, declarations, graph.record).find((each) => copy.passes(each, showsAll));
+  const [first] = edits ?? [];
+  if (edits === undefined || first === undefined) return [];
+  const what = first.directive === 'was' || first.place === type ? 'them' : type;
+  return `if ${first.place} should show ${what}, ${copy.describe(edits)}`;
 }
 
-/** Such as `Note.author`. */
-export function placeOf({ type, fromType, field }: AssociationDeclaration, declarations: Declarations): string {
-  const name = associationTypeName(declarations, type);
-  return name.endsWith(`.${field}`) ? name : `${entityTypeName(declarations, fromType)}.${field}`;
-}
-
-function statedFinding(lost: readonly string[], { associations }: Declarations, graph: StoredGraph): SchemaFinding {
-  const newFields = [...associations.values()]
-    .filter(({ type, renamed }) => renamed === undefined && !graph.associationTypes.includes(type))
-    .flatMap(({ type, field }) => (isDerivedName(type) ? [] : (field ?? [])));
+function statedFinding(lost: readonly string[]): SchemaFinding {
   return {
     code: 'TYPES_HIDDEN',
     subject: lost.join(', '),
     message: 'association types that the schema does not declare: what is stored of them is hidden and not deleted',
-    advice: `if one was renamed, add @was(name: "${lost[0]}") to its field${among(newFields)}; otherwise declare it again with @association(type: "${lost[0]}")`,
+    advice: 'declare their fields again, or add @was to what was renamed',
   };
 }

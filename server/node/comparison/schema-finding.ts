@@ -1,4 +1,4 @@
-/** An effect that a new schema has on stored data. Nodes start regardless, and delete nothing. */
+/** An effect that a new schema has on stored data. Nodes delete nothing, and start with all but `MEANING_LOST`. */
 export interface SchemaFinding {
   readonly code:
     | 'TYPES_HIDDEN'
@@ -17,6 +17,10 @@ export interface SchemaFinding {
     /** A rule goes through a list of which releases before 0.6.0 followed only a part. */
     | 'RULE_WIDENED'
     | 'ASSOCIATION_MISSING'
+    /** A list has become a single association. */
+    | 'ENTRIES_HIDDEN'
+    /** A rule or a deletion would misread stored data, so the schema is refused. */
+    | 'MEANING_LOST'
     | 'RENAMED'
     /** A property seems to have been renamed without `@was`. */
     | 'WAS_MISSING'
@@ -33,12 +37,8 @@ export interface SchemaFinding {
 /** How many entities a finding lists. */
 export const listedEntitiesMax = 1_000;
 
-const namedMax = 5;
-
-/** Names that may be meant; none if there are many. */
-export function among(names: readonly string[]): string {
-  return names.length === 0 || names.length > namedMax ? '' : ` (${names.join(', ')}?)`;
-}
+/** How many edits a finding proposes. */
+export const proposalsMax = 4;
 
 export function describeFinding({ code, subject, message, advice }: SchemaFinding): string {
   return `${code} ${subject}: ${message}\n  → ${advice}`;

@@ -1,7 +1,9 @@
 import { decodeCursor, encodeCursor, decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { GraphPages } from '#server/import-export/transfer/graph-pages.ts';
+import { allAssociations, allEntities, type GraphPages } from '#server/import-export/transfer/graph-pages.ts';
 import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts';
-import type { JsonValue } from '#server/graph/entity.ts';
+import type { JsonValue, Properties } from '#server/graph/entity.ts';
+import type { SchemaRecord, StoredData } from '#server/graph/schema-change/losses.ts';
+import { withoutHidden } from '#server/graph/schema-names.ts';
 import type { Guard } from '#server/graph/former-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from '#server/graph/stored-schema.ts';
@@ -21,6 +23,7 @@ export interface StoredGraph extends GraphPages {
   readonly recordedAssociations: readonly StoredAssociationType[];
   /** What rules have protected so far. Releases up to 0.3.0 have recorded nothing. */
   readonly guards: readonly Guard[];
+  readonly record: SchemaRecord;
   /** What a property without a value reads as so far. Null: no default is known. Undefined: the property is new. */
   defaultOf(owner: PropertyOwner, property: Pick<PropertyDeclaration, 'name' | 'renamed'>): JsonValue | undefined;
 }
@@ -31,6 +34,44 @@ export interface StoredAssociationType {
   /** Null: it has none, or has had several. */
   readonly inverse: string | null;
   readonly isList: boolean;
+}
+
+type Lists = Parameters<StoredData['hasList']>[0];
+
+export function dataOf(graph: StoredGraph): StoredData {
+  return {
+    async hasProperties({ type, association }, test) {
+      for await (const page of association === null ? entitiesOf(graph, type) : listsOf(graph, { type, association })) {
+        const owners = 'associations' in page ? page.associations : page;
+        // They came as JSON.
+        if (owners.some(({ properties }) => test(properties as Properties))) return true;
+      }
+      return false;
+    },
+    hasList: async (lists, length) => (await ownersOfLists(graph, lists, length).next()).done !== true,
+  };
+}
+
+/** The ids of the entities that have at least so many of these associations. */
+export async function* ownersOfLists(graph: StoredGraph, lists: Lists, length: 1 | 2): AsyncGenerator<string> {
+  for await (const { of, associations } of listsOf(graph, lists))
+    if (of.after === null && associations.length >= length) yield of.from;
+}
+
+/** Nodes refuse to list a type that they do not know. */
+async function* entitiesOf(graph: StoredGraph, type: string) {
+  if (graph.types.some((each) => each.type === type)) yield* allEntities(graph, type);
+}
+
+async function* listsOf(graph: StoredGraph, { type, association }: Lists) {
+  const recorded = graph.recordedAssociations.find((each) => each.type === association);
+  if (recorded?.fromTypes.includes(type) !== true || !graph.associationTypes.includes(association)) return;
+  const first = { type: association, isSymmetric: false, after: null };
+  for await (const page of entitiesOf(graph, type))
+    yield* allAssociations(
+      graph,
+      page.map(({ id }) => ({ ...first, from: id })),
+    );
 }
 
 /** An entity may have a megabyte of long texts. */
@@ -49,8 +90,9 @@ export async function withDatabase<Result>(url: string, act: (graph: StoredGraph
 }
 
 async function graphIn(store: GraphStore): Promise<StoredGraph> {
-  const [record] = await valuesOf(store, [schemaEntityId]);
-  const { keys, associations, defaults, guards } = storedSchemaOf(record ?? null);
+  const [entity] = await valuesOf(store, [schemaEntityId]);
+  const record = storedSchemaOf(entity ?? null);
+  const { keys, associations, defaults, guards } = record;
   const known = [...keys];
   const counted = known.map(([type]) => ({ kind: 'count-of-type', type }) as const);
   const joined = [...associations.keys()].map((type) => ({ kind: 'most-connected', type, length: 1 }) as const);
@@ -67,6 +109,7 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       return { type, fromTypes: typesIn(fromType), inverse, isList: !single };
     }),
     guards,
+    record,
     defaultOf: (owner, { name }) => defaults.get(defaultName(owner, name)) ?? null,
     entities: async (type, after) => {
       const before = after === null ? null : decodeGlobalId(after).id;
@@ -78,7 +121,9 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       for (const { id, properties } of found) {
         const textIds = textReferences(properties).map((reference) => reference.id);
         const texts = textIds.length === 0 ? [] : await valuesOf(store, textIds);
-        items.push({ id: encodeGlobalId(type, id), properties: withTexts(properties, texts.map(textIn)) });
+        // As through the API: the node's own records, such as counts and credentials, are no properties of the app.
+        const shown = withoutHidden(withTexts(properties, texts.map(textIn)), undefined);
+        items.push({ id: encodeGlobalId(type, id), properties: shown });
       }
       const last = ids.length < pageLength ? undefined : ids.at(-1);
       return { items, next: last === undefined ? null : encodeGlobalId(type, last) };

@@ -5,6 +5,7 @@ import { checkEntityProperties } from '#server/graph/evaluation/validate-propert
 import { jsonEqual } from '#server/graph/json.ts';
 import { inStoredNames, propertyName, shownProperties, renamedParts, typeNamed } from '#server/graph/schema-names.ts';
 import { isOwnAssociationName, shownValue, storedValue, type RenamedPart } from '#server/graph/schema-names.ts';
+import { wasEdit, type SchemaCopy } from './schema-copy.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 
@@ -102,7 +103,7 @@ export class TypeComparison {
     };
   }
 
-  findings(): readonly SchemaFinding[] {
+  findings(copy: SchemaCopy): readonly SchemaFinding[] {
     const { key } = this.#declaration;
     const type = this.#type;
     const findings: SchemaFinding[] = [];
@@ -123,7 +124,7 @@ export class TypeComparison {
           advice: `change their ${name}, or delete them`,
         });
     }
-    const forgotten = this.#leftovers.findings();
+    const forgotten = this.#leftovers.findings(copy);
     findings.push(...forgotten);
     for (const [property, count] of this.#missing) {
       const subject = `${type}.${propertyName(property)}`;
@@ -210,7 +211,7 @@ class LeftoverProperties {
       if (refusalOf({ [property.name]: value }, this.#declaration) !== null) leftover.fits.delete(property);
   }
 
-  findings(): readonly SchemaFinding[] {
+  findings(copy: SchemaCopy): readonly SchemaFinding[] {
     const { type, renamed = type } = this.#declaration;
     return [...this.#unseen].flatMap((property): readonly SchemaFinding[] => {
       const found = [...this.#leftovers].filter(([, { fits }]) => fits.has(property));
@@ -218,6 +219,11 @@ class LeftoverProperties {
       if (mostUsed === undefined) return [];
       const [name, { count }] = mostUsed;
       const own = propertyName(property);
+      const shows = ({ entities, associations }: Declarations): boolean =>
+        [entities.get(type), ...associations.values().map(({ properties }) => properties)].some(
+          (each) => each?.type === type && each.properties.get(name)?.renamed === own,
+        );
+      if (!copy.passes([wasEdit(copy.placeOf(`${renamed}.${own}`), name)], shows)) return [];
       return [
         {
           code: 'WAS_MISSING',

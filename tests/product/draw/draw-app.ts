@@ -1,7 +1,9 @@
 import { freeTypes } from '#tests/support/graphs/built-in-names.ts';
 import {
+  fieldOf,
   fieldsOf,
   longText,
+  propertyOf,
   type App,
   type Condition,
   type EntityType,
@@ -11,7 +13,7 @@ import {
   type Through,
 } from '../model/app.ts';
 import { withFields, withoutStatements, withRules } from '../model/features.ts';
-import { newNames } from '../site/names.ts';
+import { newNames, storedAssociationType } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
 import { withConditionsAfter, withMemberships } from './draw-roles.ts';
@@ -88,10 +90,13 @@ export const schemaChanges = {
       renamed: [...app.renamed, ...draws.some(0.5, names).filter((name) => name !== 'handle' || !app.isSocial)],
     };
   },
-  'a new default': (draws: Draws, app: App): App =>
-    withType(app, draws.pick(['Tool', 'Loan']), ({ properties }) => ({
+  'a new default': (draws: Draws, app: App): App => {
+    const type = draws.pick(['Tool', 'Loan']);
+    const former = `${type}.size with the default ${propertyOf(app, type, 'size').default ?? null}`;
+    return withType(abandoning(app, former), type, ({ properties }) => ({
       properties: properties.map((each) => (each.name === 'size' ? { ...each, default: draws.below(5) } : each)),
-    })),
+    }));
+  },
   'a new rule': (draws: Draws, app: App): App => {
     const { name } = draws.pick(app.types);
     return withInheritedGrants(draws.aside, withoutInvalidGrants(withNewRules(draws, app, name)), name);
@@ -117,7 +122,11 @@ export function withSingle(app: App, field: string): App {
       after: each.after && adapted(each.after),
       caller: each.caller && adapted(each.caller),
     })),
-  )(single);
+  )(abandoning(single, `${storedAssociationType(app, fieldOf(app, field)).replace('.inverse', '')} as a list`));
+}
+
+function abandoning(app: App, data: string): App {
+  return { ...app, abandoned: [...(app.abandoned ?? []), data] };
 }
 
 /** Removes the property `secret` from all types, and the statements that name it. */

@@ -148,6 +148,8 @@ export interface App {
   readonly fields: readonly Field[];
   readonly throughs: readonly Through[];
   readonly renamed: readonly string[];
+  /** What its changes have given up with `@abandon`. */
+  readonly abandoned?: readonly string[];
   /** Further types, which have the names of built-in ones. Their entities exist only during one step. */
   readonly namesakes: readonly { readonly name: string; readonly kind: 'entity' | 'type' | 'input' | 'enum' }[];
 }

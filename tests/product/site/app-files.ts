@@ -48,6 +48,7 @@ export function schemaOf(app: App): string {
     ),
     ...app.namesakes.map((each) => namesakeText(app, each)),
     fixedPart,
+    ...(app.abandoned ?? []).map((data) => `extend schema @abandon(data: "${data}")`),
     withNewNames(app, `extend type Mutation { callUnderRule(calls: JSON!): Boolean${access({ call: app.call })} }`),
     ...(app.isStrict ? strictPart(app) : []),
   ].join('\n');

@@ -186,6 +186,16 @@ export class Site {
     }
   }
 
+  /** Restarts a node with this schema, and then with that of the app. Returns why the first start has failed. */
+  async failToStart(nth: number, schema: string): Promise<string> {
+    writeFileSync(join(this.folder, 'instaface.graphql'), schema);
+    const failure = await this.#host?.restart(nth, false).then(() => undefined, String);
+    writeApp(this.folder, this.#app);
+    await this.#host?.restart(nth, false);
+    await this.#leader();
+    return failure ?? 'it has started';
+  }
+
   /** Gives a text of the test today's names and the real ids. */
   translate(text: string): string {
     return withNewNames(this.#app, text).replace(/«\w+»/g, (placeholder) => this.ids.get(placeholder) ?? placeholder);

@@ -3,7 +3,7 @@ import { auditPeople } from '../checks/people.ts';
 import { auditTables } from '../checks/tables.ts';
 import { withoutSecrets, withSingle } from '../draw/draw-app.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, fieldsOf, hasSecret, throughOf, type Field, type Property } from '../model/app.ts';
+import { fieldOf, fieldsOf, hasSecret, throughOf, type App, type Field, type Property } from '../model/app.ts';
 import { deletionOf, type Change, type Link } from '../model/changes.ts';
 import { followedLists } from '../model/features.ts';
 import { hasSurplus, type Entity } from '../model/graph.ts';
@@ -21,7 +21,7 @@ export const ruleSteps = {
   'a list grows': {
     weight: 4,
     async play(run, draws) {
-      const lists = manyToMany(run);
+      const lists = manyToMany(run.app);
       const followed = lists.filter(({ name }) => followedLists(run.app).has(name));
       if (lists.length === 0) throw new NotApplicable();
       await grow(run, draws, draws.pick([...lists, ...followed, ...followed]));
@@ -49,7 +49,7 @@ export const olderDataSteps = {
   'a list becomes single': {
     weight: 0.6,
     async play(run, draws) {
-      const lists = manyToMany(run).filter(({ name, hasRank }) => /(Fans|Peers|crew)$/.test(name) && !hasRank);
+      const lists = possibleSingles(run.app);
       const inRules = lists.filter(({ name }) =>
         run.app.types.some(({ rules }) => JSON.stringify(rules.read ?? []).includes(name)),
       );
@@ -95,7 +95,12 @@ async function takeBack(run: Run, draws: Draws): Promise<void> {
     run.saw(change.act === 'delete' ? 'a hidden entity is taken back' : 'an association is taken back');
 }
 
-function manyToMany({ app }: Run): Field[] {
+/** The lists that can become single associations. */
+export function possibleSingles(app: App): Field[] {
+  return manyToMany(app).filter(({ name, hasRank }) => /(Fans|Peers|crew)$/.test(name) && !hasRank);
+}
+
+function manyToMany(app: App): Field[] {
   return app.fields.filter(
     ({ inverse, isSingle, isUndeclared }) => !isUndeclared && !isSingle && !fieldOf(app, inverse).isSingle,
   );

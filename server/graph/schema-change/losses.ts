@@ -1,0 +1,286 @@
+/**
+ * Finds the stored data that would lose its meaning for a rule under a new schema. `check` and every node refuse such a
+ * schema. The declarations alone tell what could be lost, so the data is read only after a suspect change.
+ *
+ * For example, the record says that the rule to read a Diary reads `Person.isPrivate`. The new schema lacks that
+ * property, and the rule reads `isLocked`, which no rule has read before. That is a loss if any person has a value for
+ * `isPrivate`. If the rule read nothing in its place, its own text would say who gains a right, and nothing is refused.
+ */
+import { isOneOf, typesIn, type Declarations, type PropertyDeclaration } from '../declarations.ts';
+import type { JsonValue, Properties } from '../entity.ts';
+import { isOfKind } from '../evaluation/validate-properties.ts';
+import type { AssociationType, EntityType } from '../identifiers.ts';
+import { jsonEqual } from '../json.ts';
+import { operators } from '../query/operators.ts';
+import { sortForm, valueForm } from '../query/property-indexes.ts';
+import { entityTypeName, propertyName, storedValue, valueIn } from '../schema-names.ts';
+import type { StoredSchema } from '../stored-schema.ts';
+import { dataName, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
+import type { AssociationInput, PropertyInput, RuleInput, UsedInput } from './rule-inputs.ts';
+import { unrecordedInputs } from './unrecorded-inputs.ts';
+
+export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'ruleInputs'>;
+
+export interface Loss {
+  /** What `@abandon` must state. It names the change too, so that it does not allow a later one of another kind. */
+  readonly name: string;
+  readonly mayAbandon: boolean;
+  /** Names the rule, and what happens to its data. */
+  readonly message: string;
+  /** How to keep the data, if no renaming does. */
+  readonly remedy: string;
+  /** What may have been renamed without `@was`, and to what. With `value`, it is this value of an enum. */
+  readonly renaming?: { readonly from: RuleInput; readonly to: readonly RuleInput[]; readonly value?: string };
+  /** Whether the graph has such data. */
+  readonly isIn: (data: StoredData) => Promise<boolean>;
+}
+
+export interface StoredData {
+  /** Whether an entity of the type passes the test. With an association type: whether one of their associations does. */
+  hasProperties(
+    owner: Pick<PropertyInput, 'type' | 'association'>,
+    test: (properties: Properties) => boolean,
+  ): Promise<boolean>;
+  /** Whether an entity of the type has at least so many of these associations. */
+  hasList(list: { readonly type: EntityType; readonly association: AssociationType }, length: 1 | 2): Promise<boolean>;
+}
+
+/** A node has refused its schema. Its code is that of all errors in a schema. */
+export class SchemaRefused extends Error {
+  readonly code = 'SCHEMA_CONTRADICTION';
+  readonly losses: readonly Loss[];
+  readonly record: SchemaRecord;
+
+  constructor(losses: readonly Loss[], record: SchemaRecord) {
+    super(losses.map(({ message }) => message).join('\n'));
+    this.losses = losses;
+    this.record = record;
+  }
+}
+
+export async function lossesIn(data: StoredData, own: Declarations, record: SchemaRecord): Promise<readonly Loss[]> {
+  const found = new Map<string, Loss>();
+  for (const loss of possibleLosses(own, record))
+    if (!found.has(loss.name) && (await loss.isIn(data))) found.set(loss.name, loss);
+  return [...found.values()];
+}
+
+/** False if no record can make this schema lose anything. */
+export function readsStoredData(own: Declarations): boolean {
+  return ruleInputsOf(own).size > 0 || (own.rules?.subject ?? null) !== null;
+}
+
+export function possibleLosses(own: Declarations, record: SchemaRecord): readonly Loss[] {
+  const { ruleInputs: recorded } = record;
+  if (recorded?.running.includes(own.digest) === true) return [];
+  const used = [...ruleInputsOf(own).values()];
+  const read = new Set(recorded?.inputs.filter(({ rules }) => rules.length > 0).map(inputKey));
+  const { inputs, isNew } =
+    recorded === undefined
+      ? unrecordedInputs(record)
+      : { inputs: recorded.inputs, isNew: (input: RuleInput) => !read.has(inputKey(input)) };
+  const losses = inputs.flatMap((former) => {
+    const property = propertyAt(own, former);
+    const now = ruleInputsOf(own).get(inputKey({ ...former, property: property?.name ?? former.property }));
+    if (now === undefined) return replaced(own, former, successorsOf(own, former, isNew));
+    if (former.property === null) return changedAssociation(own, former, now);
+    return property === undefined ? [] : changedProperty(former, property, now);
+  });
+  return [...changedSubject(own, record), ...losses, ...used.flatMap((each) => madeSingle(own, each, record))].filter(
+    ({ name, mayAbandon }) => !mayAbandon || own.abandoned?.has(name) !== true,
+  );
+}
+
+/** What the rules read in place of an input that no field shows any more. */
+function successorsOf(own: Declarations, former: RuleInput, isNew: (input: RuleInput) => boolean): UsedInput[] {
+  const isGone = !isShown(own, former);
+  const found = [...ruleInputsOf(own).values()].filter(({ input }) => {
+    if (isSameField(former, input)) return true;
+    return isGone && isNew(input) && (isAlike(former, input) || input.rules.some((id) => former.rules.includes(id)));
+  });
+  return found.toSorted((one, other) => Number(isAlike(former, other.input)) - Number(isAlike(former, one.input)));
+}
+
+function isShown(own: Declarations, former: RuleInput): boolean {
+  if (former.property !== null) return propertyAt(own, former) !== undefined;
+  const declared = own.associations.get(former.association);
+  const hasField = former.field === null || declared?.field !== undefined;
+  return declared !== undefined && hasField && isOneOf(declared.fromType, former.type);
+}
+
+/** The text of a rule may be unchanged, while its field shows other associations. */
+function isSameField(former: RuleInput, input: RuleInput): boolean {
+  if (former.property !== null || input.property !== null || former.rules.length === 0) return false;
+  return former.type === input.type && former.field !== null && former.field === input.field;
+}
+
+function isAlike(former: RuleInput, input: RuleInput): boolean {
+  if (former.type !== input.type) return false;
+  if (former.property === null) return input.property === null && input.toType === former.toType;
+  if (input.property === null || input.association !== former.association) return false;
+  return former.kind === null ? typeof former.defaultValue === typeof input.defaultValue : former.kind === input.kind;
+}
+
+function replaced(own: Declarations, former: RuleInput, successors: readonly UsedInput[]): readonly Loss[] {
+  const [first] = successors;
+  if (first === undefined) return [];
+  const [name, to] = [dataName(former), successors.map(({ input }) => input)];
+  const isIn: Loss['isIn'] = (data) => {
+    if (former.property === null) return data.hasList(former, 1);
+    // Entities without a value of their own have read the default.
+    const keepsDefault = to.some((each) => each.property !== null && jsonEqual(each.defaultValue, former.defaultValue));
+    const losesDefault = former.rules.length > 0 && former.defaultValue !== null && !keepsDefault;
+    return data.hasProperties(former, (stored) => losesDefault || Object.hasOwn(stored, former.property));
+  };
+  return [
+    {
+      name,
+      mayAbandon: true,
+      message: `${readerName(first, former)} depends on ${fieldName(own, first.input)}, and would miss what is stored as ${name}`,
+      remedy: 'restore its former declaration',
+      renaming: { from: former, to },
+      isIn,
+    },
+  ];
+}
+
+function changedProperty(former: PropertyInput, property: PropertyDeclaration, now: UsedInput): readonly Loss[] {
+  const losses: Loss[] = [];
+  const data = dataName(former);
+  const lose = (
+    { effect, ...loss }: Pick<Loss, 'name' | 'remedy' | 'renaming'> & { readonly effect: string },
+    test: (value: JsonValue) => boolean,
+  ): void =>
+    void losses.push({
+      ...loss,
+      mayAbandon: true,
+      message: `${readerName(now, former)} depends on ${propertyName(property)}, and ${effect}`,
+      isIn: (stored) => stored.hasProperties(former, (all) => test(valueIn(property, all) ?? null)),
+    });
+  const { kind, values, defaultValue = null } = property;
+  const isAllowed = (value: JsonValue): boolean => values?.some((each) => each === value) ?? isOfKind(property, value);
+  if (values !== undefined && former.values !== null) {
+    for (const value of former.values.filter((each) => !isAllowed(storedValue(property, each)))) {
+      const effect = `its enum lacks the stored value ${value}`;
+      const remedy = `leave ${value} in the enum until nothing has it`;
+      const renaming = { from: former, to: [now.input], value };
+      lose({ name: `${data}.${value}`, effect, remedy, renaming }, (stored) => stored === value);
+    }
+  } else if (former.kind !== null && (kind !== former.kind || values !== undefined)) {
+    const name = `${data} as ${former.values === null ? former.kind : 'enum'}`;
+    const remedy = 'restore the former type, and migrate the values into a new property';
+    lose(
+      { name, effect: 'stored values do not fit its new type', remedy },
+      (each) => each !== null && !isAllowed(each),
+    );
+  }
+  if (!decidesAlike(property, now, [storedValue(property, former.defaultValue), defaultValue])) {
+    const [before, after] = [former.defaultValue, defaultValue].map((each) => JSON.stringify(each));
+    const name = `${data} with the default ${before?.replaceAll('"', '')}`;
+    const effect = `where no value is stored it would read ${after} instead of ${before}`;
+    lose({ name, effect, remedy: 'write these values before you change the default' }, (stored) => stored === null);
+  }
+  return losses;
+}
+
+/** Whether each condition on the property has the same result for both values. */
+function decidesAlike(declared: PropertyDeclaration, { conditions }: UsedInput, both: readonly JsonValue[]): boolean {
+  const property = { ...declared, defaultValue: undefined };
+  return conditions.every(({ property: key, operator, values }) => {
+    const { valueOf, wholeOf = valueOf } = key === property.name ? valueForm(property) : sortForm(property);
+    const { holds, needsWholeText } = operators[operator];
+    const [one, other] = both.map((value) => holds(needsWholeText ? wholeOf(value) : valueOf(value), values));
+    return one === other;
+  });
+}
+
+function changedAssociation(own: Declarations, former: AssociationInput, now: UsedInput): readonly Loss[] {
+  const { input } = now;
+  const { inverse, rules } = former;
+  if (input.property !== null || (rules.length === 0 && former.field === null)) return [];
+  const depends = `${readerName(now, former)} depends on ${fieldName(own, input)}`;
+  // `onDelete` goes on applying to associations that lead to a former type.
+  const formerTargets = typesIn(former.toType).filter((type) => !now.isOnlyForDeletion && !isOneOf(input.toType, type));
+  const losses = formerTargets.map((type): Loss => ({
+    name: `${dataName(former)} to ${type}`,
+    mayAbandon: true,
+    message: `${depends}, whose stored associations lead to a ${entityTypeName(own, type)}, which it no longer allows`,
+    remedy: 'let the field lead to that type until these associations are replaced',
+    renaming: { from: former, to: [input] },
+    isIn: async (data) =>
+      (await data.hasList(former, 1)) &&
+      (inverse === null
+        ? data.hasProperties({ type, association: null }, () => true)
+        : data.hasList({ type, association: inverse }, 1)),
+  }));
+  // A deletion finds its dependents by the inverse.
+  if (inverse !== null && inverse !== input.inverse && input.onDelete !== null)
+    losses.push({
+      name: inverse,
+      mayAbandon: true,
+      message: `${depends}, and would miss the associations whose inverse is stored as ${inverse}`,
+      remedy: 'restore its former inverse',
+      renaming: { from: former, to: [input] },
+      isIn: (data) => data.hasList(former, 1),
+    });
+  return losses;
+}
+
+/** A single association shows the newest entry of its former list. A deletion still follows the older ones. */
+function madeSingle(own: Declarations, now: UsedInput, { associations, ruleInputs }: SchemaRecord): readonly Loss[] {
+  const { input } = now;
+  if (input.property !== null || !input.single || ruleInputs === undefined) return [];
+  const former = ruleInputs.inputs
+    .filter((each) => each.property === null)
+    .find((each) => inputKey(each) === inputKey(input));
+  const hasNewDeletion = input.onDelete !== null && (former?.onDelete !== input.onDelete || former.rules.length === 0);
+  if (former?.single !== false && !(hasNewDeletion && associations.get(input.association)?.single === false)) return [];
+  const isCascading = input.onDelete === 'CASCADE';
+  const effect = isCascading ? ', while CASCADE would delete it with any of the others too' : '';
+  return [
+    {
+      name: `${dataName(input)} as a list`,
+      mayAbandon: !isCascading,
+      message: `${readerName(now, input)} depends on ${fieldName(own, input)}, which was a list. A stored ${entityTypeName(own, input.type)} has several entries, and would show only the newest${effect}`,
+      remedy: 'keep the list until each entity has at most one entry',
+      isIn: (data) => data.hasList(input, 2),
+    },
+  ];
+}
+
+function changedSubject(own: Declarations, { ruleInputs }: SchemaRecord): readonly Loss[] {
+  const [former, now] = [ruleInputs?.subject, own.rules?.subject].map((each): PropertyInput | undefined =>
+    each ? { ...each, association: null, kind: null, values: null, defaultValue: null, rules: [] } : undefined,
+  );
+  if (!former || !now || (former.type === now.type && propertyAt(own, former)?.name === now.property)) return [];
+  return [
+    {
+      name: `${dataName(former)} as the subject`,
+      mayAbandon: true,
+      message: `all rules depend on @subject, which is ${fieldName(own, now)}, while tokens name the stored people by ${dataName(former)}`,
+      remedy: 'restore the former subject',
+      renaming: { from: former, to: [now] },
+      isIn: (data) =>
+        data.hasProperties(
+          former,
+          (stored) =>
+            Object.hasOwn(stored, former.property) &&
+            (former.type !== now.type || stored[former.property] !== stored[now.property]),
+        ),
+    },
+  ];
+}
+
+/** A rule that reads the input. One that has read the former input too is preferred. */
+function readerName({ readers }: UsedInput, former: RuleInput): string {
+  const all = [...readers];
+  return (all.find(([id]) => former.rules.includes(id)) ?? all[0])?.[1] ?? 'a rule';
+}
+
+/** Such as `Person.isLocked`, by the names in the schema. */
+export function fieldName(own: Declarations, input: RuleInput): string {
+  const type = entityTypeName(own, input.type);
+  if (input.property === null) return `${type}.${input.field ?? input.association}`;
+  const [owner, property] = [own.associations.get(input.association ?? '')?.properties, propertyAt(own, input)];
+  return `${owner?.type ?? type}.${property ? propertyName(property) : input.property}`;
+}

@@ -1,0 +1,35 @@
+/** The part of the cluster's record (`stored-schema.ts`) that says which stored data its rules have read. */
+import type { Declarations } from '../declarations.ts';
+import type { EntityType } from '../identifiers.ts';
+import { dataName, inputKey, ruleInputsOf, type RuleInput } from './rule-inputs.ts';
+
+export type RecordedInputs = {
+  /** The digests of the schemas that the cluster runs. There are several while its nodes restart one after the other. */
+  readonly running: readonly string[];
+  /** The last `@subject`. */
+  readonly subject: { readonly type: EntityType; readonly property: string } | null;
+  /** Those of the leader's schema, and then those of earlier ones, so that a change in two steps is noticed too. */
+  readonly inputs: readonly RuleInput[];
+};
+
+/** The oldest ones beyond these numbers are forgotten. */
+const formerInputsMax = 200;
+const runningMax = 8;
+
+/** `isRunByAll`: every member has this schema. */
+export function recordInputs(
+  recorded: RecordedInputs | undefined,
+  own: Declarations,
+  isRunByAll: boolean,
+): RecordedInputs {
+  const used = ruleInputsOf(own);
+  const former = (recorded?.inputs ?? [])
+    .filter((input) => !used.has(inputKey(input)) && own.abandoned?.has(dataName(input)) !== true)
+    .map((input) => ({ ...input, rules: [] }));
+  const subject = own.rules?.subject ?? recorded?.subject ?? null;
+  return {
+    running: [...new Set([own.digest, ...(isRunByAll ? [] : (recorded?.running ?? []))])].slice(0, runningMax),
+    subject: subject && { type: subject.type, property: subject.property },
+    inputs: [...used.values().map(({ input }) => input), ...former.slice(0, formerInputsMax)],
+  };
+}

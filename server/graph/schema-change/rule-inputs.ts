@@ -1,0 +1,194 @@
+/** Finds the properties and associations that the rules of a schema read. `onDelete` counts as a rule. */
+import { hash } from 'node:crypto';
+import { isOneOf, typesIn, type Declarations, type PropertyDeclaration } from '../declarations.ts';
+import { inverseName, isInverseName } from '../derived-names.ts';
+import type { JsonValue } from '../entity.ts';
+import type { AssociationType, EntityType } from '../identifiers.ts';
+import { oncePer } from '../once-per.ts';
+import type { Conditions, IndexCondition } from '../query/indexed-query.ts';
+import { formsOf } from '../query/property-indexes.ts';
+import { narrowedType } from '../query/touched-by.ts';
+import { associationRights, clausesOf, type Rule } from '../rules/access-rules.ts';
+import { ifCaller, isAboutCaller } from '../rules/client-conditions.ts';
+import { entityTypeName, propertyName, shownProperties } from '../schema-names.ts';
+
+/** What a rule reads of the entities of one type, and how it was declared. The cluster records it, by stored names. */
+export type RuleInput = PropertyInput | AssociationInput;
+
+type Input = {
+  readonly type: EntityType;
+  /** A short hash for each rule that reads it. Empty: only the rules of an earlier schema did. */
+  readonly rules: readonly string[];
+};
+
+export type PropertyInput = Input & {
+  /** The associations that have the property. Null: the entities have it. */
+  readonly association: AssociationType | null;
+  readonly property: string;
+  /** Null: not known. */
+  readonly kind: string | null;
+  readonly values: readonly string[] | null;
+  readonly defaultValue: JsonValue;
+};
+
+export type AssociationInput = Input & {
+  readonly association: AssociationType;
+  readonly property: null;
+  readonly field: string | null;
+  readonly inverse: AssociationType | null;
+  readonly toType: string;
+  readonly single: boolean;
+  readonly onDelete: string | null;
+};
+
+export interface UsedInput {
+  readonly input: RuleInput;
+  /** The rules that read it, in words, by their hashes. */
+  readonly readers: ReadonlyMap<string, string>;
+  /** No right depends on it. */
+  readonly isOnlyForDeletion: boolean;
+  /** What they ask of a property. */
+  readonly conditions: readonly IndexCondition[];
+}
+
+type Place = Pick<RuleInput, 'type' | 'association' | 'property'>;
+
+export function inputKey({ type, association, property }: Place): string {
+  return JSON.stringify([type, association, property]);
+}
+
+/** The name by which `purge` and `@abandon` know the data, such as `Person.isPrivate`. */
+export function dataName({ type, association, property }: Place): string {
+  const owner = association !== null && isInverseName(association) ? inverseName(association) : (association ?? type);
+  return property === null ? owner : `${owner}.${property}`;
+}
+
+/** The property that shows the values which are stored at this place. */
+export function propertyAt(own: Declarations, place: Place): PropertyDeclaration | undefined {
+  const [all, name] = [propertiesAt(own, place), place.property ?? ''];
+  return all && (all.get(name) ?? shownProperties(all).get(name));
+}
+
+function propertiesAt({ associations, entities }: Declarations, { type, association }: Omit<Place, 'property'>) {
+  return (association === null ? entities.get(type) : associations.get(association)?.properties)?.properties;
+}
+
+/** By `inputKey`. The rules of modules are left out, since no app can change what they read. */
+export const ruleInputsOf = oncePer((own: Declarations): ReadonlyMap<string, UsedInput> => {
+  const inputs = new InputCollector(own);
+  for (const { key, name, rule, from, to } of placedRules(own))
+    for (const clause of clausesOf(rule).filter(({ isBuiltIn }) => isBuiltIn !== true)) {
+      const { where, after = [], ofTarget = [], caller, location } = clause;
+      const reader = readerOf(key, location === undefined ? name : `${name} (${location})`);
+      inputs.addConditions([...where, ...after, ...ifCaller(caller)], { reader, types: from });
+      inputs.addConditions(ofTarget, { reader, types: to ?? '' });
+    }
+  const ofRights = new Set(inputs.found.keys());
+  for (const { type, fromType, toType, field, onDelete } of own.associations.values()) {
+    if (onDelete === undefined) continue;
+    const name = `the deletion of a ${entityTypeName(own, toType)} (${onDelete} at ${entityTypeName(own, fromType)}.${field})`;
+    for (const deleted of typesIn(toType)) inputs.addAssociation(type, fromType, readerOf(`onDelete ${deleted}`, name));
+  }
+  return new Map([...inputs.found].map(([key, used]) => [key, { ...used, isOnlyForDeletion: !ofRights.has(key) }]));
+});
+
+interface PlacedRule {
+  /** It stays the same if something is renamed with `@was`. */
+  readonly key: string;
+  readonly name: string;
+  readonly rule: Rule;
+  /** The types of the entities at which it stands, and for an association those at the other end. */
+  readonly from: string;
+  readonly to?: string;
+}
+
+function* placedRules(own: Declarations): Generator<PlacedRule> {
+  const { rules, entities, associations } = own;
+  if (rules === undefined) return;
+  for (const [from, { properties }] of entities) {
+    const type = entityTypeName(own, from);
+    for (const [right, rule] of Object.entries<Rule>(rules.types.get(from) ?? {}))
+      yield { key: `${right} ${from}`, name: `the rule to ${right} ${type}`, rule, from };
+    for (const [stored, property] of properties)
+      for (const [right, rule] of Object.entries<Rule>(rules.properties.get(from)?.get(stored) ?? {})) {
+        const name = `the rule to ${right} ${type}.${propertyName(property)}`;
+        yield { key: `${right} ${from}.${stored}`, name, rule, from };
+      }
+    for (const [list, rule] of rules.lists.get(from) ?? [])
+      yield { key: `read ${from}.${list}`, name: `the rule to read ${type}.${list}`, rule, from };
+    for (const [right, rule] of rules.named?.get(from) ?? [])
+      yield { key: `may ${from}.${right}`, name: `the right ${right} of ${type}`, rule, from };
+  }
+  for (const { type, fromType: from, toType: to } of associations.values()) {
+    const stated = rules.associations.get(type);
+    if (stated === undefined) continue;
+    for (const right of associationRights)
+      yield { key: `${right} ${type}`, name: `the rule to ${right} ${stated.field}`, rule: stated[right], from, to };
+  }
+  for (const [action, rule] of rules.actions ?? [])
+    yield { key: `call ${action}`, name: `the rule of ${action}`, rule, from: '' };
+}
+
+type Reader = readonly [hash: string, name: string];
+
+function readerOf(key: string, name: string): Reader {
+  return [hash('sha256', key, 'base64url').slice(0, 5), name];
+}
+
+/** What conditions are about: entities of these types, to which this association has led. */
+interface Scope {
+  readonly reader: Reader;
+  readonly types: string;
+  readonly association?: AssociationType;
+}
+
+class InputCollector {
+  readonly found = new Map<string, { input: RuleInput; readers: Map<string, string>; conditions: IndexCondition[] }>();
+  readonly #own: Declarations;
+
+  constructor(own: Declarations) {
+    this.#own = own;
+  }
+
+  addConditions(where: Conditions, outer: Scope): void {
+    const scope = { ...outer, types: narrowedType(outer.types, where) };
+    for (const each of where) {
+      if (each.kind === 'value') this.#addProperty(each, scope);
+      else if (each.kind === 'not') this.addConditions(each.where, scope);
+      else if (each.kind === 'any') for (const one of each.of) this.addConditions(one, scope);
+      else if (each.kind === 'associated') {
+        this.addAssociation(each.association, scope.types, scope.reader);
+        this.addConditions(each.where, { ...scope, types: each.type, association: each.association });
+      } else if (isAboutCaller(each))
+        this.addConditions(each.caller.where, { ...scope, types: this.#own.rules?.subject?.type ?? '' });
+    }
+  }
+
+  addAssociation(association: AssociationType, types: string, reader: Reader): void {
+    const declared = this.#own.associations.get(association);
+    if (declared === undefined) return;
+    const { field = null, inverse, fromType, toType, single, onDelete = null } = declared;
+    for (const type of typesIn(types).filter((each) => isOneOf(fromType, each)))
+      this.#add({ type, association, property: null, field, inverse, toType, single, onDelete, rules: [] }, reader);
+  }
+
+  #addProperty(condition: IndexCondition, scope: Scope): void {
+    const association = condition.isOfAssociation === true ? (scope.association ?? null) : null;
+    const types = association === null ? scope.types : (this.#own.associations.get(association)?.fromType ?? '');
+    for (const type of typesIn(types))
+      for (const declared of propertiesAt(this.#own, { type, association })?.values() ?? []) {
+        if (formsOf(declared).every(({ key }) => key !== condition.property)) continue;
+        const { name: property, kind, values = null, defaultValue = null } = declared;
+        this.#add({ type, association, property, kind, values, defaultValue, rules: [] }, scope.reader, condition);
+      }
+  }
+
+  #add(input: RuleInput, [rule, name]: Reader, condition?: IndexCondition): void {
+    const used = this.found.get(inputKey(input)) ?? { input, readers: new Map<string, string>(), conditions: [] };
+    this.found.set(inputKey(input), used);
+    if (condition !== undefined) used.conditions.push(condition);
+    if (used.readers.has(rule)) return;
+    used.readers.set(rule, name);
+    used.input = { ...input, rules: [...used.readers.keys()].toSorted() };
+  }
+}
