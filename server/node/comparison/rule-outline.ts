@@ -1,4 +1,4 @@
-/** Compares the rules of two versions of a schema by their texts. The cluster records only what has a rule. */
+/** Compares the rules of two versions of a schema by their texts. The cluster does not record these. */
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { isOpen, namedRightKey, textsOf, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { anyChange, ruleOfAction, sendingPictures } from '#server/graph/rules/actions.ts';

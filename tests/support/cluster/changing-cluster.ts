@@ -30,12 +30,17 @@ export class ChangingCluster {
     return new ChangingCluster(cluster, schemas);
   }
 
+  /** Does not wait until the node is ready. */
+  async restartOne(id: string, schema: Declarations): Promise<InstafaceNode> {
+    await this.cluster.stopNode(id);
+    this.#schemas.set(id, schema);
+    return this.cluster.startNode(id);
+  }
+
   /** Restarts one node after the other with this schema, as an operator does. */
   async restartWith(schema: Declarations, nodes = this.cluster.ids): Promise<InstafaceNode> {
     for (const id of nodes) {
-      await this.cluster.stopNode(id);
-      this.#schemas.set(id, schema);
-      const node = await this.cluster.startNode(id);
+      const node = await this.restartOne(id, schema);
       await waitFor(`${id} to be ready`, () => node.health().ready, boundMs);
     }
     return this.cluster.leader();
