@@ -34,6 +34,8 @@ export interface SchemaDeclarations {
   readonly warnings: readonly string[];
   /** What the warnings of privilege escalations are about, by their messages without file and line. */
   readonly escalations: ReadonlyMap<string, Finding>;
+  /** Reads the schema again with an edit, so that advice can be tried. */
+  readonly readEdited: ReadEdited;
 }
 
 export interface ReadOptions extends SchemaOptions {
@@ -72,6 +74,7 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
     functionFields,
     ...declared,
     escalations,
+    readEdited,
     warnings: [...declared.warnings, ...late.warnings],
   };
 }
@@ -90,7 +93,7 @@ export function declarationsOf(
   typeDefs: DocumentNode,
   reported: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
-): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields' | 'escalations'> {
+): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields' | 'escalations' | 'readEdited'> {
   const errors = new SchemaErrors();
   const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();

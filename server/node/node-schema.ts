@@ -10,8 +10,6 @@ import type { Module } from '#server/modules/module.ts';
 
 export interface NodeSchema extends SchemaDeclarations {
   readonly modules: readonly Module[];
-  /** Reads the schema again, with an edit of each definition of the app. Throws SchemaError. */
-  readonly readEdited: (edit: NonNullable<ReadOptions['edit']>) => SchemaDeclarations['declarations'];
 }
 
 /**
@@ -31,12 +29,7 @@ export function readNodeSchema(
     );
     return { errors: unansweredFields(typeDefs, resolvers, functions), calls };
   };
-  const options = { ...schema, modules, functions, text, check };
-  return {
-    ...readDeclarations(options),
-    modules,
-    readEdited: (edit) => readDeclarations({ ...options, edit, isQuiet: true }).declarations,
-  };
+  return { ...readDeclarations({ ...schema, modules, functions, text, check }), modules };
 }
 
 /** The client and the page of a mailed link send these. An app's own mutation of the same name would replace ours. */

@@ -131,17 +131,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const { ended, unlessRefused } = followRefusal(options);
   const node = await buildInFolder({ ...built, ended, functionLines: appLog.lines, threadCount: count }, waits);
   opened.add(() => node.close());
-  if (options.alone !== undefined) refuseOthers(node.service, config);
-  waits.waitsFor = () => node.service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
-  await unlessRefused(async (signal) => {
-    await untilCaughtUp(() => node.service.health(), signal);
-    // A single node has no other leader to forward to, and its program asks as soon as the start is over.
-    if (options.alone !== undefined) {
-      await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
-      await untilIndexesAreBuilt(node.store, signal);
-    }
-    await untilCompared(node.service.schemaComparison, signal);
-  });
+  await unlessRefused((signal) => untilServing(node, { ...options, signal }, waits));
   const counters = metrics.gateway;
   const { clusterId, service } = node;
   const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);
@@ -174,6 +164,22 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   await executeWith(operationsAt(gateway, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
   return { service, functions, engine: gateway.engine, url: config.publicUrl, stop };
+}
+
+async function untilServing(
+  { service, store }: BuiltNode,
+  { alone, config, signal }: StartNodeOptions,
+  waits: Waits,
+): Promise<void> {
+  if (alone !== undefined) refuseOthers(service, config);
+  waits.waitsFor = () => service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
+  await untilCaughtUp(() => service.health(), signal);
+  // A single node has no other leader to forward to, and its program asks as soon as the start is over.
+  if (alone !== undefined) {
+    await untilDatabaseAnswers(() => service.databaseReport(), signal);
+    await untilIndexesAreBuilt(store, signal);
+  }
+  await untilCompared(service.schemaComparison, signal);
 }
 
 /** A refused schema fails the start. If the node has had no leader or database until later, it ends then. */

@@ -1,7 +1,6 @@
 /** Tries the edits that keep stored data on a copy of the schema. `check` advises only those that work there. */
-import { GraphQLError, Kind, print } from 'graphql';
+import { Kind, print } from 'graphql';
 import type { ConstArgumentNode, ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
-import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { directiveOf, locatedAt, namedType } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { NodeSchema } from '../node-schema.ts';
@@ -84,14 +83,7 @@ export class SchemaCopy {
   }
 
   #read(edits: readonly NameEdit[]): Declarations | null {
-    try {
-      return this.#schema.readEdited((definition) =>
-        edits.reduce((each, edit) => this.#edited(each, edit), definition),
-      );
-    } catch (error) {
-      if (error instanceof SchemaError || error instanceof GraphQLError) return null;
-      throw error;
-    }
+    return this.#schema.readEdited((definition) => edits.reduce((each, edit) => this.#edited(each, edit), definition));
   }
 
   #edited(definition: DefinitionNode, edit: NameEdit): DefinitionNode {

@@ -98,7 +98,7 @@ function carelessChanges(graph: Graph, draws: Draws): CarelessChange[] {
 function rightsIn(graph: Graph): ReadonlySet<string> {
   const { app } = graph;
   const handles = [null, ...graph.all(app.person).map(({ values }) => String(values['handle']))];
-  const withoutTriggers = graph.under({ ...app, types: app.types.map(({ guard: _, ...type }) => type) });
+  const withoutTriggers = graph.under({ ...app, types: app.types.map((type) => ({ ...type, guard: undefined })) });
   const rights = new Set<string>();
   for (const entity of graph.all()) {
     for (const right of ['read', 'update', 'delete'] as const)
