@@ -159,7 +159,7 @@ export async function orErrors<Result>(
 
 /** The schema as clients see it, in SDL. */
 export function schemaCommand(flags: Readonly<Record<string, string>>): string {
-  return clientSchemaText(readNodeSchema(ownSchemaOf({ flags, env: process.env })));
+  return clientSchemaText(readNodeSchema({ ...ownSchemaOf({ flags, env: process.env }), isQuiet: true }));
 }
 
 export function clientSchemaText({ typeDefs }: NodeSchema): string {

@@ -28,7 +28,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
   const text = /\{|^\s*extend\s/.test(options.schema ?? '') ? (options.schema ?? null) : null;
   const input = inputOf(options, text);
   const config = configOf(input, { memory, text });
-  const schema = readNodeSchema(config.schema, text);
+  const schema = readNodeSchema({ ...config.schema, isQuiet: takeLine === undefined }, text);
   const { clusterName: cluster, dataFolder, logLevel } = config;
   const version = ownVersion();
   const log = createLogger({

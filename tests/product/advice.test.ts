@@ -41,6 +41,7 @@ const schemas = [
     (_, nth) => [`seed ${firstSeed + nth}`, drawGroupRules(new Draws(firstSeed + nth, 0))] as const,
   ),
   ['two grants with the same hole', drawGroupRules(new Draws(5051, 0))] as const,
+  ['a share of what nobody may update', drawGroupRules(new Draws(5240, 0))] as const,
 ];
 const seen = { holes: 0, uses: 0, plans: 0, commands: 0 };
 

@@ -38,6 +38,7 @@ export function stopsOtherUse(
     const { value: now } = later.next();
     if (!now || !before.charge(10)) return true;
     if (rulesKey(use) === rulesKey(now)) continue;
+    if (losesLastGrant(use, now)) return true;
     const left = waysOf(after, now).map((way) => rolesIn(way, now.entity));
     const isKept = (way: Way): boolean => {
       const roles = rolesIn(way, use.entity);
@@ -158,9 +159,22 @@ function* usesOfEdge(empty: Way, edge: Edge): Generator<Use> {
   if (association.single && !association.required) yield* usesOfEntity(graph, entity);
 }
 
-function rulesKey({ changes }: Use): string {
-  const rules = changes.flatMap(({ demands }) => demands.map(({ rule }) => rule));
-  return rules.map(ruleKey).join();
+/** Whether a right that was granted is left to operators, as by `mayUpdate(self)` where nobody may update. */
+function losesLastGrant(before: Use, after: Use): boolean {
+  const granted = demandsOf(before).filter(({ rule }) => rule.grants?.length);
+  const closed = (use: Use, right: string): number =>
+    demandsOf(use).filter((each) => each.right === right && each.rule.grants?.length === 0).length;
+  return granted.some(({ right }) => closed(after, right) > closed(before, right));
+}
+
+function demandsOf({ changes }: Use): Change['demands'] {
+  return changes.flatMap(({ demands }) => demands);
+}
+
+function rulesKey(use: Use): string {
+  return demandsOf(use)
+    .map(({ rule }) => ruleKey(rule))
+    .join();
 }
 
 const ruleKey = oncePer(({ grants, denials }: Rule) =>

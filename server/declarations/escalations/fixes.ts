@@ -170,9 +170,7 @@ function withdrawing(escalation: Escalation, grant: Grant): readonly Edit[] {
   const isCircular = grant.demand.at === scope && ['update', 'delete'].includes(grant.demand.right);
   const path = isCircular ? undefined : narrowedPath(escalation, grant);
   if (path !== undefined) return replacing(way, grant, [path]);
-  // Without its last grant, nobody could use the feature any more.
-  const isLast = grant.demand.rule.grants?.every(({ text }) => text === grant.clause.text);
-  return isLast ? [] : replacing(way, grant, []);
+  return replacing(way, grant, []);
 }
 
 /** A text such as `mayRead(self)` stands for several people, some of whom are in charge. They keep the grant. */
