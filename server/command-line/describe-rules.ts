@@ -28,17 +28,10 @@ export function describeRules(
 ): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
-  const table = (head: readonly string[], rows: readonly Row[], writers: string) =>
-    rows.length === 0
-      ? []
-      : [
-          '',
-          ...fittedTable(
-            head,
-            rows.map((row) => cellsOf(row, writers)),
-            columns,
-          ),
-        ];
+  const table = (head: readonly string[], rows: readonly Row[], writers: string): readonly string[] => {
+    const cells = rows.map((row) => cellsOf(row, writers));
+    return rows.length === 0 ? [] : ['', ...fittedTable(head, cells, columns)];
+  };
   const { subject, types, properties, associations, lists } = rules;
   const nameOf = (type: string, name: string): string => {
     const property = entities.get(type)?.properties.get(name);
