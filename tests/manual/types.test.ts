@@ -44,6 +44,20 @@ describePage('docs/reference/types.md', (page) => {
     expect(await stored()).not.toContain('ada@example.org');
   });
 
+  test('refuses a forgotten @was, until the data is given up', async () => {
+    const machine = await newMachine();
+    const schema = (list: string) => `type Person @entity(key: "name") @subject { name: String! ${list}: [Person!]! }
+      type Note @entity @deny(read: ["author.${list}"]) { author: Person }`;
+    machine.write('instaface.graphql', schema('blocked'));
+    const up = await machine.up();
+    await machine.create('Person', { name: 'ada', blocked: [await machine.create('Person', { name: 'eve' })] });
+    machine.write('instaface.graphql', schema('foes'));
+    const refusal = page.take('MEANING_LOST').trim();
+    await up.prints(refusal);
+    machine.write('instaface.graphql', `${schema('foes')} ${refusal.split('`')[1]}`);
+    await up.prints('All nodes use instaface.graphql');
+  });
+
   test('declares types, uses them, and renames them while the node runs', async () => {
     const machine = await newMachine();
     const blocks = ['Declare', 'Associations'].flatMap((chapter) => page.takeAll(chapter, 'graphql'));

@@ -196,6 +196,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...signInLinkSteps,
     ...onlyAtEnd,
     ...lostFileSteps,
+    ...carelessSteps,
     ...liveFunctionSteps,
     ...undeclaredPropertySteps,
     ...keySteps,
