@@ -242,7 +242,8 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
       await page.getByRole('link', { name: 'Settings' }).click();
       await sendForm();
       await page.getByText('Nothing has changed yet.').waitFor();
-      expect([await axeViolations(page), await sidewaysOverflow(page)]).toEqual([[], 0]);
+      expect(await axeViolations(page)).toEqual([]);
+      expect(await sidewaysOverflow(page)).toBeLessThanOrEqual(0);
       await page.goto(await mailed());
       await send(page, 'Sign in');
       await sendForm();
