@@ -1,11 +1,13 @@
-// Whole apps: an issue tracker and a chat. A different person sends each request, and one in twenty is a write. A node
-// is compared with mercurius by the CPU time of server and database, which share a core. The client has the other core.
-// Nothing is measured unless both give the same answers. BENCH_ONLY: `tracker` or `chat` runs only that app.
+// Whole apps: an issue tracker, a chat, and friends with events. A different person sends each request, and one in
+// twenty is a write. A node is compared with mercurius by the CPU time of server and database, which share a core. The
+// client has the other core. Each row also says what the main thread of each server allocates for a request.
+// Nothing is measured unless both give the same answers. BENCH_ONLY: `tracker`, `chat` or `friends` runs only that app.
 import { deepStrictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { startCluster, type Answer } from '#tests/support/cluster/cluster-process.ts';
+import { withPreload } from '#tests/support/cluster/preload.ts';
 import { metricOf, untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { pin, pinningMissing } from '#tests/support/load/cores.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
@@ -14,13 +16,15 @@ import { cpuSeconds } from '#tests/support/load/process-usage.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { chat } from './chat/chat.ts';
+import { friends } from './friends/friends.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
+import { allocatedBytesOf } from './support/allocation.ts';
 import { headersOf } from './support/app-graph.ts';
 import type { ComparedApp, DrawRequest } from './support/compared-app.ts';
 import type { Random } from './support/draws.ts';
 import { leftOut } from './support/on-each-database.ts';
 import { onlyOf, secondsOf } from './support/parameters.ts';
-import { atLeast, type BenchRow } from './support/row.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 import { tracker } from './tracker/tracker.ts';
 
 const clients = 32;
@@ -29,13 +33,13 @@ const comparedRequests = 800;
 const warmUpMs = { ofAll: 6_000, ofEach: 500 };
 const waitMsMax = 120_000;
 const cores = { servers: '0', client: '1' };
+const allocationServer = new URL('support/allocation-server.ts', import.meta.url).href;
 
 interface Server<Ids> {
   readonly app: ComparedApp<Ids>;
   readonly name: 'node' | 'mercurius';
   readonly url: string;
-  /** Its process, and that of the database. */
-  readonly pids: readonly number[];
+  readonly pids: readonly [server: number, database: number];
   readonly ids: Ids;
   readonly posts: KeepAlivePost;
   /** Both have the same seed. */
@@ -47,8 +51,9 @@ interface Server<Ids> {
 export async function run(): Promise<readonly BenchRow[]> {
   const noPinning = pinningMissing();
   if (noPinning !== null) return [leftOut(noPinning)];
-  const only = onlyOf(['tracker', 'chat']);
-  return [...(only === 'chat' ? [] : await runApp(tracker)), ...(only === 'tracker' ? [] : await runApp(chat))];
+  const only = onlyOf(['tracker', 'chat', 'friends']);
+  const runIfChosen = async <Ids>(app: ComparedApp<Ids>) => (only === null || only === app.name ? runApp(app) : []);
+  return [...(await runIfChosen(tracker)), ...(await runIfChosen(chat)), ...(await runIfChosen(friends))];
 }
 
 async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> {
@@ -59,11 +64,13 @@ async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> 
     const databasePid = database.pid();
     if (databasePid === null) return [leftOut('the database is no process of ours, so its time is not known')];
     const schema = fileURLToPath(new URL(`${app.name}/${app.name}.graphql`, import.meta.url));
-    const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0' };
-    const cluster = await startCluster({ nodes: 1, databaseUrl: database.freshUrl(), env });
+    const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0', ...app.env };
+    const cluster = await withPreload(allocationServer, () =>
+      startCluster({ nodes: 1, databaseUrl: database.freshUrl(), env }),
+    );
     cleanUps.push(() => cluster.stop());
     const tablesUrl = database.freshUrl();
-    const mercurius = await startMercurius(tablesUrl, app.name);
+    const mercurius = await withPreload(allocationServer, () => startMercurius(tablesUrl, app.name));
     cleanUps.push(() => mercurius.stop());
     const tables = await createConnection(tablesUrl);
     const posts = new KeepAlivePost();
@@ -145,8 +152,16 @@ async function compare<Ids>(ours: Server<Ids>, theirs: Server<Ids>, tables: Conn
       target: atLeast(limits),
       note:
         `${own.micros.toFixed(0)} µs against ${other.micros.toFixed(0)} µs a request; ` +
+        `${own.kiB.toFixed(0)} KiB allocated against ${other.kiB.toFixed(0)} KiB; ` +
         `${own.statements.toFixed(2)} SQL statements (${own.fetches.toFixed(2)} to read) against ${other.statements.toFixed(2)}`,
     });
+    if (draw === app.anyPage)
+      rows.push({
+        name: `${app.name}: ${name}, allocated for a request`,
+        measured: own.kiB,
+        unit: 'KiB',
+        target: atMost(app.allocatedKiB),
+      });
   }
   return rows;
 }
@@ -168,6 +183,7 @@ async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, tables: 
     const fetches = server.name === 'node' ? await metricOf(server.url, 'instaface_database_fetches_total') : 0;
     return {
       micros: server.pids.reduce((sum, pid) => sum + 1e6 * cpuSeconds(pid), 0),
+      kiB: (await allocatedBytesOf(server.pids[0])) / 1_024,
       statements: Number(status?.['Value']),
       fetches,
     };
@@ -177,5 +193,5 @@ async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, tables: 
   const requests = await load(server, draw, secondsOf(2.5) * 1_000);
   const after = await totals();
   const each = (figure: keyof typeof after): number => (after[figure] - before[figure]) / requests;
-  return { micros: each('micros'), statements: each('statements'), fetches: each('fetches') };
+  return { micros: each('micros'), kiB: each('kiB'), statements: each('statements'), fetches: each('fetches') };
 }

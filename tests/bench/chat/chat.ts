@@ -69,6 +69,7 @@ export const chat: ComparedApp<Ids> = {
     { name: 'a new reaction', draw: react, goal: 0.6, bound: 0.2 },
     { name: 'a new message, with a trigger', draw: send, goal: 0.6, bound: 0.15 },
   ],
+  allocatedKiB: { goal: 100, bound: 175 },
   anyPage,
   anyWrite: anyOf([send, react]),
   writeToNode,

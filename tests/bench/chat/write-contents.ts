@@ -1,12 +1,11 @@
 import type { Connection } from 'mysql2/promise';
-import { writeBatch } from '#tests/support/load/write-batch.ts';
-import { association, entity, writeAll } from '../support/app-graph.ts';
+import { entity, writeAll, writeLinked, type Linked } from '../support/app-graph.ts';
 import { fillTables } from '../support/compared-app.ts';
 import { at } from '../support/draws.ts';
 import { channels, memberships, people, threads, workspaces } from './contents.ts';
 
 /** The triggers of a commit share a time limit, so a commit has few messages. */
-const perCommit = { messages: 10, others: 200 };
+const messagesPerCommit = 10;
 
 /** The ids that one server has given, by position. */
 export interface Ids {
@@ -28,7 +27,7 @@ export async function writeToNode(url: string): Promise<Ids> {
     url,
     workspaces.map(({ slug }) => entity('Workspace', { slug })),
   );
-  const personIds = await create(
+  const personIds = await writeLinked(
     url,
     'Person',
     people.map(({ login, name, workspace }) => ({
@@ -36,7 +35,7 @@ export async function writeToNode(url: string): Promise<Ids> {
       links: { worksin: at(workspaceIds, workspace) },
     })),
   );
-  const channelIds = await create(
+  const channelIds = await writeLinked(
     url,
     'Channel',
     channels.map(({ name, isPublic, workspace }) => ({
@@ -44,7 +43,7 @@ export async function writeToNode(url: string): Promise<Ids> {
       links: { channelof: at(workspaceIds, workspace) },
     })),
   );
-  await create(
+  await writeLinked(
     url,
     'Membership',
     memberships.map(({ person, channel, readCount }) => ({
@@ -60,49 +59,28 @@ export async function writeToNode(url: string): Promise<Ids> {
     createdAt,
     links: { sentin: at(channelIds, channel), writtenby: at(personIds, author), ...more },
   });
-  const threadIds = await create(
+  const threadIds = await writeLinked(
     url,
     'Message',
     threads.map((thread) => messageOf(thread, {})),
+    messagesPerCommit,
   );
-  await create(
+  await writeLinked(
     url,
     'Message',
     replies.map((reply) => messageOf(reply, { repliesto: at(threadIds, reply.nth) })),
+    messagesPerCommit,
   );
-  await create(
+  await writeLinked(
     url,
     'Reaction',
     reactions.map(({ thread, person, emoji }) => ({
       properties: { emoji },
       links: { reactsto: at(threadIds, thread), reactedby: at(personIds, person) },
     })),
+    messagesPerCommit,
   );
   return { people: personIds, channels: channelIds, threads: threadIds, reactions: new Set(reactionKeys) };
-}
-
-interface Linked {
-  readonly properties: object;
-  readonly createdAt?: Date;
-  /** The id at the other end, by the type of the association. */
-  readonly links: Readonly<Record<string, string>>;
-}
-
-/** Writes each entity in the same commit as its associations. Returns the ids. */
-async function create(url: string, type: string, all: readonly Linked[]): Promise<readonly string[]> {
-  const length = type === 'Message' || type === 'Reaction' ? perCommit.messages : perCommit.others;
-  const ids: string[] = [];
-  for (let from = 0; from < all.length; from += length) {
-    const some = all.slice(from, from + length);
-    const created = await writeBatch(url, [
-      ...some.map(({ properties, createdAt }) => ({ createEntity: { type, properties, createdAt } })),
-      ...some.flatMap(({ links, createdAt }, nth) =>
-        Object.entries(links).map(([edge, to]) => association(`#${nth}`, edge, to, createdAt)),
-      ),
-    ]);
-    ids.push(...created.slice(0, some.length));
-  }
-  return ids;
 }
 
 /** Writes into the tables of `../mercurius/chat.ts`. There, positions are the ids, but messages count from 1. */

@@ -13,7 +13,7 @@ export interface Mercurius {
 /** `databaseUrl` names an existing schema, in which the tables are created. */
 export async function startMercurius(
   databaseUrl: string,
-  program: 'server' | 'tracker' | 'chat' = 'server',
+  program: 'server' | 'tracker' | 'chat' | 'friends' = 'server',
 ): Promise<Mercurius> {
   const child = fork(fileURLToPath(new URL(`${program}.ts`, import.meta.url)), [databaseUrl], {
     env: { ...process.env, NODE_ENV: 'production' },

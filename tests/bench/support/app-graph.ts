@@ -54,6 +54,34 @@ export async function writeAll(url: string, operations: readonly object[]): Prom
   return ids;
 }
 
+export interface Linked {
+  readonly properties: object;
+  readonly createdAt?: Date;
+  /** The id at the other end, by the type of the association. */
+  readonly links: Readonly<Record<string, string>>;
+}
+
+/** Writes each entity in the same commit as its associations. Returns the ids. */
+export async function writeLinked(
+  url: string,
+  type: string,
+  all: readonly Linked[],
+  perCommit = 200,
+): Promise<readonly string[]> {
+  const ids: string[] = [];
+  for (let from = 0; from < all.length; from += perCommit) {
+    const some = all.slice(from, from + perCommit);
+    const created = await writeBatch(url, [
+      ...some.map(({ properties, createdAt }) => ({ createEntity: { type, properties, createdAt } })),
+      ...some.flatMap(({ links, createdAt }, nth) =>
+        Object.entries(links).map(([edge, to]) => association(`#${nth}`, edge, to, createdAt)),
+      ),
+    ]);
+    ids.push(...created.slice(0, some.length));
+  }
+  return ids;
+}
+
 /** The columns of the tables that `insertMillion` writes. */
 const columns = {
   entity: 'id, type, properties, created_at, updated_at, version, deleting_key, shuffle',

@@ -1,6 +1,7 @@
 // An app that `app.ts` runs on a node and on mercurius. `Ids` is what a client knows of one server's contents.
 import type { Connection } from 'mysql2/promise';
 import { oneOf, type Random } from './draws.ts';
+import type { Limits } from './row.ts';
 
 const rowsPerStatement = 1_000;
 
@@ -26,8 +27,12 @@ interface Kind<Ids> {
 
 export interface ComparedApp<Ids> {
   /** Its schema is `NAME/NAME.graphql`, and its peer is its file in `mercurius/`. */
-  readonly name: 'tracker' | 'chat';
+  readonly name: 'tracker' | 'chat' | 'friends';
+  /** Further settings of the node. */
+  readonly env?: Readonly<Record<string, string>>;
   readonly kinds: readonly Kind<Ids>[];
+  /** What a node allocates for a request of the kind that draws `anyPage`. */
+  readonly allocatedKiB: Limits;
   readonly anyPage: DrawRequest<Ids>;
   readonly anyWrite: DrawRequest<Ids>;
   readonly writeToNode: (url: string) => Promise<Ids>;

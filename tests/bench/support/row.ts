@@ -7,7 +7,7 @@ export interface BenchRow {
   readonly note?: string;
 }
 
-interface Limits {
+export interface Limits {
   /** What the figure should be. A goal is never lowered, and missing it fails nothing. */
   readonly goal: number;
   /**

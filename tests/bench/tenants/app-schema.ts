@@ -10,6 +10,7 @@ export const edgeOf = ({ type }: Named, field: string): string => `${type}${fiel
 
 const person = { type: 'Person' };
 const tag = { type: 'Tag' };
+const friendship = edgeOf(person, 'friends');
 
 export function schemaOf(app: App): string {
   const { tenant, item, levels } = app;
@@ -22,6 +23,8 @@ export function schemaOf(app: App): string {
     declare('Person', `@entity(key: "ref", plural: "people") @subject ${app.rules.person}`),
     'extend type Person { name: String! @search @index isStaff: Boolean! @index @access(write: []) }',
     association([person, 'blocked', 'list'], [person, 'blockedBy', 'list']),
+    `extend type Person { friends: [Person!]! @association(type: "${friendship}", inverse: "${friendship}") }`,
+    association([person, 'follows', 'list'], [person, 'followers', 'list']),
     declare('Tag', `@entity @access(read: ["mayRead(${singular(tenant)})"])`),
     association([tag, singular(tenant), 'single'], [tenant, 'tags', 'list']),
     ...[tenant, ...levels].map(({ type, rule }) => declare(type, `@entity(key: "ref") ${rule}`)),
@@ -63,7 +66,10 @@ function members({ membership: kind }: App, level: Level): readonly string[] {
   ];
 }
 
-/** `feed` has the items of a person's tenants or groups, `inbox` what concerns them, and `everything` the lowest level of a tenant. */
+/**
+ * `feed` has the items of a person's tenants or groups, `inbox` what concerns them, and `news` the items of the people
+ * around them. `everything` has the lowest level of a tenant.
+ */
 function throughLists({ tenant, item, levels, membership }: App): readonly string[] {
   const lowest = levels.at(-1) ?? item;
   const feed = [...stepsFromPerson(membership, item.parent ?? tenant), plural(item)].join('.');
@@ -71,6 +77,9 @@ function throughLists({ tenant, item, levels, membership }: App): readonly strin
   return [
     `extend type Person {
       feed: [${item.type}!]! @through(paths: ["${feed}"])
+      news: [${item.type}!]! @through(paths: ["friends.owned${item.type}s", "follows.owned${item.type}s"])
+      friendsOfFriends: [Person!]! @through(paths: ["friends.friends"], except: ["self", "friends"])
+      whomToFollow: [Person!]! @through(paths: ["follows.follows", "friends.follows"], except: ["self", "follows"])
       inbox: [${lowest.type}!]! @through(paths: ["assigned${lowest.type}s", "${watched}"]) @access(read: ["self"]) }`,
     `extend type ${tenant.type} { everything: [${lowest.type}!]! @through(paths: ["${levels.map(plural).join('.')}"]) }`,
   ];

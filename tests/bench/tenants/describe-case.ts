@@ -11,13 +11,21 @@ export function headlineOf({ id, name }: Case, verdict: Verdict): string {
   const factor = (many.microseconds / few.microseconds).toFixed(1);
   const times = `${few.microseconds.toFixed(0)} → ${many.microseconds.toFixed(0)} µs (× ${factor})`;
   const statements = asksSql ? `, ${few.statements.toFixed(2)} → ${many.statements.toFixed(2)} statements` : '';
-  return `${id} ${marks}: ${name}: ${times}${statements}`;
+  return `${id} ${marks}: ${name}: ${times}, ${few.kiB.toFixed(0)} → ${many.kiB.toFixed(0)} KiB${statements}`;
 }
 
-export function priceLineOf({ page, microsecondsEach, microseconds, entities, statements }: Price): string {
+export function priceLineOf({
+  page,
+  microsecondsEach,
+  microseconds,
+  kiBEach,
+  kiB,
+  entities,
+  statements,
+}: Price): string {
   const sql = statements > 0 ? `, ASKS SQL: ${statements.toFixed(2)} statements` : '';
-  const request = `${microseconds.toFixed(0)} µs for ${entities.toFixed(0)} entities${sql}`;
-  return `${page.id} costs ${microsecondsEach.toFixed(1)} µs an entity (${request}): ${page.name}`;
+  const request = `${microseconds.toFixed(0)} µs and ${kiB.toFixed(0)} KiB for ${entities.toFixed(0)} entities${sql}`;
+  return `${page.id} costs ${microsecondsEach.toFixed(1)} µs and ${kiBEach.toFixed(1)} KiB an entity (${request}): ${page.name}`;
 }
 
 /** The rules that bear on a case, and one of its requests. */

@@ -87,7 +87,9 @@ export function drawApp(seed: number): App {
     item,
     levels,
     rules: {
-      person: access(chance.happens(0.6) ? ['everybody'] : ['self', colleagues]),
+      person:
+        access(chance.happens(0.6) ? ['everybody'] : ['self', colleagues]) +
+        (chance.happens(0.5) ? ' @deny(read: ["blocked", "blockedBy"])' : ''),
       amount: chance.happens(0.3) ? access(['owner', admins]) : '',
       watchers: chance.happens(0.3) ? access(['owner', 'target']) : '',
     },
@@ -110,11 +112,13 @@ function drawRule(chance: Chance, { parent, kind, paths }: Place): Rule {
   const own = kind === 'group' ? [paths.members, `${tenant}.${paths.admins}`] : ['owner'];
   const internal = `${access(own)} ${access(inherited, 'where: { visibility: { in: [INTERNAL, PUBLIC] } }')}`;
   const published = `${internal} ${access(['everybody'], 'where: { visibility: { eq: PUBLIC } }')}`;
+  const circle = chance.oneOf(['friends', 'friends.friends', 'followers', 'follows']);
   const grants = chance.oneOf([
     granted(inherited),
     granted(spelledOut),
     granted(kind === 'group' ? own : inherited),
     granted(kind === 'group' ? own : ['owner', 'assignee', `${tenant}.${paths.admins}`]),
+    granted([...own, `owner.${circle}`]),
     { rule: internal, readers: null },
     { rule: kind === 'detail' ? internal : published, readers: null },
   ]);
@@ -122,6 +126,7 @@ function drawRule(chance: Chance, { parent, kind, paths }: Place): Rule {
   const more = chance.oneOf([
     `@deny(read: ["${tenant}.banned"])`,
     '@deny(read: ["owner.blocked"])',
+    '@deny(read: ["owner.blocked", "owner.blockedBy"])',
     '@deny(read: ["everybody"], where: { status: { eq: ARCHIVED } })',
     access(['everybody'], 'caller: { isStaff: { eq: true } }'),
   ]);

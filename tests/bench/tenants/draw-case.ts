@@ -5,7 +5,7 @@ import type { App, Level } from './draw-app.ts';
 import { drawFilter, whereOf, type Filter } from './draw-filter.ts';
 import { drawList, type List, type Visit } from './draw-list.ts';
 import { drawRow, type RowField } from './draw-row.ts';
-import { ownTenants, type Tenant } from './draw-tenant.ts';
+import { celebrityOf, ownTenants, type Tenant, type Thing } from './draw-tenant.ts';
 import { literalOf, nested, withArguments } from './query-text.ts';
 import type { Request } from './tenant-graph.ts';
 
@@ -34,6 +34,8 @@ const wishesWithoutLevel = ['page', 'page and count'] as const;
 type Wish = (typeof wishes)[List['kind']][number];
 /** The share of the cases whose rows have lists of their own. */
 const nestedShare = 0.4;
+/** The share of the cases whose requests all come from the celebrity, who sends no others. */
+const celebrityShare = 0.25;
 
 interface Drawn {
   readonly visit: Visit;
@@ -44,15 +46,18 @@ interface Drawn {
 }
 
 export function drawCase(app: App, tenants: readonly Tenant[], number: number): Case {
+  const isByCelebrity = new Chance(app.seed, 6, number).happens(celebrityShare);
   const draw = (round: number, position: number) => {
-    const visit = drawVisit(app, tenants, { number, round, position });
+    const visit = drawVisit(app, tenants, { number, round, position, isByCelebrity });
     const form = new Chance(app.seed, 2, number);
     const list = drawList(visit, form);
     const row = list.kind !== 'many' && form.happens(nestedShare) ? drawRow(visit, list.type, form) : [];
     const wish = row.length > 0 ? 'page' : form.oneOf<Wish>(list.level ? wishes[list.kind] : wishesWithoutLevel);
     const hasFilterBar = list.level !== null && list.kind !== 'many' && row.length === 0 && form.happens(0.2);
     const filterForm = hasFilterBar ? new Chance(app.seed, 3, number, position) : form;
-    const filter = list.level ? drawFilter(visit, list.level, filterForm) : { names: [], conditions: [], order: [] };
+    const filter = list.level
+      ? drawFilter(visit, list.level, filterForm)
+      : { names: [], conditions: [], order: list.order ?? [] };
     const isSorted = list.kind !== 'search' && wish.includes('page');
     return { visit, list, wish, row, hasFilterBar, filter: isSorted ? filter : { ...filter, order: [] } };
   };
@@ -64,6 +69,7 @@ export function drawCase(app: App, tenants: readonly Tenant[], number: number): 
       `${wish} of ${list.name}`,
       ...(hasFilterBar ? ['a filter bar'] : [...filter.names, ...order]),
       ...row.map(({ name }) => `in each row ${name}`),
+      ...(isByCelebrity ? ['asked by the celebrity'] : []),
     ].join(', '),
     level: list.level,
     isLaterPage: wish === 'later page',
@@ -77,13 +83,22 @@ export function drawCase(app: App, tenants: readonly Tenant[], number: number): 
 function drawVisit(
   app: App,
   tenants: readonly Tenant[],
-  { number, round, position }: Record<'number' | 'round' | 'position', number>,
+  {
+    number,
+    round,
+    position,
+    isByCelebrity,
+  }: Record<'number' | 'round' | 'position', number> & { isByCelebrity: boolean },
 ): Visit {
-  const tenant = inTurn(tenants, position % ownTenants);
+  const celebrity = celebrityOf(tenants);
+  const mayAsk = (person: Thing): boolean => (person === celebrity) === isByCelebrity;
+  const tenant = inTurn(tenants, isByCelebrity ? 0 : position % ownTenants);
   const place = new Chance(app.seed, 4, number, position);
-  const focus = place.oneOf(tenant.things.filter(({ type }) => type === app.levels.at(-1)?.type));
-  const person = inTurn(focus.team, place.below(focus.team.length) + round);
-  return { app, tenant, focus, person, values: new Chance(app.seed, 5, number, round, position) };
+  const focus = place.oneOf(
+    tenant.things.filter(({ type, team }) => type === app.levels.at(-1)?.type && team.some(mayAsk)),
+  );
+  const person = inTurn(focus.team.filter(mayAsk), place.below(focus.team.length) + round);
+  return { app, tenant, focus, person, celebrity, values: new Chance(app.seed, 5, number, round, position) };
 }
 
 function requestOf({ visit, list, wish, filter, row }: Drawn): Request {

@@ -1,8 +1,9 @@
 // What a filter bar offers: conditions and orders.
 import { statuses } from './app-schema.ts';
 import type { Chance } from './chance.ts';
+import { circles, isMe, isMyFriend } from './circles.ts';
 import type { Level } from './draw-app.ts';
-import { idOf, isMe, type Visit } from './draw-list.ts';
+import { idOf, type Visit } from './draw-list.ts';
 import { dateOf, days } from './draw-tenant.ts';
 
 type Conditions = Readonly<Record<string, (visit: Visit) => object>>;
@@ -20,6 +21,7 @@ const ofAllLevels: Conditions = {
   'an assignee': (visit) => ({ assignee: colleague(visit) }),
   'no assignee': () => ({ assignee: null }),
   'owned by me': () => ({ owner: isMe }),
+  ...Object.fromEntries(Object.entries(circles).map(([name, owner]) => [`owned by ${name}`, () => ({ owner })])),
   'mine or urgent': ({ values }) => ({ or: [{ assignee: isMe }, { priority: { gte: 3 + values.below(2) } }] }),
   'not a status': ({ values }) => ({ not: { status: { eq: values.oneOf(statuses) } } }),
 };
@@ -30,6 +32,7 @@ const ofItems: Conditions = {
   'one of several tags': (visit) => ({ tags: { some: someTags(visit) } }),
   'none of several tags': (visit) => ({ tags: { none: someTags(visit) } }),
   'watched by me': () => ({ watchers: { some: isMe } }),
+  'watched by my friends': () => ({ watchers: { some: isMyFriend } }),
 };
 
 const orders = [

@@ -1,5 +1,6 @@
 // The lists that pages of a drawn app show, before a filter and an order.
 import { inTurn, type Chance } from './chance.ts';
+import { isMe, smallCircles, wideCircles } from './circles.ts';
 import {
   ancestorsOf,
   hasMembers,
@@ -19,6 +20,7 @@ export interface Visit {
   /** An entity of the lowest level. The visit is about it and the entities above it. */
   readonly focus: Thing;
   readonly person: Thing;
+  readonly celebrity: Thing;
   /** Draws the values that differ from request to request. */
   readonly values: Chance;
 }
@@ -34,6 +36,8 @@ export interface List {
   /** The fields around it, from the outside. */
   readonly path?: readonly string[];
   readonly where?: object;
+  /** The order of a list that has no level. */
+  readonly order?: readonly object[];
   /** Its variables of the type `String!`: `$ref` for the path, and `$text` for a search. */
   readonly strings?: { readonly ref?: string; readonly text?: string };
   /** Whether it has everything of its type that the caller may read, and so also what others have published. */
@@ -43,8 +47,9 @@ export interface List {
 /** A `where` can ask about entities that are so many associations away. */
 const whereStepsMax = 2;
 
+const people = { type: 'Person', level: null, kind: 'plain', field: 'people' } as const;
+
 export const idOf = ({ ref }: Thing): string => `@${ref}`;
-export const isMe = { id: { isMe: true } };
 
 /** `form` draws the same for all requests of a case. */
 export function drawList(visit: Visit, form: Chance): List {
@@ -63,6 +68,9 @@ export function drawList(visit: Visit, form: Chance): List {
     ofMembers,
     ofMembers,
     forEach,
+    ofCircles,
+    ofCircles,
+    suggestions,
   ];
   const lists = form.oneOf(families)(visit, level);
   return form.oneOf(lists.filter(({ isUnconfined }) => !(isUnconfined && othersPublish)));
@@ -139,6 +147,7 @@ function alongPaths(visit: Visit): readonly List[] {
   const atTenant = { path: [`${singular(app.tenant)}(ref: $ref)`], strings: { ref: tenant.root.ref } };
   return [
     { ...listOf(app.item), ...atCaller(visit), kind: 'through', field: 'feed', name: 'my feed' },
+    { ...listOf(app.item), ...atCaller(visit), kind: 'through', field: 'news', name: 'my news' },
     { ...listOf(lowest), ...atCaller(visit), kind: 'through', field: 'inbox', name: 'my inbox' },
     { ...listOf(lowest), ...atTenant, kind: 'through', field: 'everything', name: 'everything of a tenant' },
   ];
@@ -149,7 +158,6 @@ function ofPeople({ app, tenant, values }: Visit): readonly List[] {
   const [list = '', single] = stepsFromPerson(app.membership, app.tenant);
   const where = { [list]: { some: single === undefined ? named : { [single]: named } } };
   const text = drawWord(values).slice(0, 2 + values.below(3));
-  const people = { type: 'Person', level: null, kind: 'plain', field: 'people' } as const;
   const ofTypeNamed = (type: Pick<Level, 'type'>): List => ({
     ...people,
     type: type.type,
@@ -167,6 +175,29 @@ function ofPeople({ app, tenant, values }: Visit): readonly List[] {
     ofTypeNamed(app.tenant),
     ofTypeNamed(app.membership === 'list' ? { type: 'Tag' } : membershipOf(app.tenant)),
   ];
+}
+
+/** People who have to do with the caller, such as mutual friends. */
+function ofCircles({ values, focus, celebrity }: Visit): readonly List[] {
+  const among = (list: List, circles: Readonly<Record<string, object>>): readonly List[] =>
+    Object.entries(circles).map(([name, where]) => ({ ...list, name: `${list.name} (${name})`, where }));
+  const colleague = values.oneOf(focus.team);
+  return [
+    ...among({ ...people, ...atPerson(colleague), field: 'friends', name: 'the friends of a person' }, wideCircles),
+    ...among(
+      { ...people, ...atPerson(celebrity), field: 'followers', name: 'the followers of the celebrity' },
+      smallCircles,
+    ),
+    ...among({ ...people, name: 'all people' }, smallCircles),
+  ];
+}
+
+/** The people who are two steps away from the caller. */
+function suggestions(visit: Visit): readonly List[] {
+  return ['friendsOfFriends', 'whomToFollow'].flatMap((field) => {
+    const list: List = { ...people, ...atCaller(visit), kind: 'through', field, name: `my ${field}` };
+    return [list, { ...list, order: [{ pathCount: 'DESC' }] }];
+  });
 }
 
 /** Who belongs to a tenant or a group, and where the caller belongs. */
@@ -233,7 +264,11 @@ function listOf(level: Level): Omit<List, 'name'> {
 }
 
 function atCaller({ person }: Visit): Pick<List, 'path' | 'strings'> {
-  return { path: ['person(ref: $ref)'], strings: { ref: person.ref } };
+  return atPerson(person);
+}
+
+function atPerson({ ref }: Thing): Pick<List, 'path' | 'strings'> {
+  return { path: ['person(ref: $ref)'], strings: { ref } };
 }
 
 /** The entity of this level that the visit is about. */

@@ -1,8 +1,9 @@
 // The lists that each row of a page shows, such as a count of replies or «my membership».
 import type { Chance } from './chance.ts';
+import { isMe, isMyFriend, wideCircles } from './circles.ts';
 import { hasMembers, membershipOf, plural, singular, type App, type Level } from './draw-app.ts';
 import { drawFilter, whereOf } from './draw-filter.ts';
-import { isMe, type Visit } from './draw-list.ts';
+import type { Visit } from './draw-list.ts';
 import { literalOf, nested, withArguments, type Variable } from './query-text.ts';
 
 export interface RowField {
@@ -65,8 +66,13 @@ function drawChoice(visit: Visit, { entries }: Offer, form: Chance): Choice {
     return { ...drawFilter(visit, entries, form), groupKey: form.oneOf(['status', 'priority', 'assignee']) };
   const offered =
     entries === 'people'
-      ? { me: isMe, 'not me': isNotMe }
-      : { mine: { person: isMe }, 'not mine': { person: isNotMe }, admins: { role: { eq: 'ADMIN' } } };
+      ? { me: isMe, 'not me': isNotMe, ...wideCircles }
+      : {
+          mine: { person: isMe },
+          'not mine': { person: isNotMe },
+          'of my friends': { person: isMyFriend },
+          admins: { role: { eq: 'ADMIN' } },
+        };
   const chosen = form.someOf(Object.entries<object>(offered), form.happens(0.8) ? 1 : 0);
   return {
     names: chosen.map(([name]) => name),
@@ -89,7 +95,6 @@ function offersOf(app: App, type: string): readonly Offer[] {
 }
 
 function ofLevel({ levels, item, membership }: App, level: Level): readonly Offer[] {
-  const people = (field: string): Offer => ({ path: [], field, type: 'Person', entries: 'people' });
   const memberships: Offer = { path: [], field: 'memberships', ...membershipOf(level), entries: 'memberships' };
   return [
     ...levels.filter(({ parent }) => parent === level).map((child) => listOf(child)),
@@ -99,11 +104,20 @@ function ofLevel({ levels, item, membership }: App, level: Level): readonly Offe
 }
 
 function ofPerson({ levels, item }: App): readonly Offer[] {
-  return [listOf(item, 'watching'), ...levels.map((level) => listOf(level, `assigned${level.type}s`))];
+  return [
+    people('friends'),
+    people('follows'),
+    listOf(item, 'watching'),
+    ...levels.map((level) => listOf(level, `assigned${level.type}s`)),
+  ];
 }
 
 function listOf(level: Level, field = plural(level)): Offer {
   return { path: [], field, type: level.type, entries: level };
+}
+
+function people(field: string): Offer {
+  return { path: [], field, type: 'Person', entries: 'people' };
 }
 
 function behind(step: string, offers: readonly Offer[]): readonly Offer[] {

@@ -1,12 +1,12 @@
 // The data of one tenant. It follows from the app and the tenant's number alone, so it is the same beside any number of others.
 import { upTo } from '../support/app-graph.ts';
 import { edgeOf, statuses } from './app-schema.ts';
-import { Chance } from './chance.ts';
+import { Chance, inTurn } from './chance.ts';
 import { hasMembers, membershipOf, singular, type App, type Level } from './draw-app.ts';
 
 /** The people of the first tenants ask. The others are only in their way. */
 export const ownTenants = 2;
-const counts = { admins: 2, guests: 6, tags: 6 };
+const counts = { admins: 2, guests: 6, tags: 6, blockers: 3, friends: 5, follows: 3 };
 /** Other tenants are smaller, since writing them takes much of a run's time. `team`: the most members of a group. */
 const sizes = {
   own: { people: 24, team: 14, group: 4, item: 200, detail: 160 },
@@ -50,6 +50,19 @@ export function drawTenants(app: App, others: number): readonly Tenant[] {
   return [first, ...rest.map((number) => drawTenant(app, number, number < ownTenants ? guests : []))];
 }
 
+/** The person whom the strangers follow. They work with the last entity of the first tenant. */
+export function celebrityOf(tenants: readonly Tenant[]): Thing {
+  const { things } = inTurn(tenants, 0);
+  return inTurn(inTurn(things, things.length - 1).team, 0);
+}
+
+/** People who belong to no tenant and only follow the celebrity. No answer shows or counts them. */
+export function strangersOf(tenants: readonly Tenant[], count: number): readonly Thing[] {
+  const links = [[personEdge('follows'), celebrityOf(tenants)]] as const;
+  const stranger = { type: 'Person', properties: { name: 'Unknown', isStaff: false }, links, parent: null, team: [] };
+  return upTo(count).map((nth) => ({ ...stranger, ref: `stranger${nth}`, day: (days * nth) / count }));
+}
+
 function drawTenant(app: App, number: number, guests: readonly Thing[]): Tenant {
   const drawing = new TenantDrawing(app, number);
   const root = drawing.root(drawing.people(), guests);
@@ -61,6 +74,7 @@ function drawTenant(app: App, number: number, guests: readonly Thing[]): Tenant 
   return { slug: slugOf(number), root, tags, things: drawing.things };
 }
 
+const personEdge = (field: string): string => edgeOf({ type: 'Person' }, field);
 const slugOf = (number: number): string => `tenant${number}`;
 
 class TenantDrawing {
@@ -86,13 +100,21 @@ class TenantDrawing {
     return added;
   }
 
-  /** The last three have each blocked one of the others. */
+  /** Each person is linked to some who came before. The last ones have each blocked somebody. */
   people(): readonly Thing[] {
-    const person = (day: number, links: Thing['links']): Thing =>
-      this.add('Person', { day, links, properties: { name: this.#text(2), isStaff: false } });
-    const first = upTo(this.#sizes.people - 3).map(() => person(0, []));
-    const block = edgeOf({ type: 'Person' }, 'blocked');
-    return [...first, ...upTo(3).map(() => person(1, [[block, this.#chance.oneOf(first)]]))];
+    const people: Thing[] = [];
+    const to = (field: string, count: number): Thing['links'] =>
+      this.#chance.someOf(people, Math.min(count, people.length)).map((other) => [personEdge(field), other]);
+    for (let left = this.#sizes.people; left > 0; left--) {
+      const links = [
+        ...to('friends', counts.friends),
+        ...to('follows', counts.follows),
+        ...to('followers', counts.follows),
+        ...to('blocked', left <= counts.blockers ? 1 : 0),
+      ];
+      people.push(this.add('Person', { day: -left, links, properties: { name: this.#text(2), isStaff: false } }));
+    }
+    return people;
   }
 
   /** The last person is banned. */

@@ -74,10 +74,20 @@ test('a price is the time for an entity and shows SQL, and a case that fails has
   });
 });
 
+test('a price has the allocated memory, also what has been collected since', async () => {
+  const app = drawApp(1);
+  const page = drawCase(app, drawTenants(app, 0), 0);
+  // 1,000 arrays of 8 KiB.
+  const numbers = upTo(1_024).map((nth) => nth + 0.5);
+  const send = () => Promise.resolve({ data: { count: upTo(1_000).map(() => numbers.slice()).length } });
+  const { prices } = await priceCases([page], { ...graphWith({}), prepare: () => send }, rounds);
+  expect(prices[0]?.kiBEach).toBeCloseTo(8, 0);
+});
+
 test.each(upTo(8))('the product answers the cases of app %i', { timeout: 60_000 }, async (seed) => {
   const app = drawApp(seed);
   const tenants = drawTenants(app, 0);
-  await using graph = await TenantGraph.start(app, tenants);
+  await using graph = await TenantGraph.start(app, tenants, 10);
   for (const number of upTo(40))
     for (const request of drawCase(app, tenants, number).requestsOf(0).slice(0, 2))
       expect((await graph.prepare(request)()).errors, request.document).toBeUndefined();

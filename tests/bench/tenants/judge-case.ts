@@ -66,6 +66,7 @@ async function measure(
 function verdictOf(played: readonly Readonly<Record<keyof Graphs, Round>>[]): Measured {
   const costOf = (size: keyof Graphs): Cost => ({
     microseconds: Math.min(...played.map((round) => round[size].microseconds)),
+    kiB: Math.min(...played.map((round) => round[size].kiB)),
     statements: played.reduce((sum, round) => sum + round[size].statements, 0) / played.length,
   });
   const [few, many] = [costOf('few'), costOf('many')];

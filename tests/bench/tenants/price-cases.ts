@@ -1,4 +1,5 @@
-// The price of a case is its CPU time for each entity that its answers need. It shows a page that is slow at any size.
+// The price of a case is its CPU time and its allocated memory for each entity that its answers need.
+// It shows a page that is slow at any size.
 import type { Case } from './draw-case.ts';
 import { sendRound, WrongAnswer, type Cost, type Measurable } from './send-round.ts';
 
@@ -10,7 +11,11 @@ export interface Price extends Cost {
   /** For a request. */
   readonly entities: number;
   readonly microsecondsEach: number;
+  readonly kiBEach: number;
 }
+
+/** A figure by which cases are ranked. */
+export type Ranked = 'microsecondsEach' | 'kiBEach';
 
 export interface Prices {
   readonly prices: readonly Price[];
@@ -20,7 +25,7 @@ export interface Prices {
 
 /**
  * The cases take turns, so that none of them pays alone for cold code or a busy moment. A first round builds the
- * indexes. Of the others, the cheapest gives the time, and all give the SQL statements.
+ * indexes. Of the others, the cheapest gives the time, the leanest the memory, and all give the SQL statements.
  */
 export async function priceCases(cases: readonly Case[], graph: Measurable, rounds: number): Promise<Prices> {
   const played = new Map<Case, Price[]>(cases.map((page) => [page, []]));
@@ -34,10 +39,16 @@ export async function priceCases(cases: readonly Case[], graph: Measurable, roun
         failures.set(page, error.message);
         played.delete(page);
       }
-  const prices = [...played.values()].map(([, ...warm]) => ({
-    ...warm.reduce((one, other) => (other.microsecondsEach < one.microsecondsEach ? other : one)),
-    statements: sumOf(warm.map(({ statements }) => statements)) / warm.length,
-  }));
+  const prices = [...played.values()].map(([, ...warm]) => {
+    const least = (figure: Ranked): Price => warm.reduce((one, other) => (other[figure] < one[figure] ? other : one));
+    const { kiB, kiBEach } = least('kiBEach');
+    return {
+      ...least('microsecondsEach'),
+      kiB,
+      kiBEach,
+      statements: sumOf(warm.map(({ statements }) => statements)) / warm.length,
+    };
+  });
   return { prices, failures };
 }
 
@@ -47,7 +58,8 @@ const firstRound = 1_000;
 async function priceOf(page: Case, graph: Measurable, round: number): Promise<Price> {
   const { answers, ...cost } = await sendRound(graph, page.requestsOf(firstRound + round), page);
   const entities = sumOf(answers.map((answer) => entitiesIn(JSON.parse(answer)))) / answers.length;
-  return { ...cost, page, entities, microsecondsEach: cost.microseconds / Math.max(entities, entitiesMin) };
+  const charged = Math.max(entities, entitiesMin);
+  return { ...cost, page, entities, microsecondsEach: cost.microseconds / charged, kiBEach: cost.kiB / charged };
 }
 
 /** The entities that an answer shows or counts. An empty list needs a look-up too, so it counts as one. */

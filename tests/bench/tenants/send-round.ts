@@ -1,4 +1,5 @@
 // Sends the requests of one round of a case, and measures them.
+import { allocatedBytes } from '../support/allocation.ts';
 import type { Case } from './draw-case.ts';
 import type { Request, TenantGraph } from './tenant-graph.ts';
 
@@ -7,6 +8,8 @@ export type Measurable = Pick<TenantGraph, 'prepare' | 'statements'>;
 export interface Cost {
   /** For a request. */
   readonly microseconds: number;
+  /** Allocated for a request. */
+  readonly kiB: number;
   /** For a request. */
   readonly statements: number;
 }
@@ -30,15 +33,17 @@ export async function sendRound(
     prepared.push(graph.prepare(isLaterPage ? await nextPageOf(graph, request) : request));
   const results = [];
   const statementsBefore = await graph.statements();
+  const bytesBefore = allocatedBytes();
   const before = usedMicroseconds();
   for (const sendOne of prepared) results.push(await sendOne());
   const microseconds = (usedMicroseconds() - before) / requests.length;
+  const kiB = (allocatedBytes() - bytesBefore) / 1_024 / requests.length;
   const statements = ((await graph.statements()) - statementsBefore) / requests.length;
   const answers = results.map(({ data, errors }) => {
     if (errors !== undefined) throw new WrongAnswer(JSON.stringify(errors[0]));
     return JSON.stringify(data).replace(cursorPattern, '');
   });
-  return { microseconds, statements, answers };
+  return { microseconds, kiB, statements, answers };
 }
 
 async function nextPageOf(graph: Measurable, request: Request): Promise<Request> {

@@ -4,8 +4,9 @@ import { waitFor } from '#tests/support/wait.ts';
 import { association, readMsMax } from '../support/app-graph.ts';
 import { schemaOf } from './app-schema.ts';
 import type { App } from './draw-app.ts';
-import { dateOf, type Tenant, type Thing } from './draw-tenant.ts';
+import { dateOf, strangersOf, type Tenant, type Thing } from './draw-tenant.ts';
 
+const materializeMsMax = 300_000;
 const env = {
   INSTAFACE_RESPONSE_CACHE: '0',
   INSTAFACE_PRELOAD_PERCENT: '100',
@@ -35,14 +36,20 @@ export class TenantGraph implements AsyncDisposable {
   /** By `ref`. */
   readonly #ids = new Map<string, string>();
 
-  static async start(app: App, tenants: readonly Tenant[]): Promise<TenantGraph> {
+  /** `followers` is the number of strangers who follow the celebrity. */
+  static async start(app: App, tenants: readonly Tenant[], followers = 0): Promise<TenantGraph> {
     const graph = new TenantGraph(await start({ schema: schemaOf(app), social: false, memory: true, env }));
     try {
-      await graph.#write(tenants.flatMap(({ things }) => things).toSorted((one, other) => one.day - other.day));
-      await waitFor('the database to have every commit', async () => {
-        const { commitIndex, database } = await graph.#state();
-        return database.materializedIndex === commitIndex;
-      });
+      const all = [...tenants.flatMap(({ things }) => things), ...strangersOf(tenants, followers)];
+      await graph.#write(all.toSorted((one, other) => one.day - other.day));
+      await waitFor(
+        'the database to have every commit',
+        async () => {
+          const { commitIndex, database } = await graph.#state();
+          return database.materializedIndex === commitIndex;
+        },
+        materializeMsMax,
+      );
       return graph;
     } catch (error) {
       await graph.#graph.stop();

@@ -18,4 +18,12 @@ const kinds = [
   { name: 'only writes', draw: anyWrite, goal: 1, bound: 0.5 },
 ];
 
-export const tracker: ComparedApp<Ids> = { name: 'tracker', kinds, anyPage, anyWrite, writeToNode, writeToTables };
+export const tracker: ComparedApp<Ids> = {
+  name: 'tracker',
+  kinds,
+  allocatedKiB: { goal: 100, bound: 235 },
+  anyPage,
+  anyWrite,
+  writeToNode,
+  writeToTables,
+};
