@@ -1,4 +1,4 @@
-/** Changes the schema carelessly, while its rules say the same. If anybody would gain a right by that, it must be refused. */
+/** Changes the schema carelessly. It must be refused if anybody would gain a right that the text of the rules does not give. */
 import { deepStrictEqual, match } from 'node:assert/strict';
 import { compareSchema } from '#server/node/comparison/compare-schema.ts';
 import { withDatabase } from '#server/node/comparison/stored-graph.ts';
@@ -6,7 +6,7 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 import { auditPeople } from '../checks/people.ts';
 import { schemaChanges, withSingle } from '../draw/draw-app.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, shades } from '../model/app.ts';
+import { fieldOf, shades, type App } from '../model/app.ts';
 import { deletionOf } from '../model/changes.ts';
 import { Graph, type Entity } from '../model/graph.ts';
 import { write } from '../model/writes.ts';
@@ -17,6 +17,8 @@ import { NotApplicable, type Steps } from './step.ts';
 interface CarelessChange {
   readonly name: string;
   readonly schema: string;
+  /** The graph as the text of the new rules means it. */
+  readonly meant: Graph;
   /** The graph as it would be read afterwards. */
   readonly after: Graph;
 }
@@ -27,7 +29,7 @@ export const carelessSteps = {
     async play(run, draws) {
       const { app, graph, site } = run;
       if (!app.hasRules) throw new NotApplicable();
-      const [copy, before] = [`sqlite:${await site.copyDatabase()}`, rightsIn(graph)];
+      const copy = `sqlite:${await site.copyDatabase()}`;
       const options = {
         social: app.isSocial,
         ...(app.hasAccounts && { accounts: app.hasAccounts }),
@@ -35,10 +37,10 @@ export const carelessSteps = {
         isQuiet: true,
       };
       const refused: string[] = [];
-      for (const { name, schema, after } of draws.shuffled(carelessChanges(graph, draws)).slice(0, 8)) {
+      for (const { name, schema, meant, after } of draws.shuffled(carelessChanges(graph, draws)).slice(0, 8)) {
         const read = readNodeSchema(options, schema);
         const findings = await withDatabase(copy, (stored) => compareSchema(read, stored));
-        const gained = [...rightsIn(after).difference(before)];
+        const gained = [...rightsIn(after).difference(rightsIn(meant))];
         if (findings.some(({ code }) => code === 'MEANING_LOST')) {
           refused.push(schema);
           if (gained.length > 0) run.saw('a refused change that would give a right');
@@ -65,15 +67,17 @@ function carelessChanges(graph: Graph, draws: Draws): CarelessChange[] {
     const after = new Graph(app, graph.entities);
     after.all().forEach(forget);
     const schema = schemaOf(app).replaceAll(new RegExp(`\\b(${names.join('|')})\\b`, 'g'), '$1X');
-    return { name: `${names.join()} without @was`, schema, after };
+    return { name: `${names.join()} without @was`, schema, meant: graph, after };
   };
   const fields = app.fields.filter(
     ({ isBuiltIn, isUndeclared, spelling }) => !isBuiltIn && !isUndeclared && spelling !== 'of',
   );
-  const others = [
-    schemaChanges['a new default'](draws, app),
-    ...possibleSingles(app).map(({ name }) => withSingle(app, name)),
-  ];
+  const changing = (changed: App, meant: App): CarelessChange => ({
+    name: changed.abandoned?.join() ?? '',
+    schema: schemaOf({ ...changed, abandoned: [] }),
+    meant: graph.under(meant),
+    after: graph.under(changed),
+  });
   return [
     ...['size', 'shade', 'due'].map((name) => renaming([name], ({ values }) => delete values[name])),
     ...shades.map((shade) =>
@@ -86,11 +90,12 @@ function carelessChanges(graph: Graph, draws: Draws): CarelessChange[] {
         ends[name] = ends[inverse] = [];
       }),
     ),
-    ...others.map((changed) => ({
-      name: changed.abandoned?.join() ?? '',
-      schema: schemaOf({ ...changed, abandoned: [] }),
-      after: graph.under(changed),
-    })),
+    changing(schemaChanges['a new default'](draws, app), app),
+    // Conditions on a single association have another text.
+    ...possibleSingles(app).map(({ name }) => {
+      const changed = withSingle(app, name);
+      return changing(changed, { ...changed, fields: app.fields });
+    }),
   ];
 }
 
