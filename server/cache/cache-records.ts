@@ -1,5 +1,5 @@
-import type { CacheKey, CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
+import type { CacheKey, CacheValue, ListEnds, ListPrefix } from '#server/graph/cache-key.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import { assert } from '#server/graph/errors.ts';
 import {
@@ -176,6 +176,14 @@ export class CacheRecords {
     const held = this.lengthAt(record);
     const edges = this.#lists.newest(this.#ownerOf(record), this.#second(record), length);
     return { edges, complete: this.isComplete(record) && length >= held };
+  }
+
+  endsAt(record: number, length: number): ListEnds {
+    return this.#lists.ends(this.#second(record), length, this.isComplete(record));
+  }
+
+  newestAt<Name extends keyof ListPosition>(record: number, name: Name): ListPosition[Name] | null {
+    return this.#lists.ofNewest(this.#second(record), name);
   }
 
   /** An edge of a list, or null if the prefix does not hold it. */

@@ -1,5 +1,5 @@
-import type { ListPrefix } from '#server/graph/cache-key.ts';
-import type { Association } from '#server/graph/entity.ts';
+import type { ListEnds, ListPrefix } from '#server/graph/cache-key.ts';
+import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { noProperties, withProperties } from '#server/graph/payload/large-properties.ts';
@@ -110,6 +110,29 @@ export class EdgeLists {
     for (let nth = 0; nth < edges.length; nth++)
       edges[nth] = this.#unpack(owner, list, packed, packed.length - (nth + 1) * numbersPerEdge);
     return edges;
+  }
+
+  /** The same without objects. `isComplete`: the prefix is the whole list. */
+  ends(list: number, length: number, isComplete: boolean): ListEnds {
+    const packed = this.#get(list);
+    const count = Math.min(length, edgesIn(packed));
+    // oxlint-disable-next-line unicorn/no-new-array -- As above.
+    const ids = new Array<EntityId>(count);
+    // A slice already holds bare doubles.
+    const times = packed.slice(0, count);
+    for (let nth = 0, offset = packed.length - numbersPerEdge; nth < count; nth++, offset -= numbersPerEdge) {
+      ids[nth] = asId(packed[offset] ?? 0);
+      times[nth] = packed[offset + 1] ?? 0;
+    }
+    return { ids, times, complete: isComplete && count === edgesIn(packed) };
+  }
+
+  /** One member of the newest edge, or null if there is none. */
+  ofNewest<Name extends keyof ListPosition>(list: number, name: Name): ListPosition[Name] | null {
+    if (list === nowhere) return null;
+    const nth = name === 'to' ? 0 : 1;
+    const number = isSingle(list) ? this.#singles.numberAt(list, nth) : this.#packed.get(list).at(nth - numbersPerEdge);
+    return asId(number ?? 0);
   }
 
   /** Finds a page by bisection, and unpacks only its edges. Undefined: edges beyond the prefix may belong to it. */
@@ -249,6 +272,10 @@ class SingleEdges {
     return [numbers[-position] ?? 0, numbers[1 - position] ?? 0, numbers[2 - position] ?? 0];
   }
 
+  numberAt(position: number, nth: number): number {
+    return this.#numbers[nth - position] ?? 0;
+  }
+
   remove(position: number): void {
     this.#numbers[-position] = this.#free;
     this.#free = -position;
@@ -265,6 +292,11 @@ class SingleEdges {
     }
     return offset;
   }
+}
+
+/** V8 allocates no memory for an integer of 32 bits, but only if it knows that the number is one. */
+function asId(number: number): EntityId {
+  return ((number | 0) === number ? number | 0 : number) as EntityId;
 }
 
 function isSingle(list: number): boolean {

@@ -7,7 +7,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isAbsent, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
+import { endsOfPrefix, isAbsent, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changedKey } from '#server/graph/payload/log-payload.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
@@ -236,6 +236,11 @@ class Run {
       const prefix = cache.list(key.from, key.type, key.length);
       const expected = truth?.list(key.from, key.type, key.length);
       if (prefix !== undefined) expect(prefix.edges, 'was answered').toEqual(expected?.edges);
+      const ends = cache.ends(key.from, key.type, key.length);
+      if (ends !== undefined) expect(ends, 'was answered').toEqual(prefix && endsOfPrefix(prefix));
+      const newest = truth?.list(key.from, key.type, 1).edges[0];
+      for (const name of ['to', 'time'] as const)
+        expect(cache.newest(key.from, key.type, name), 'was answered').toBeOneOf([undefined, newest?.[name] ?? null]);
     }
   }
 

@@ -1,9 +1,16 @@
 import { bound } from '#server/graph/bound.ts';
-import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
+import {
+  absentValue,
+  isAbsent,
+  type CacheKey,
+  type CacheValue,
+  type ListEnds,
+  type ListPrefix,
+} from '#server/graph/cache-key.ts';
 import { changedKey } from '#server/graph/payload/log-payload.ts';
 import type { Effect, ScannedEffect, ScannedPayload } from '#server/graph/payload/log-payload.ts';
 import { touchDependencies, type OnDependency } from '#server/graph/dependencies.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
@@ -41,6 +48,7 @@ const comparingStepsMax = bound(1_000, { small: 2 });
 /** If the graph does not fit, indexes may displace values. A row is much smaller than its entity, which would have to be loaded to build it again. */
 const indexShareWhenFull = 3 / 5;
 
+const noEnds: ListEnds = { ids: [], times: [], complete: true };
 const noEdges: ListPrefix = { edges: [], complete: true };
 
 /**
@@ -156,6 +164,20 @@ export class GraphCache implements GraphView {
     const found = this.#list(from, type, length);
     const isRecalled = found === undefined && this.#recall({ kind: 'list', from, type, length });
     return this.#counted(isRecalled ? this.#list(from, type, length) : found);
+  }
+
+  /** See `CachedEnds`. */
+  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
+    const record = this.#records.listRecord(from, type);
+    if (record < 0) return this.coverage.isEmpty(from, type) ? this.#counted(noEnds) : undefined;
+    const isCached = this.#reaches(record, length) && this.#reached(record);
+    return isCached ? this.#counted(this.#records.endsAt(record, length)) : undefined;
+  }
+
+  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
+    const record = this.#records.listRecord(from, type);
+    if (record < 0) return this.coverage.isEmpty(from, type) ? this.#counted(null) : undefined;
+    return this.#reached(record) ? this.#counted(this.#records.newestAt(record, name)) : undefined;
   }
 
   /** A page of a list; undefined if the cached prefix does not reach it. */

@@ -1,6 +1,6 @@
 /** The interface between the gateway and a node. These are only types, without details of how the cluster works. */
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
-import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CachedEnds, CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { AssociationDeclaration, Computation, Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
@@ -83,7 +83,7 @@ export interface ReadCost {
  * A run of the operation is an answer at exactly one index, unless it has left that index. It must then be repeated: `beginRun`, execute,
  * `endRun` until that returns true.
  */
-export interface ReadSession {
+export interface ReadSession extends CachedEnds {
   /** See `ReadOptions`. */
   readonly client: string;
   /** With what the record of the schema adds. */

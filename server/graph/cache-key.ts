@@ -27,6 +27,28 @@ export interface ListPrefix {
   readonly complete: boolean;
 }
 
+/** The same as ids and times, for work on many edges of which few are shown. */
+export interface ListEnds {
+  readonly ids: readonly EntityId[];
+  readonly times: readonly number[];
+  readonly complete: boolean;
+}
+
+export function endsOfPrefix({ edges, complete }: ListPrefix): ListEnds {
+  return { ids: edges.map(({ to }) => to), times: edges.map(({ time }) => time), complete };
+}
+
+/** Reads cached lists without an object for each edge. Undefined is no miss: ask for the edges instead. */
+export interface CachedEnds {
+  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined;
+  /** One member of the newest edge. Null if the list is empty. */
+  newest<Name extends keyof ListPosition>(
+    from: EntityId,
+    type: AssociationType,
+    name: Name,
+  ): ListPosition[Name] | null | undefined;
+}
+
 /**
  * Applies changes to a list. `changes`: the edges that were put, by the entities to which they lead; null for removed ones. An edge past the
  * end of an incomplete prefix is left out, because the edges in between are not known. Such a prefix may become shorter, and even empty.

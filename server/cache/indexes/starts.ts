@@ -96,7 +96,7 @@ export class Starts {
     const all = [...ids];
     for (const list of lists) {
       const length = (this.#read.cachedCount(list) ?? 0) + 1;
-      for (const { to } of this.#read.list(list.from, list.association, length)?.edges ?? []) all.push(to);
+      for (const to of this.#read.ends(list.from, list.association, length) ?? []) all.push(to);
     }
     return all;
   }

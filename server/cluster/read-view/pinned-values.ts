@@ -2,11 +2,12 @@ import {
   cacheKeyText,
   type CacheKey,
   type CacheValue,
+  type ListEnds,
   type ListPrefix,
   type StoreResult,
 } from '#server/graph/cache-key.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
@@ -117,6 +118,15 @@ export class PinnedValues implements GraphView {
     if (value?.kind !== 'list') return undefined;
     const { prefix } = value;
     return prefix.complete || prefix.edges.length >= length ? prefix : undefined;
+  }
+
+  /** See `CachedEnds`. */
+  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
+    return this.#isBehind() ? undefined : this.#cache.ends(from, type, length);
+  }
+
+  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
+    return this.#isBehind() ? undefined : this.#cache.newest(from, type, name);
   }
 
   /** A page from the cached prefix. At an earlier index it is only known if the list has just grown since. */

@@ -6,13 +6,13 @@ import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/gr
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { sources, type SourceName } from '#server/cache/indexes/index-read.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CacheKey, CacheValue, ListEnds, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import { isAbsent } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import type { NodeCore } from '../node-core.ts';
 import { withDeadline } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
@@ -273,6 +273,16 @@ export class NodeReadSession implements ReadSession {
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     return this.#seen(this.#pinned.list(from, type, length));
+  }
+
+  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
+    const ends = this.#pinned.ends(from, type, length);
+    return ends && this.#seen(ends);
+  }
+
+  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
+    const value = this.#pinned.newest(from, type, name);
+    return value === undefined ? undefined : this.#seen(value);
   }
 
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {

@@ -1,11 +1,15 @@
 import { GraphError } from '#server/graph/errors.ts';
 import { askingField } from './asking-field.ts';
-import { allOf, handled, type MaybePromise } from './maybe-promise.ts';
+import { allOf, andThen, handled, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from './time-slices.ts';
 import type { Meter } from '#server/graph/query/steps.ts';
+import { bound } from '#server/graph/bound.ts';
 
 /** How long one operation may work in later time slices, in all of its runs together. */
 export const longWorkMsMax = 5_000;
+
+/** This many look-ups are one short step. Reading the clock for each would take longer than they do. */
+export const quickItems = bound(32, { small: 2 });
 
 /** A long computation as a generator, which yields between short steps. */
 export type Steps<Result> = Generator<void, Result, void>;
@@ -66,18 +70,26 @@ export class LongWork {
     return this.#isLate() ? this.#later(work) : work();
   }
 
-  /** The values for all items, in their order. Each item is one short step. */
+  /** The values for all items, in their order. `perStep` items are one short step. */
   map<Item, Value>(
     items: readonly Item[],
     valueOf: (item: Item) => MaybePromise<Value>,
+    perStep = 1,
   ): MaybePromise<readonly Value[]> {
     const values: MaybePromise<Value>[] = [];
     const goOn = (): MaybePromise<readonly Value[]> => {
       do values.push(valueOf(items[values.length] as Item));
-      while (values.length < items.length && !this.#isLate());
+      while (values.length < items.length && (values.length % perStep !== 0 || !this.#isLate()));
       return values.length < items.length ? this.#later(goOn) : allOf(values);
     };
     return items.length === 0 ? [] : this.step(goOn);
+  }
+
+  /** The items that pass a test, which must pause by itself if it takes long. It returns the same array if all pass. */
+  filter<Item>(items: readonly Item[], isKept: (item: Item) => MaybePromise<boolean>): MaybePromise<readonly Item[]> {
+    const results =
+      items.length <= quickItems ? allOf(items.map((item) => isKept(item))) : this.map(items, isKept, quickItems);
+    return andThen(results, (areKept) => (areKept.includes(false) ? items.filter((_, nth) => areKept[nth]) : items));
   }
 
   /** The result of a computation. */

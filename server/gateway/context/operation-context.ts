@@ -30,6 +30,7 @@ import type { GraphReader, Reader } from './reader.ts';
 import type { RulesInForce } from './rules-in-force.ts';
 import { andThen, type MaybePromise } from './maybe-promise.ts';
 import { reuses, type Reuse } from './reuse.ts';
+import { isPlain } from '#server/graph/rules/restricted-list.ts';
 
 /** An outcome that must be the same in every run. */
 export type Settled =
@@ -101,7 +102,7 @@ const anybody: Actor = { subject: null, cacheScope: '' };
 export class OperationContext {
   readonly declarations: Declarations;
   /** The graph as the client sees it. Only `readAs` and `followRules` change it. */
-  reader: GraphReader;
+  reader: Reader | VisibleGraph;
   /** Collects the plans of lists, if the request asks for them. */
   readonly plans: ListPlans | null;
   readonly #options: ContextOptions;
@@ -146,7 +147,7 @@ export class OperationContext {
     this.reader = this.#seenBy(this.#actor);
   }
 
-  #seenBy(actor: Actor | undefined): GraphReader {
+  #seenBy(actor: Actor | undefined): Reader | VisibleGraph {
     const { reader, request, service } = this.#options;
     if (actor === undefined || !rightsOf(this.#inForce).hidesAny) return reader;
     const options = { actor, reader, declarations: this.#inForce, history: service };
@@ -179,13 +180,35 @@ export class OperationContext {
     return this.reader instanceof VisibleGraph ? this.reader.among(from, type, edges) : edges;
   }
 
+  /** The same for their ends. */
+  visibleEndsAmong(from: EntityId, type: string, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
+    return this.reader instanceof VisibleGraph ? this.reader.endsAmong(from, type, ids) : ids;
+  }
+
+  /** Whether rules must be decided for each entry of a list. */
+  checksEntries(from: EntityId, type: string): MaybePromise<boolean> {
+    if (!(this.reader instanceof VisibleGraph)) return false;
+    return andThen(this.reader.restrictionOfEdges(from, type), (left) => left !== null && !isPlain(left));
+  }
+
   /** The edge of a single association. If that has been a list, an older edge does not take the place of a hidden one. */
-  onlyEdge(from: EntityId, type: string, reader = this.reader): MaybePromise<Association | null> {
+  onlyEdge(from: EntityId, type: string, reader: GraphReader = this.reader): MaybePromise<Association | null> {
     if (reader instanceof VisibleGraph) return reader.newestEdge(from, type);
     if (!this.wasList(type)) return andThen(reader.list(from, type, 1), ({ edges }) => edges[0] ?? null);
     return andThen(this.unfiltered.list(from, type, 1), ({ edges: [newest] }) =>
       newest === undefined ? null : reader.association(from, type, newest.to),
     );
+  }
+
+  /** The same for its end. */
+  onlyEnd(from: EntityId, type: string): MaybePromise<EntityId | null> {
+    const { reader } = this;
+    return reader instanceof VisibleGraph ? reader.newestEnd(from, type) : reader.newest(from, type, 'to');
+  }
+
+  /** Spares entities their own check of the rules. They must be visible ends of such associations. */
+  noteVisibleEnds(ids: readonly EntityId[], type: string): void {
+    if (this.reader instanceof VisibleGraph) this.reader.noteReadable(ids, rightsOf(this.#inForce).listOf(type).toType);
   }
 
   /** Whether the client may read every entity. */

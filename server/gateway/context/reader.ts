@@ -1,8 +1,8 @@
 import { noClient } from '#consensus/collections/fair-queue.ts';
 import DataLoader from 'dataloader';
-import { cacheKeyText, fillWeightMax, portionsOf, weightOf } from '#server/graph/cache-key.ts';
-import type { ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
+import { cacheKeyText, endsOfPrefix, fillWeightMax, portionsOf, weightOf } from '#server/graph/cache-key.ts';
+import type { CachedEnds, ListEnds, ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
@@ -114,11 +114,16 @@ export class Reader {
 
   /** For work within a field that may outlast a time slice. It ends with its run. */
   get work(): LongWork {
-    return (this.#work ??= new LongWork({
+    return (this.#work ??= this.#newWork());
+  }
+
+  /** Apart from `work`, where its closures would take memory at every call. */
+  #newWork(): LongWork {
+    return new LongWork({
       client: this.#session?.client ?? noClient,
       onPause: () => this.#session?.willYield(),
       onTooLong: (error) => (this.#failure ??= error),
-    }));
+    });
   }
 
   /** What `oncePerRun` keeps for the present run. */
@@ -256,6 +261,36 @@ export class Reader {
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     return this.#isPlain ? this.storedList(from, type, length) : this.#withoutDoomed.list(from, type, length);
+  }
+
+  /** The same as ids and times. */
+  ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
+    const cached = this.#cachedEnds?.ends(from, type, length);
+    if (cached === undefined) return andThen(this.list(from, type, length), endsOfPrefix);
+    this.#noteList(from, type);
+    return cached;
+  }
+
+  /** One member of the newest edge. Null if the list is empty. */
+  newest<Name extends keyof ListPosition>(
+    from: EntityId,
+    type: AssociationType,
+    name: Name,
+  ): MaybePromise<ListPosition[Name] | null> {
+    const cached = this.#cachedEnds?.newest(from, type, name);
+    if (cached === undefined) return newestOf(this.list(from, type, 1), name);
+    this.#noteList(from, type);
+    return cached;
+  }
+
+  /** Null if lists must be read as edges. That holds for every subclass, whose lists may differ from the cached ones. */
+  get #cachedEnds(): CachedEnds | null {
+    return this.constructor === Reader && this.#failures === null && this.#isPlain ? this.#session : null;
+  }
+
+  #noteList(from: EntityId, type: AssociationType): void {
+    this.#beginLookup();
+    this.#dependencies?.add({ kind: 'list', from, type, length: 0 });
   }
 
   query(query: StoreQuery): MaybePromise<StoreResult> {
@@ -501,6 +536,13 @@ export function mapKeepingErrors<Item, Value>(
       return asError(error);
     }
   });
+}
+
+export function newestOf<Name extends keyof ListPosition>(
+  list: MaybePromise<ListPrefix>,
+  name: Name,
+): MaybePromise<ListPosition[Name] | null> {
+  return andThen(list, ({ edges }): ListPosition[Name] | null => edges[0]?.[name] ?? null);
 }
 
 function asError(error: unknown): Error {

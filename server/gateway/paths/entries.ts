@@ -4,6 +4,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Steps } from '../context/long-work.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
+import type { ListEnds } from '#server/graph/cache-key.ts';
 
 /** The association of a last step. The path `self` has none: its type is empty. */
 export type Position = Pick<Association, 'time' | 'to' | 'from' | 'type'>;
@@ -19,7 +20,7 @@ export interface Ways {
   readonly distance: number;
 }
 
-export interface Entry extends Position, Ways, Pick<Association, 'properties'> {}
+export interface Entry extends Position, Ways {}
 
 /** A list of associations that a step follows, with the ways that lead to each of its entities. */
 export interface List extends Ways {
@@ -32,11 +33,12 @@ const pathCountMax = 2 ** 31 - 1;
 /** So many entries are handled in one short step. */
 const entriesPerStep = 2_048;
 
-export function entryOf(
-  { time, to, from, type, properties }: Omit<Entry, keyof Ways>,
-  { path, pathCount, distance }: Ways,
-): Entry {
-  return { time, to, from, type, properties, path, pathCount, distance };
+export function entryOf({ time, to, from, type }: Position, { path, pathCount, distance }: Ways): Entry {
+  return { time, to, from, type, path, pathCount, distance };
+}
+
+export function entryAt({ from, step, path, pathCount, distance }: List, { ids, times }: ListEnds, nth: number): Entry {
+  return { time: times[nth] ?? 0, to: ids[nth] ?? from, from, type: step.type, path, pathCount, distance };
 }
 
 /** Newest first. Negative if `left` comes first. */
@@ -60,18 +62,51 @@ export function joined(left: Entry, right: Entry): Entry {
   return entryOf(newer, { path: newer.path, pathCount, distance: Math.min(left.distance, right.distance) });
 }
 
-/** One entry for each end, or with `repeats` for each association. They stay in the order in which they first occur. */
-export function* distinct(entries: readonly Entry[], repeats: boolean): Steps<Entry[]> {
-  const byKey = new Map<EntityId | string, Entry>();
-  for (let start = 0; start < entries.length; start += entriesPerStep) {
-    for (const entry of entries.slice(start, start + entriesPerStep)) {
-      const key = repeats ? `${entry.to} ${entry.from} ${entry.type}` : entry.to;
-      const known = byKey.get(key);
-      byKey.set(key, known === undefined ? entry : joined(known, entry));
-    }
-    yield;
+/** Collects one entry for each end, or with `repeats` for each association. They stay in the order in which they first occur. */
+export class DistinctEntries {
+  readonly #repeats: boolean;
+  readonly #byKey = new Map<EntityId | string, { -readonly [Name in keyof Entry]: Entry[Name] }>();
+
+  constructor(repeats: boolean) {
+    this.#repeats = repeats;
   }
-  return [...byKey.values()];
+
+  get all(): Entry[] {
+    return [...this.#byKey.values()];
+  }
+
+  *addAll(entries: readonly Entry[]): Steps<this> {
+    for (const [nth, entry] of entries.entries()) {
+      this.#add(entry.to, entry.time, entry.from, entry.type, entry);
+      if (nth % entriesPerStep === entriesPerStep - 1) yield;
+    }
+    return this;
+  }
+
+  /** Adds the first edges of a list. Those whose ends are known take no memory. */
+  addList(list: List, { ids, times }: ListEnds, count: number): void {
+    for (let nth = 0, to = ids[0]; to !== undefined && nth < count; to = ids[++nth])
+      this.#add(to, times[nth] ?? 0, list.from, list.step.type, list);
+  }
+
+  /** As `joined`, in place. */
+  #add(to: EntityId, time: number, from: EntityId, type: string, { path, pathCount, distance }: Ways): void {
+    const key = this.#repeats ? `${to} ${from} ${type}` : to;
+    const known = this.#byKey.get(key);
+    if (known === undefined) return void this.#byKey.set(key, { time, to, from, type, path, pathCount, distance });
+    known.pathCount = Math.min(known.pathCount + pathCount, pathCountMax);
+    known.distance = Math.min(known.distance, distance);
+    if (time < known.time) return;
+    if (time === known.time && (compareEntries(known, { time, to, from, type }) || known.path - path) <= 0) return;
+    known.time = time;
+    known.from = from;
+    known.type = type;
+    known.path = path;
+  }
+}
+
+export function* distinct(entries: readonly Entry[], repeats: boolean): Steps<Entry[]> {
+  return (yield* new DistinctEntries(repeats).addAll(entries)).all;
 }
 
 /** One entry for each association, of entries in the order of `compareEntries`. */

@@ -5,18 +5,18 @@
  * Rules are checked only for the entries that reach the page, so their cost does not grow with the number of lists.
  */
 import { bound } from '#server/graph/bound.ts';
-import type { ListPrefix } from '#server/graph/cache-key.ts';
+import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import type { GraphReader } from '../context/reader.ts';
+import { quickItems } from '../context/long-work.ts';
 import { prefixLengthMax, readPage } from '../resolvers/pages.ts';
 import {
   compareEntries,
   distinct,
   distinctSorted,
-  entryOf,
+  entryAt,
   firstOf,
   type Entry,
   type List,
@@ -117,7 +117,7 @@ export class Merge {
     if (this.#begun.length === lists.length) return;
     // A few lists are all begun, whatever their heads are.
     if (this.#headTimes === undefined && lists.length <= count) return lists.forEach((list) => this.#begin(list));
-    const times = (this.#headTimes ??= yield* waitFor(work.map(lists, (list) => this.#headTime(list))));
+    const times = (this.#headTimes ??= yield* waitFor(work.map(lists, (list) => this.#headTime(list), quickItems)));
     const until = Math.min(before, this.#range.start?.time ?? before);
     const inRange = times.filter((time) => time < until);
     const newest = yield* waitFor(work.finish(firstOf(inRange, count, (left, right) => right - left)));
@@ -134,7 +134,7 @@ export class Merge {
   }
 
   #headTime({ from, step }: List): MaybePromise<number> {
-    return andThen(this.#walk.unfiltered.list(from, step.type, 1), headTimeOf);
+    return andThen(this.#walk.unfiltered.newest(from, step.type, 'time'), orNoHead);
   }
 
   *#unseen(entries: readonly Entry[]): Waiting<readonly Entry[]> {
@@ -151,7 +151,7 @@ export class Merge {
     const { from, step } = progress.list;
     progress.length = this.#nextLength(progress, count);
     if (progress.length > prefixLengthMax) return this.#readPage(progress, count);
-    const prefix = this.#readerOf(progress).list(from, step.type, progress.length);
+    const prefix = this.#readerOf(progress).ends(from, step.type, progress.length);
     return andThen(prefix, (known) => this.#take(progress, known));
   }
 
@@ -178,22 +178,26 @@ export class Merge {
     return andThen(page, ({ edges, hasNextPage }) => {
       // Later commits have removed all edges of the page, so nothing shows where the list goes on.
       if (edges.length === 0 && hasNextPage) this.#walk.isCut = true;
-      this.#take(progress, { edges, complete: !hasNextPage || edges.length === 0 });
+      this.#take(progress, endsOfPrefix({ edges, complete: !hasNextPage || edges.length === 0 }));
     });
   }
 
   /** The head is read even if it is hidden, because `#beginMore` has counted it. */
-  #readerOf({ list, last }: Progress): GraphReader {
+  #readerOf({ list, last }: Progress): Walk['reader'] {
     const { reader, unfiltered } = this.#walk;
     return last === null || (this.#hidden.get(list.from) ?? 0) < hiddenMax ? unfiltered : reader;
   }
 
-  #take(progress: Progress, { edges, complete }: ListPrefix): void {
-    this.#walk.charge(edges);
-    for (const edge of edges) {
-      if (progress.last !== null && comparePositions(edge, progress.last) <= 0) continue;
-      progress.last = edge;
-      this.#add(entryOf(edge, progress.list));
+  #take(progress: Progress, ends: ListEnds): void {
+    const { complete, ids, times } = ends;
+    this.#walk.charge(ids);
+    for (let nth = 0; nth < ids.length; nth++) {
+      const { last } = progress;
+      if (last !== null && (times[nth] ?? 0) > last.time) continue;
+      const entry = entryAt(progress.list, ends, nth);
+      if (last !== null && comparePositions(entry, last) <= 0) continue;
+      progress.last = entry;
+      this.#add(entry);
     }
     progress.isDone = complete || (progress.last !== null && this.#isTooOld(progress.last));
   }
@@ -219,6 +223,6 @@ export class Merge {
   }
 }
 
-function headTimeOf({ edges }: ListPrefix): number {
-  return edges[0]?.time ?? noHead;
+function orNoHead(time: number | null): number {
+  return time ?? noHead;
 }

@@ -32,6 +32,7 @@ import { Merge } from './merge.ts';
 import { growth, Walk } from './walk.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
 import { StepMeter } from '../context/long-work.ts';
+import { noProperties } from '#server/graph/payload/large-properties.ts';
 
 /** How many entries are checked against `except` and `where`, for one page or count. */
 const checkedMax = 10_000;
@@ -102,6 +103,8 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #args: ConnectionArguments;
   readonly #where: Conditions = [];
   readonly #orders: readonly IndexOrder[] = [];
+  /** For each order, the field of the edge that it is about, if it is not about the entity. */
+  readonly #edgeFields: readonly ReturnType<typeof edgeFieldOf>[] = [];
   /** The conditions and the order that are about the entities, if there are any. */
   readonly #asked: Filterable | null = null;
   /** The search from the start of the list, which its page and its counts share. Null: there is none, or it is in use. */
@@ -126,7 +129,8 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const properties = withEdgeOrders(asked.properties);
     this.#where = statedConditions(context, asked, args.where ?? {});
     this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], sortForm);
-    if (this.#where.length > 0 || !this.#orders.every(edgeFieldOf)) this.#asked = asked;
+    this.#edgeFields = this.#orders.map(edgeFieldOf);
+    if (this.#where.length > 0 || this.#edgeFields.includes(undefined)) this.#asked = asked;
   }
 
   readonly cursor = ({ cursor }: ThroughEdge): string => cursor?.() ?? '';
@@ -164,11 +168,22 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     return andThen(perform(search), ({ source: { mayOverlap }, found, last, left }) => {
       const stoppedAt = left < 0 ? last : null;
       const edgeOf = (entry: Sorted<Entry>): ThroughEdge => {
-        const { time, to, from, type, properties, values = [] } = entry;
+        const { time, to, from, type } = entry;
+        const values = entry.values ?? this.#edgeFields.map((_, nth) => this.#valueAt(entry, nth));
         const path = walk.field.paths[entry.path]?.text ?? '';
         let ways: MaybePromise<Ways> | undefined = mayOverlap ? undefined : entry;
         const waysOf = () => (ways ??= perform(walk.withAllWays(entry)));
-        return { time, to, from, type, properties, values, path, ways: waysOf, cursor: () => this.#encode(entry) };
+        return {
+          time,
+          to,
+          from,
+          type,
+          properties: noProperties,
+          values,
+          path,
+          ways: waysOf,
+          cursor: () => this.#encode({ ...entry, values }),
+        };
       };
       const isFull = found.length > first;
       return {
@@ -315,17 +330,20 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   /** All entries between `since` and `until`, with the values by which they are sorted. */
   *#allWithValues(): Waiting<readonly Sorted<Entry>[]> {
     const { since, until } = this.#args;
-    const entries = (yield* this.#walk.all()).filter(
-      ({ time }) => time >= (since ?? time) && time < (until ?? time + 1),
-    );
+    const all = yield* this.#walk.all();
+    const entries =
+      (since ?? until ?? null) === null
+        ? all
+        : all.filter(({ time }) => time >= (since ?? time) && time < (until ?? time + 1));
+    if (this.#asked !== null) this.#walk.noteVisible(entries);
     return yield* waitFor(this.#withValues(entries, this.#walk.reader));
   }
 
   #withValues(entries: readonly Entry[], reader: GraphReader): MaybePromise<readonly Sorted<Entry>[]> {
-    if (this.#orders.length === 0) return entries;
-    const fields = this.#orders.map(edgeFieldOf);
+    const fields = this.#edgeFields;
+    if (!fields.includes(undefined)) return entries;
     const withValues = (entry: Entry, entity: Entity | null): Sorted<Entry> => {
-      const { time, to, from, type, properties, path, pathCount, distance } = entry;
+      const { time, to, from, type, path, pathCount, distance } = entry;
       const values = this.#orders.map((order, index) => {
         const field = fields[index];
         if (field !== undefined) return entry[field];
@@ -334,18 +352,18 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
         );
       });
       // Several times faster than a spread.
-      return { time, to, from, type, properties, path, pathCount, distance, values };
+      return { time, to, from, type, path, pathCount, distance, values };
     };
-    const needsEntity = fields.includes(undefined);
     return this.#walk.work.map(entries, (entry) =>
-      andThen(needsEntity ? reader.entity(entry.to) : null, (entity) => withValues(entry, entity)),
+      andThen(reader.entity(entry.to), (entity) => withValues(entry, entity)),
     );
   }
 
   /** Entries with the same values are newest first. */
   compare(left: Sorted<Position>, right: Sorted<Position>): number {
     for (let index = 0; index < this.#orders.length; index++) {
-      const [one = '', other = ''] = [left.values?.[index], right.values?.[index]];
+      const one = this.#valueAt(left, index);
+      const other = this.#valueAt(right, index);
       const direction = this.#orders[index] ?? directions.ASC;
       const order =
         typeof one === 'number'
@@ -354,6 +372,12 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       if (order !== 0) return order;
     }
     return this.#walk.compare(left, right);
+  }
+
+  /** An entry has `values` only if some are those of its entity. */
+  #valueAt(position: Sorted<Position & Partial<Pick<Ways, 'pathCount' | 'distance'>>>, nth: number): string | number {
+    const field = this.#edgeFields[nth];
+    return position.values?.[nth] ?? (field && position[field]) ?? '';
   }
 
   /** Names the order in a cursor. Null: the time and the end are enough, so the cursor is that of a list of associations. */

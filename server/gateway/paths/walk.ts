@@ -1,6 +1,6 @@
 /** Follows the paths of a field with `@through` from one entity. It goes level by level, so that the cache misses of a level are one fill. */
 import { bound } from '#server/graph/bound.ts';
-import type { Association } from '#server/graph/entity.ts';
+import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
@@ -12,12 +12,12 @@ import type {
   ThroughPath,
   ThroughStep,
 } from '#server/graph/through-fields.ts';
-import type { LongWork } from '../context/long-work.ts';
+import { quickItems, type LongWork } from '../context/long-work.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import type { GraphReader } from '../context/reader.ts';
+import type { Reader } from '../context/reader.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
-import { compareEntries, distinct, entryOf, firstOf, joined, positionAfter } from './entries.ts';
+import { compareEntries, DistinctEntries, entryAt, entryOf, firstOf, joined, positionAfter } from './entries.ts';
 import type { Entry, List, Position } from './entries.ts';
 
 /** If more is needed of a list, so many times as much is read. */
@@ -42,11 +42,14 @@ interface Exception {
   readonly steps: readonly { readonly type: string; readonly inverse: string }[];
 }
 
+/** Gets the ends of a list, of which the first `count` are followed. */
+type Take = (list: List, ends: ListEnds, count: number) => void;
+
 export class Walk {
   readonly field: ThroughField;
-  readonly reader: GraphReader;
+  readonly reader: OperationContext['reader'];
   /** Reads hidden associations too. They must pass `visible` before they are used. */
-  readonly unfiltered: GraphReader;
+  readonly unfiltered: Reader;
   readonly work: LongWork;
   /** Whether a list was longer than what was followed of it. */
   isCut = false;
@@ -75,9 +78,10 @@ export class Walk {
     return (this.#ends ??= perform(this.#findEnds()));
   }
 
-  /** Follows the last steps too. The entries are in no order, and `except` is not applied yet. */
+  /** Follows the last steps too. The entries are in no order, and must still pass `kept`. */
   *all(): Waiting<readonly Entry[]> {
-    return yield* this.#entriesOf(yield* waitFor(this.ends()), this.field.repeats);
+    const entries = yield* this.#entriesOf(yield* waitFor(this.ends()), this.field.repeats);
+    return this.#exceptions.length === 0 ? entries : entries.filter(({ to }) => !this.#isExcepted(to));
   }
 
   /** The number of entries, from the counts of the last lists. Null: these do not tell it, or they are too many. */
@@ -94,21 +98,38 @@ export class Walk {
   /** The entries that `except` does not remove. They must come from `ends`. */
   kept<Item extends Entry>(entries: readonly Item[]): MaybePromise<readonly Item[]> {
     if (this.#exceptions.length === 0) return entries;
-    const removed = this.work.map(entries, (entry) =>
-      allOf(this.#exceptions.map((each) => this.#removes(each, entry))),
-    );
-    return andThen(removed, (by) => entries.filter((_, index) => by[index]?.includes(true) !== true));
+    const traced = this.#exceptions.filter(({ steps }) => steps.length > 0);
+    const isKept = (entry: Entry) =>
+      andThen(allOf(traced.map((each) => this.#removes(each, entry))), (by) => !by.includes(true));
+    return this.work.filter(entries, (entry) => !this.#isExcepted(entry.to) && (traced.length === 0 || isKept(entry)));
+  }
+
+  /** Whether the entity is in one of the sets that need no further look-up. */
+  #isExcepted(id: EntityId): boolean {
+    for (const { reached, steps } of this.#exceptions) if (steps.length === 0 && reached.has(id)) return true;
+    return false;
   }
 
   /** The entries that the client may read. */
   visible(entries: readonly Entry[], onHidden?: (entry: Entry) => void): MaybePromise<readonly Entry[]> {
     const { reader } = this;
     if (!(reader instanceof VisibleGraph)) return entries;
-    const checks = this.work.map(entries, (entry) => entry.type === '' || reader.sees(entry));
+    const checks = this.work.map(entries, (entry) => entry.type === '' || reader.sees(entry), quickItems);
     return andThen(checks, (areVisible) => {
       for (const [index, entry] of entries.entries()) if (!areVisible[index]) onHidden?.(entry);
       return entries.filter((_, index) => areVisible[index]);
     });
+  }
+
+  /** Call it before the entities of visible entries are read or followed, so that their rules are not decided again. */
+  noteVisible(entries: readonly Entry[]): void {
+    if (!(this.reader instanceof VisibleGraph)) return;
+    for (const [type, alike] of Map.groupBy(entries, (entry) => entry.type))
+      if (type !== '')
+        this.#context.noteVisibleEnds(
+          alike.map(({ to }) => to),
+          type,
+        );
   }
 
   /** Newest first. Without `repeats`, a position is that of an end, whichever association leads there. */
@@ -140,7 +161,7 @@ export class Walk {
   }
 
   /** Counts edges that were read against the limit on look-ups. */
-  charge(edges: readonly Association[]): void {
+  charge(edges: readonly unknown[]): void {
     this.#context.unfiltered.charge(Math.floor(edges.length / edgesPerLookup));
   }
 
@@ -166,6 +187,7 @@ export class Walk {
       return { lists: [], entries: self === null ? [] : [{ ...startAt(self.id), time: self.createdAt, path }] };
     }
     const before = yield* waitFor(this.#reach(steps.slice(0, -1)));
+    this.noteVisible(before);
     if ('field' in step) {
       const lists = yield* waitFor(this.work.map(before, (owner) => perform(this.#listOf(step, owner, path))));
       return { lists: [], entries: lists.flat() };
@@ -186,39 +208,51 @@ export class Walk {
     return reached;
   }
 
-  *#entriesOf({ lists, entries }: Ends, repeats: boolean): Waiting<readonly Entry[]> {
-    const read = yield* this.#read(lists);
-    if (lists.length === 1 && entries.length === 0) return read;
-    return yield* waitFor(this.work.finish(distinct(read.concat(entries), repeats)));
+  /** `long`: see `#follow`. */
+  *#entriesOf({ lists, entries }: Ends, repeats: boolean, long?: List[]): Waiting<readonly Entry[]> {
+    if (lists.length === 1 && entries.length === 0) return yield* this.#read(lists, long);
+    const distinct = new DistinctEntries(repeats);
+    yield* this.#follow(lists, distinct.addList.bind(distinct), long);
+    return (yield* waitFor(this.work.finish(distinct.addAll(entries)))).all;
   }
 
-  /** The entries of lists, up to their width. `long`: takes the lists that are longer, which are then left out instead of cut. */
+  /** An entry for each edge of the lists. */
   *#read(lists: readonly List[], long?: List[]): Waiting<Entry[]> {
     const entries: Entry[] = [];
+    const take: Take = (list, ends, count) => {
+      for (let nth = 0; nth < count; nth++) entries.push(entryAt(list, ends, nth));
+    };
+    yield* this.#follow(lists, take, long);
+    return entries;
+  }
+
+  /** Reads lists up to their width. `long`: takes the lists that are longer, which are then left out instead of cut. */
+  *#follow(lists: readonly List[], take: Take, long?: List[]): Waiting<void> {
     for (let open = lists, length = 0; open.length > 0;) {
       const longer: List[] = [];
       length = Math.max(growth * length, headLength, Math.ceil((widthMax + 1) / open.length));
       const read = (list: List): MaybePromise<void> => {
         if (this.#context.wasList(list.step.type))
           return andThen(this.#context.onlyEdge(list.from, list.step.type, this.reader), (edge) => {
-            if (edge !== null) entries.push(entryOf(edge, list));
+            if (edge !== null) take(list, endsOfPrefix({ edges: [edge], complete: true }), 1);
           });
         const width = this.#widthOf(list.step);
-        const prefix = this.reader.list(list.from, list.step.type, Math.min(length, width + 1));
-        return andThen(prefix, ({ edges, complete }) => {
-          this.charge(edges);
-          if (!complete && length <= width) return void longer.push(list);
-          if (!complete || edges.length > width) {
+        // A whole cache has each list, so it is read only once.
+        const wanted = this.unfiltered.holdsAll(this.field.itemType) ? width + 1 : Math.min(length, width + 1);
+        return andThen(this.reader.ends(list.from, list.step.type, wanted), (ends) => {
+          const { complete, ids } = ends;
+          this.charge(ids);
+          if (!complete && wanted <= width) return void longer.push(list);
+          if (!complete || ids.length > width) {
             if (long !== undefined) return void long.push(list);
             this.#cut(list.step);
           }
-          for (const edge of edges.slice(0, width)) entries.push(entryOf(edge, list));
+          take(list, ends, Math.min(width, ids.length));
         });
       };
       yield* waitFor(this.work.map(open, read));
       open = longer;
     }
-    return entries;
   }
 
   /** The entities, and all that the step reaches from them again and again. Each counts as one way, at its shortest distance. */
@@ -233,6 +267,7 @@ export class Walk {
         if (reached.size > first.length + widthMax) this.#cut(step);
       }
       found = yield* this.#read([...nearer.values()]);
+      this.noteVisible(found);
     }
     return [...reached.values()];
   }
@@ -249,9 +284,8 @@ export class Walk {
   }
 
   *#readByEnd(): Waiting<{ readonly known: ReadonlyMap<EntityId, Entry>; readonly long: readonly List[] }> {
-    const { lists, entries } = yield* waitFor(this.ends());
     const long: List[] = [];
-    const all = yield* waitFor(this.work.finish(distinct((yield* this.#read(lists, long)).concat(entries), false)));
+    const all = yield* this.#entriesOf(yield* waitFor(this.ends()), false, long);
     return { known: new Map(all.map((entry) => [entry.to, entry])), long };
   }
 
@@ -283,10 +317,10 @@ export class Walk {
   }
 
   #removes({ reached, steps }: Exception, entry: Entry): MaybePromise<boolean> {
-    const traceBack = (id: EntityId | undefined, done: number): MaybePromise<boolean> => {
+    const traceBack = (id: EntityId | null, done: number): MaybePromise<boolean> => {
       const step = steps[done];
-      if (id === undefined || step === undefined) return id !== undefined && reached.has(id);
-      return andThen(this.unfiltered.list(id, step.inverse, 1), ({ edges }) => traceBack(edges[0]?.to, done + 1));
+      if (id === null || step === undefined) return id !== null && reached.has(id);
+      return andThen(this.unfiltered.newest(id, step.inverse, 'to'), (end) => traceBack(end, done + 1));
     };
     return steps[0]?.type === entry.type ? traceBack(entry.from, 1) : traceBack(entry.to, 0);
   }
@@ -303,7 +337,7 @@ export class Walk {
 }
 
 function startAt(id: EntityId): Entry {
-  return entryOf({ ...positionAfter(0, id), properties: {} }, { path: 0, pathCount: 1, distance: 0 });
+  return entryOf(positionAfter(0, id), { path: 0, pathCount: 1, distance: 0 });
 }
 
 function listAt({ to, pathCount, distance }: Entry, step: AssociationStep, path: number): List {

@@ -11,7 +11,7 @@ import { planned } from '../context/list-plans.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { numberIn } from './connections.ts';
-import { available, lengthOf, tooMany, type RowList } from './filtered-list.ts';
+import { available, tooMany, type RowList } from './filtered-list.ts';
 import type { ListField } from './list-field.ts';
 import type { ListPlan } from './list-plan.ts';
 import { isForLoop } from './loop-plan.ts';
@@ -76,7 +76,7 @@ export class Aggregation implements Summary {
     if (within?.isIntact === true && isPlain) return this.#context.reader.count(within.from, within.association);
     const queryOf = (where: Conditions): StoreQuery =>
       isPlain && within === null ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
-    return this.#row?.field.withMatches(this.#row.from, null, lengthOf) ?? andThen(this.#ask(queryOf), numberIn);
+    return this.#row?.field.count(this.#row) ?? andThen(this.#ask(queryOf), numberIn);
   }
 
   about(property: string): MaybePromise<Group | null> {
@@ -114,7 +114,7 @@ export class Aggregation implements Summary {
 
   #readGroups(plan: GroupsPlan): MaybePromise<readonly Group[]> {
     const row = plan.isForLoop ? this.#row : null;
-    const looped = row?.field.withMatches(row.from, null, (edges) => groupsOf(edges, row.field, plan));
+    const looped = row?.field.withMatches(row, null, (edges) => groupsOf(edges, row.field, plan));
     if (looped !== undefined) return looped;
     const list = { type: this.#plan.type, within: this.#within };
     const found = this.#ask((where) => ({ kind: 'groups', ...list, where, ...plan.grouping }));

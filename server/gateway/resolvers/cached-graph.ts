@@ -47,11 +47,34 @@ export class CachedGraph implements ScannedGraph {
     return { edges: this.visible(from, type, this.storedEdges(from, type, count)), complete: true };
   }
 
+  onlyEnd(from: EntityId, type: AssociationType): EntityId | null {
+    return this.#known(this.#context.onlyEnd(from, type));
+  }
+
   /** All edges of a list that has this many in the cache, hidden ones too. */
   storedEdges(from: EntityId, type: AssociationType, count: number): readonly Association[] {
     const { edges, complete } = this.#known(this.#context.unfiltered.list(from, type, count + 1));
     if (!complete || edges.length > count) throw loopEnded;
     return edges;
+  }
+
+  /** The same as ids. */
+  storedEnds(from: EntityId, type: AssociationType, count: number): readonly EntityId[] {
+    const { ids, complete } = this.#known(this.#context.unfiltered.ends(from, type, count + 1));
+    if (!complete || ids.length > count) throw loopEnded;
+    return ids;
+  }
+
+  /** The graph with its hidden associations, within the same bound. */
+  stored(): ScannedGraph {
+    const reader = this.#context.unfiltered;
+    return {
+      charge: (steps) => this.charge(steps),
+      entity: (id) => this.entity(id),
+      list: (from, type, length) => this.#known(reader.list(from, type, length)),
+      onlyEnd: (from, type) => this.#known(reader.newest(from, type, 'to')),
+      association: (from, type, to) => this.#known(reader.association(from, type, to)),
+    };
   }
 
   visible(from: EntityId, type: AssociationType, edges: readonly Association[]): readonly Association[] {

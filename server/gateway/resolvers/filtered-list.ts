@@ -9,7 +9,6 @@ import {
 } from '#server/graph/opaque-text.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
@@ -27,12 +26,13 @@ import {
 import { propertyName } from '#server/graph/schema-names.ts';
 import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
 import { cursorOfEdge, type Connection, type Edge } from './connections.ts';
 import { presentCursor } from './former-cursors.ts';
-import type { ListField } from './list-field.ts';
+import type { ListField, Row } from './list-field.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { TwoWayList } from './paging.ts';
@@ -40,9 +40,8 @@ import type { FieldInfo } from './resolver.ts';
 import { StepMeter } from '../context/long-work.ts';
 
 /** The list of associations of one row. */
-export interface RowList {
+export interface RowList extends Row {
   readonly field: ListField;
-  readonly from: EntityId;
 }
 
 interface Answer {
@@ -125,7 +124,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const whole = where.length === 0 && !isGuarded ? this.#within : null;
     if (whole?.isIntact === true && this.#context.unfiltered.isDeleting() === false)
       return this.#context.reader.count(whole.from, whole.association);
-    return row.field.withMatches(row.from, null, lengthOf) ?? this.#countByQuery();
+    return row.field.count(row) ?? this.#countByQuery();
   }
 
   #pageByLoop(
@@ -135,13 +134,13 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     end?: IndexCursor,
   ): Page<Edge> | undefined {
     if (this.#row === null || this.#isByValue(start)) return undefined;
-    const { field, from } = this.#row;
+    const { field } = this.#row;
     const isInOwnOrder = this.#plan.orders.length === 0;
     const head =
       isInOwnOrder && !isBackwards
         ? { length: length + 1, after: start && inListOrder(start), end: end ? inListOrder(end) : null }
         : null;
-    return field.withMatches(from, head, (matches) => {
+    return field.withMatches(this.#row, head, (matches) => {
       const sign = isBackwards ? -1 : 1;
       const all =
         isInOwnOrder || matches.length === 0 ? beyond(matches, start, sign) : sortedBeyond(field, matches, start, sign);
@@ -221,10 +220,6 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const edges = allOf(entities.map((entity) => entity && edgeOf(entity)));
     return andThen(edges, (all) => all.filter((edge) => edge !== null));
   }
-}
-
-export function lengthOf({ length }: readonly unknown[]): number {
-  return length;
 }
 
 /** The edges beyond a position in the list's own order, the nearest first. The sign is negative for reading backwards. */

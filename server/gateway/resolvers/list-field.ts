@@ -17,7 +17,7 @@ import { comparePositions } from '#server/graph/opaque-text.ts';
 import { boundConditions, clientParameter } from '#server/graph/query/id-parameters.ts';
 import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
 import { namedKey, type NamedKey } from '#server/graph/query/named-keys.ts';
-import { Scan } from '#server/graph/query/scan.ts';
+import { Scan, type Truth } from '#server/graph/query/scan.ts';
 import { loopThresholds, thresholds } from '#server/graph/query/thresholds.ts';
 import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
@@ -33,6 +33,8 @@ import type { LoopPlan } from './loop-plan.ts';
 import { readPage } from './pages.ts';
 import type { FieldInfo } from './resolver.ts';
 import type { Meter } from '#server/graph/query/steps.ts';
+import { ClientSets } from '../rules/client-sets.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 
 /** The part of a list in its own order that a page needs. */
 interface Head {
@@ -40,6 +42,13 @@ interface Head {
   readonly after: ListPosition | null;
   /** Entries from here on are not needed. */
   readonly end: ListPosition | null;
+}
+
+/** The list of one row. */
+export interface Row {
+  readonly from: EntityId;
+  /** The visible ends that meet the conditions, once they are found as ids. The count and the page share them. */
+  matches?: readonly EntityId[];
 }
 
 /** Plans name these sources as they do those of the planner. */
@@ -77,6 +86,9 @@ export class ListField {
   readonly #graph: CachedGraph;
   readonly #parameters = new Map<EntityId, readonly EntityId[]>();
   readonly #scan: Scan;
+  #storedScan: Scan | undefined;
+  #sets: ClientSets | undefined;
+  #seesClient: boolean | undefined;
   /** The key that finds the only match, if the conditions name one. */
   readonly #key: NamedKey | undefined;
   #person: MaybePromise<readonly EntityId[]> | undefined;
@@ -91,7 +103,10 @@ export class ListField {
     this.#isIntact = isIntact(context, association);
     this.#isWhole = context.unfiltered.holdsAll(plan.type);
     this.#graph = new CachedGraph(context);
-    this.#scan = new Scan(context.inForce, this.#graph, { parameters: this.#parameters });
+    this.#scan = new Scan(context.inForce, this.#graph, {
+      parameters: this.#parameters,
+      knownEdge: (from, type, to) => this.#seesEdge(from, type, to),
+    });
     this.#key = context.wasList(association.inverse ?? '') ? undefined : namedKey(loop.search);
   }
 
@@ -110,19 +125,32 @@ export class ListField {
    * Passes the visible edges that meet the conditions to `use`, newest first, and returns its result. With a head,
    * edges outside of it may be left out. `use` may call `entityOf` and `endOf`.
    */
-  withMatches<Result>(
-    from: EntityId,
-    head: Head | null,
-    use: (edges: readonly Association[]) => Result,
-  ): Result | undefined {
+  withMatches<Result>(row: Row, head: Head | null, use: (edges: readonly Association[]) => Result): Result | undefined {
+    return this.#inLoop(row.from, (count) => {
+      const edges = this.#isIntersected(count)
+        ? this.#edgesTo(this.#matchingEnds(row, count), row.from, head)
+        : this.#matches(row.from, count, head);
+      return edges && use(edges);
+    });
+  }
+
+  /** The number of these edges. */
+  count(row: Row): number | undefined {
+    return this.#inLoop(row.from, (count) => {
+      const takesIds = this.#isIntersected(count) || this.#isCounted(row.from, count);
+      return (takesIds ? this.#matchingEnds(row, count) : this.#matches(row.from, count, null))?.length;
+    });
+  }
+
+  /** `loop` gets the stored length of the list. Undefined: the planner must answer. */
+  #inLoop<Result>(from: EntityId, loop: (count: number) => Result | undefined): Result | undefined {
     const reader = this.#context.unfiltered;
     const count = this.#isIntact && this.plan.isForLoop ? reader.cachedCount(from, this.#association.type) : undefined;
     if (count === undefined || !reader.mayLoop(this.#isWhole)) return undefined;
     const before = reader.lookups;
     this.#graph.lookupsMax = before + loopThresholds.lookups;
     try {
-      const edges = this.#matches(from, count, head);
-      return edges && use(edges);
+      return loop(count);
     } catch (error) {
       if (error === loopEnded) return undefined;
       throw error;
@@ -154,12 +182,8 @@ export class ListField {
   #matches(from: EntityId, count: number, head: Head | null): readonly Association[] | undefined {
     const { type } = this.#association;
     if (count === 0) return this.#graph.storedEdges(from, type, count);
-    const { isDense, namesEnds, ofClient, start } = this.#loop;
-    if (ofClient !== null) {
-      const client = inMemory(this.#clientAt(from, count));
-      if (client.length === 0 && ofClient.isRequired) return noEdges;
-      this.#parameters.set(clientParameter, client);
-    }
+    const { isDense, namesEnds, start } = this.#loop;
+    if (!this.#bindClient(from, count)) return noEdges;
     const key = this.#key?.at(from, this.#parameters);
     if (this.#key && key !== undefined) return this.#among(from, this.#graph.holdersOf(this.#key.combination, key));
     const named = start && this.#isWhole ? this.#unplanned(() => this.#namedBy(start, count)) : null;
@@ -167,6 +191,70 @@ export class ListField {
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
     if (namesEnds || count > thresholds.shortList) return undefined;
     return this.#visibleMatches(from, this.#graph.storedEdges(from, type, count));
+  }
+
+  /** Whether the list is checked against a set of the client. A much longer one is read from the client's end. */
+  #isIntersected(count: number): boolean {
+    const { inSets, needsEdges, start } = this.#loop;
+    const hasSet = inSets.length > 0 && !needsEdges && start?.[0]?.kind !== 'ids';
+    return hasSet && this.#isWhole && count > 0 && count <= loopThresholds.intersected;
+  }
+
+  /** Whether a count checks the ids of the list. No index helps if that is short, or if each entry needs its rules. */
+  #isCounted(from: EntityId, count: number): boolean {
+    const { associated, needsEdges, start } = this.#loop;
+    if (count === 0 || count > loopThresholds.counted || !this.#isWhole) return false;
+    const isAboutValues = associated.length === 0 && start === null && this.#key === undefined && !needsEdges;
+    return (
+      isAboutValues &&
+      (count <= thresholds.shortList || inMemory(this.#context.checksEntries(from, this.#association.type)))
+    );
+  }
+
+  /** The cheapest conditions come first, and the rules only for the entries that are left. */
+  #matchingEnds(row: Row, count: number): readonly EntityId[] {
+    const [{ from }, { type }, { associated, inSets, own }] = [row, this.#association, this.#loop];
+    if (row.matches !== undefined && this.#context.plans === null) return row.matches;
+    if (!this.#bindClient(from, count)) return nobody;
+    const stored = (this.#storedScan ??= new Scan(this.#context.inForce, this.#graph.stored(), {
+      parameters: this.#parameters,
+      knownEdge: (start, association, to) => this.#hasEdge(start, association, to),
+    }));
+    const all = this.#graph.storedEnds(from, type, count);
+    const candidates = this.#unplanned(() => stored.among(stored.among(all, inSets), own));
+    const visible = inMemory(this.#context.visibleEndsAmong(from, type, candidates));
+    if (associated.length > 0) this.#context.noteVisibleEnds(visible, type);
+    return (row.matches = this.#unplanned(() => this.#scan.among(visible, associated)));
+  }
+
+  #edgesTo(ends: readonly EntityId[], from: EntityId, head: Head | null): readonly Association[] {
+    const shown = head?.after === null ? ends.slice(0, head.length) : ends;
+    const edges = shown.map((to) => inMemory(this.#context.unfiltered.association(from, this.#association.type, to)));
+    return edges.filter((edge) => edge !== null);
+  }
+
+  /** Whether a stored association leads to the client, if one of the client's sets tells that. */
+  #hasEdge(from: EntityId, type: string, to: EntityId): Truth {
+    if (to !== this.#parameters.get(clientParameter)?.[0]) return undefined;
+    return (this.#sets ??= setsInRun(null, this.#context)).leadingTo(to, type)?.has(from);
+  }
+
+  /** The same for a visible one. Conditions only reach visible entities, so it begins at one. */
+  #seesEdge(from: EntityId, type: string, to: EntityId): Truth {
+    const context = this.#context;
+    const exists = this.#hasEdge(from, type, to);
+    if (exists !== true) return exists;
+    if (rightsOf(context.inForce).listOf(type).ofEdges !== null) return undefined;
+    return (this.#seesClient ??= inMemory(context.reader.entity(to)) !== null);
+  }
+
+  /** Gives `isMe` its value for one list. Returns false if no entry can match. */
+  #bindClient(from: EntityId, count: number): boolean {
+    const { ofClient } = this.#loop;
+    if (ofClient === null) return true;
+    const client = inMemory(this.#clientAt(from, count));
+    this.#parameters.set(clientParameter, client);
+    return client.length > 0 || !ofClient.isRequired;
   }
 
   /**
@@ -234,7 +322,8 @@ export class ListField {
   }
 
   #meets(edge: Association, where: Conditions): boolean {
-    return this.#unplanned(() => this.#scan.holdsAt(edge, where)) === true;
+    const [scan, { plans }] = [this.#scan, this.#context];
+    return (plans === null ? scan.holdsAt(edge, where) : plans.outside(scan.holdsAt.bind(scan, edge, where))) === true;
   }
 
   /** Other lists that a condition reads are no part of this list's plan. */
@@ -246,4 +335,8 @@ export class ListField {
 
 const personInRun = oncePerRun((_: null, { unfiltered, declarations }, client: OperationContext['client']) =>
   andThen(personOfCaller(client, unfiltered, declarations), (id) => (id === null ? nobody : [id])),
+);
+
+const setsInRun = oncePerRun(
+  (_: null, context) => new ClientSets({ reader: context.unfiltered, declarations: context.inForce, history: context }),
 );

@@ -14,6 +14,7 @@ import { isClient, leadsToClient, namesClient } from '#server/graph/rules/client
 import { followsAssociation, leafConditions, nestedConditions, rewritten } from '#server/graph/rules/logic.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
+import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 
 export interface LoopPlan {
   /** The conditions, with the unique combinations by which lists within them are searched. */
@@ -26,6 +27,13 @@ export interface LoopPlan {
   readonly search: AssociatedCondition;
   /** A condition from which a long list starts: it names the entries, or leads to the client through another list. */
   readonly start: Conditions | null;
+  /**
+   * The conditions that end with a list that has the client, after single associations at most, as "its person is my friend"
+   * does. A set of the client decides them (`ClientSets`). A stored entry that fails them is no match under any rules.
+   */
+  readonly inSets: Conditions;
+  /** A condition is about the time or the properties of the entry's edge, so its id is not enough. */
+  readonly needsEdges: boolean;
   /** The conditions only leave entries out, as `parent: null` does. So the head of a long list probably fills a page. */
   readonly isDense: boolean;
   /**
@@ -64,6 +72,8 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
     associated: where.filter((each) => followsAssociation([each])),
     search: search(where),
     start: start ? [start] : null,
+    inSets: where.filter(endsInSet),
+    needsEdges: where.some(isAboutEdge),
     isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasReverseLookup),
     namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasReverseLookup(each)),
     ofClient: ofClient || null,
@@ -78,6 +88,11 @@ export function isForLoop(declarations: Declarations, query: AnyIndexedQuery): b
     if (each.operator !== undefined && operators[each.operator].needsWholeText) return false;
     return typesIn(each.type).every((type) => rights.guardOf(type, each.property) === undefined);
   });
+}
+
+function endsInSet(condition: Condition): boolean {
+  if (condition.kind !== 'associated' || condition.where.some(isAboutEdge)) return false;
+  return condition.where.length === 1 && condition.where.every(condition.newest === 1 ? endsInSet : namesClient);
 }
 
 function followsList(condition: Condition): boolean {

@@ -49,7 +49,16 @@ export class ReadAuthorizer {
   allows(rule: Rule, at: Place): MaybePromise<boolean> {
     if (isOpen(rule)) return true;
     const rules = this.#rules();
-    return isPromise(rules) ? andThen(rules, (ready) => ready.allows(rule, at)) : rules.allows(rule, at);
+    return isPromise(rules) ? allowsLater(rules, rule, at) : rules.allows(rule, at);
+  }
+
+  /**
+   * The only entities at which the rule denies the client its right, such as those who have blocked it. Null if the rule
+   * must be decided for each entity, or the set is not known at once.
+   */
+  excludedBy(rule: Rule): ReadonlySet<EntityId> | null {
+    const rules = this.#rules();
+    return isPromise(rules) ? null : rules.excludedBy(rule);
   }
 
   /** The only entities at which the rule can give the client its right. Null: it does not name them. */
@@ -103,4 +112,9 @@ export class ReadAuthorizer {
     if (property === null) return null;
     return this.#scanned.personOf(actor, property);
   }
+}
+
+/** Apart from `allows`, where its closure would take memory for every decision. */
+function allowsLater(rules: Promise<ClientRules>, rule: Rule, at: Place): MaybePromise<boolean> {
+  return andThen(rules, (ready) => ready.allows(rule, at));
 }

@@ -97,7 +97,11 @@ export class RecordingGraph extends VisibleGraph {
   }
 
   override entity(id: EntityId): MaybePromise<VisibleEntity | null> {
-    if (!this.#reader.isInPart) return super.entity(id);
+    return this.#reader.isInPart ? this.#entityInPart(id) : super.entity(id);
+  }
+
+  /** Apart from `entity`, where its closure would take memory at every call. */
+  #entityInPart(id: EntityId): MaybePromise<VisibleEntity | null> {
     this.#reader.noteRead([dependencyOnKey({ kind: 'entity', id })]);
     const entity = this.#outsidePart(() => super.entity(id));
     if (isPromise(entity)) return entity;
@@ -137,6 +141,24 @@ export class RecordingGraph extends VisibleGraph {
     if (!this.#reader.isInPart || isOpen(rule)) return super.allows(rule, at);
     if (typeof at !== 'number') return this.#recorded(questions.allows(rule, at));
     return this.#checked({ kind: 'rule', type: rule, from: null }, at);
+  }
+
+  override allowedAmong<Item>(
+    rule: Rule,
+    items: readonly Item[],
+    idOf: (item: Item) => EntityId,
+  ): MaybePromise<readonly Item[]> {
+    if (!this.#reader.isInPart || isOpen(rule) || items.length === 0) return super.allowedAmong(rule, items, idOf);
+    const allowed = this.#outsidePart(() => super.allowedAmong(rule, items, idOf));
+    if (isPromise(allowed)) return allowed;
+    const check = { kind: 'rule', type: rule, from: null } as const;
+    let next = 0;
+    for (const item of items) {
+      const isAllowed = item === allowed[next];
+      if (isAllowed) next += 1;
+      this.#recordVisibility(check, idOf(item), isAllowed);
+    }
+    return allowed;
   }
 
   /** The decisions that have led to the entities are recorded, so these need none of their own. */

@@ -1,4 +1,4 @@
-import type { ListPrefix } from '#server/graph/cache-key.ts';
+import { endsOfPrefix, type ListEnds, type ListPrefix } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -8,20 +8,24 @@ import { Scan, tooManyAssociated, type ScannedGraph, type ScanOptions, type Trut
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import type { GraphReader, Reader } from '../context/reader.ts';
+import { newestOf, type GraphReader, type Reader } from '../context/reader.ts';
 import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
 import { unknownHolder } from './past-reader.ts';
 import { boundConditions } from '#server/graph/query/id-parameters.ts';
 import { StepMeter } from '../context/long-work.ts';
+import { bound } from '#server/graph/bound.ts';
 
 /** Reads the whole graph, including hidden entities. */
 export type UnfilteredReader = GraphReader &
   MemoReader &
-  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'cachedCount' | 'isDeleting'>;
+  Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'cachedCount' | 'isDeleting'> &
+  Partial<Pick<Reader, 'ends' | 'newest'>>;
 
 /** The part of it by which rules are decided. */
 export type RuleReader = Omit<UnfilteredReader, 'count' | 'cachedCount' | 'queryIfIndexed' | 'isDeleting'>;
+
+const stepsPerClockReading = bound(32, { small: 2 });
 
 /** The result of each search. It is null if it depends on `lostProperties`. */
 type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;
@@ -58,7 +62,11 @@ export class ScannedReader implements ScannedGraph {
 
   /** Whether an entity is known to meet the conditions. */
   holdsFor(id: EntityId, where: Conditions): MaybePromise<boolean> {
-    return where.length === 0 || this.decide(() => this.#inRun.scan.holdsFor(id, where), false);
+    return where.length === 0 || this.#decideAt(id, where);
+  }
+
+  #decideAt(id: EntityId, where: Conditions): MaybePromise<boolean> {
+    return this.decide(() => this.#inRun.scan.holdsFor(id, where), false);
   }
 
   /** The same for an entity that is loaded already. */
@@ -73,22 +81,32 @@ export class ScannedReader implements ScannedGraph {
 
   /** Calls `attempt`, and again after each load, until all values that it needs are in memory. `ifUnknown`: the decision if it depends on `lostProperties`. */
   decide<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
+    const { work } = this.#reader;
+    // Reading the clock takes longer than most decisions.
+    if (this.#meter.steps++ < stepsPerClockReading && !work.isWaiting) return this.#decideNow(attempt, ifUnknown);
+    return this.#decideInSlice(attempt, ifUnknown);
+  }
+
+  #decideInSlice<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
     return this.#reader.work.step(() => {
-      // The search of a list is an attempt within another one.
-      const outerLoading = this.#loading;
-      const outerLookups = this.#lookups;
-      this.#loading = null;
-      this.#lookups = 0;
-      // The query could have paused here.
       this.#meter.steps = 0;
-      try {
-        const decision = attempt();
-        return decision === undefined ? this.#decideWhenLoaded(attempt, ifUnknown) : decision;
-      } finally {
-        this.#loading = outerLoading;
-        this.#lookups = outerLookups;
-      }
+      return this.#decideNow(attempt, ifUnknown);
     });
+  }
+
+  #decideNow<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
+    // The search of a list is an attempt within another one.
+    const outerLoading = this.#loading;
+    const outerLookups = this.#lookups;
+    this.#loading = null;
+    this.#lookups = 0;
+    try {
+      const decision = attempt();
+      return decision === undefined ? this.#decideWhenLoaded(attempt, ifUnknown) : decision;
+    } finally {
+      this.#loading = outerLoading;
+      this.#lookups = outerLookups;
+    }
   }
 
   #decideWhenLoaded<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
@@ -125,6 +143,10 @@ export class ScannedReader implements ScannedGraph {
     return this.#lookedUp(this.#reader.list(from, type, length));
   }
 
+  onlyEnd(from: EntityId, type: AssociationType): EntityId | null | undefined {
+    return this.#lookedUp(newestEndIn(this.#reader, from, type));
+  }
+
   once(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth {
     const searched = (this.#inRun.searched ??= new Map<AssociatedCondition, Searches>());
     const results: Searches = searched.get(condition) ?? new Map();
@@ -154,6 +176,7 @@ export class ScannedReader implements ScannedGraph {
 
   #lookedUp<Value>(value: MaybePromise<Value>): Value | undefined {
     this.#lookups += 1;
+    this.#meter.steps += 1;
     return this.#inMemory(value);
   }
 
@@ -162,6 +185,19 @@ export class ScannedReader implements ScannedGraph {
     (this.#loading ??= []).push(value);
     return undefined;
   }
+}
+
+export function endsIn(
+  reader: RuleReader,
+  from: EntityId,
+  type: AssociationType,
+  length: number,
+): MaybePromise<ListEnds> {
+  return reader.ends?.(from, type, length) ?? andThen(reader.list(from, type, length), endsOfPrefix);
+}
+
+export function newestEndIn(reader: RuleReader, from: EntityId, type: AssociationType): MaybePromise<EntityId | null> {
+  return reader.newest ? reader.newest(from, type, 'to') : newestOf(reader.list(from, type, 1), 'to');
 }
 
 export function indexMissing(): GraphError {

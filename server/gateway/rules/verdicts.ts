@@ -81,6 +81,11 @@ export class RecordingAuthorizer implements Authorizer {
     return andThen(this.#public.has(rule, id), (isPublic) => isPublic && this.allows(denialsOf(rule), 'everywhere'));
   }
 
+  /** People with different sets may still see the same page, so each entity gets its verdict. */
+  excludedBy(): null {
+    return null;
+  }
+
   namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
     return rule.grants && this.#recorded(`namedBy ${nameOf(rule)}`, () => this.#authorizer.namedBy(rule));
   }

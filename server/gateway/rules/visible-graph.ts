@@ -2,7 +2,7 @@
  * The graph as seen by a client that is restricted by rules: entities and associations that it may not read do not exist, and properties that it may not
  * read have no value. All look-ups of the resolvers pass through here, so a new resolver is safe without checking rules.
  */
-import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { ListEnds, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
@@ -15,7 +15,7 @@ import { allOf, andThen, isPromise, perform, type MaybePromise } from '../contex
 import type { GraphReader } from '../context/reader.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import { ReadAuthorizer, type Authorizer, type AuthorizerOptions, type VisibleEntity } from './read-authorizer.ts';
-import type { UnfilteredReader } from './scanned-reader.ts';
+import { endsIn, newestEndIn, type UnfilteredReader } from './scanned-reader.ts';
 import { listHistoryOf } from './schema-history.ts';
 import { VisibleEntities } from './visible-entities.ts';
 import { VisibleLists } from './visible-lists.ts';
@@ -68,7 +68,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   #visibleEdge(edge: Association): MaybePromise<Association | null> {
-    return edgeIf(this.sees(edge), edge);
+    return onlyIf(this.sees(edge), edge);
   }
 
   /** The newest edge of a list, if the client may read it. */
@@ -76,10 +76,21 @@ export class VisibleGraph implements GraphReader {
     return andThen(this.#reader.list(from, type, 1), this.#visibleNewest);
   }
 
+  /** The same for its end. */
+  newestEnd(from: EntityId, type: AssociationType): MaybePromise<EntityId | null> {
+    const end = newestEndIn(this.#reader, from, type);
+    return isPromise(end) ? andThen(end, this.#visibleEnd.bind(this, from, type)) : this.#visibleEnd(from, type, end);
+  }
+
+  #visibleEnd(from: EntityId, type: AssociationType, to: EntityId | null): MaybePromise<EntityId | null> {
+    const isVisible = to === null || this.#sees({ from, type, to });
+    return isVisible === true ? to : onlyIf(isVisible, to);
+  }
+
   readonly #visibleNewest = ({ edges }: ListPrefix): MaybePromise<Association | null> => {
     const edge = edges[0] ?? null;
     const isVisible = edge === null || this.#sees(edge);
-    return isVisible === true ? edge : edgeIf(isVisible, edge);
+    return isVisible === true ? edge : onlyIf(isVisible, edge);
   };
 
   /** Whether the client may read an association and both of its ends. It must exist. */
@@ -105,8 +116,26 @@ export class VisibleGraph implements GraphReader {
   /** Whether a rule gives the client its right there. */
   allows(rule: Rule, at: Place): MaybePromise<boolean> {
     if (isOpen(rule)) return true;
+    const excluded = typeof at === 'number' && this.#authorizer.excludedBy(rule);
+    return excluded ? !excluded.has(at) : this.#allowsOnce(rule, at);
+  }
+
+  #allowsOnce(rule: Rule, at: Place): MaybePromise<boolean> {
     const known = this.#memoIn(this.#outcomes, rule);
     return known.known(at) ?? known.set(at, this.#authorizer.allows(rule, at));
+  }
+
+  /** The items at which the rule gives the client its right. It returns the same array if that is all of them. */
+  allowedAmong<Item>(
+    rule: Rule,
+    items: readonly Item[],
+    idOf: (item: Item) => EntityId,
+  ): MaybePromise<readonly Item[]> {
+    if (items.length === 0 || isOpen(rule)) return items;
+    const excluded = this.#authorizer.excludedBy(rule);
+    if (excluded === null) return this.#reader.work.filter(items, (item) => this.#allowsOnce(rule, idOf(item)));
+    const isKept = (item: Item): boolean => !excluded.has(idOf(item));
+    return excluded.size === 0 || items.every(isKept) ? items : items.filter(isKept);
   }
 
   /** The conditions of the client, as they hold in the graph that it sees. */
@@ -129,6 +158,18 @@ export class VisibleGraph implements GraphReader {
   list(from: EntityId, type: AssociationType, length: number, since: TimeMs | null = null): MaybePromise<ListPrefix> {
     if (this.#isOpenList(from, type)) return this.#reader.list(from, type, length);
     return this.#lists.list(from, type, length, since);
+  }
+
+  /** The same as ids and times. */
+  ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
+    return this.#isOpenList(from, type)
+      ? endsIn(this.#reader, from, type, length)
+      : this.#lists.ends(from, type, length);
+  }
+
+  /** Returns those of a list's ends that the client may read. */
+  endsAmong(from: EntityId, type: AssociationType, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
+    return ids.length === 0 || this.#isOpenList(from, type) ? ids : this.#lists.endsAmong(from, type, ids);
   }
 
   /** Returns those of a list's edges that the client may read. */
@@ -161,18 +202,18 @@ export class VisibleGraph implements GraphReader {
     this.#runOfQuestions = this.#reader.run;
     let question = this.#questions.get(type);
     if (question === undefined) this.#questions.set(type, (question = this.#firstQuestion(type)));
-    return seesOwner === true ? this.#answered(question, from) : this.#answeredIf(seesOwner, question, from);
+    return seesOwner === true ? this.#answered(from, question) : this.#answeredIf(seesOwner, question, from);
   }
 
   #answeredIf(seesOwner: MaybePromise<boolean>, question: ListQuestion, owner: EntityId) {
-    return andThen(seesOwner, (yes) => (yes ? this.#answered(question, owner) : null));
+    return andThen(seesOwner, (yes) => (yes ? this.#answered(owner, question) : null));
   }
 
-  #answered(question: ListQuestion, owner: EntityId): MaybePromise<Restriction | null> {
+  #answered(owner: EntityId, question: ListQuestion): MaybePromise<Restriction | null> {
     if (question.rule === null) return question.left;
     const holds = this.allows(question.rule, question.at ?? owner);
-    if (!isPromise(holds)) return this.#answered(question.next(holds), owner);
-    return andThen(holds, (yes) => this.#answered(question.next(yes), owner));
+    if (!isPromise(holds)) return this.#answered(owner, question.next(holds));
+    return andThen(andThen(holds, question.next), this.#answered.bind(this, owner));
   }
 
   #decided<Result>(asking: Asking<Result>, answers: readonly boolean[] = []): MaybePromise<Result> {
@@ -220,8 +261,8 @@ export class VisibleGraph implements GraphReader {
   }
 }
 
-function edgeIf(isVisible: MaybePromise<boolean>, edge: Association | null): MaybePromise<Association | null> {
-  return andThen(isVisible, (yes) => (yes ? edge : null));
+function onlyIf<Value>(isVisible: MaybePromise<boolean>, value: Value): MaybePromise<Value | null> {
+  return andThen(isVisible, (yes) => (yes ? value : null));
 }
 
 function exists(entity: Entity | null): boolean {

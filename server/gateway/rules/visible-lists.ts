@@ -5,7 +5,15 @@
  * 2. The entries at its head, or all of a short list, are checked one by one. Such an answer depends only on these, so people can share it.
  * 3. The rules become conditions of a query (`visible-queries.ts`).
  */
-import { idsIn, withOnly, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import {
+  endsOfPrefix,
+  idsIn,
+  withOnly,
+  type ListEnds,
+  type ListPrefix,
+  type StoreQuery,
+  type StoreResult,
+} from '#server/graph/cache-key.ts';
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
@@ -31,7 +39,7 @@ import {
 } from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
-import type { UnfilteredReader } from './scanned-reader.ts';
+import { endsIn, type UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithConditions } from './visible-queries.ts';
 
@@ -54,6 +62,7 @@ interface Listed {
 interface ClientGraph {
   isVisible(id: EntityId, types: string): MaybePromise<boolean>;
   allows(rule: Rule, at: Place): MaybePromise<boolean>;
+  allowedAmong<Item>(rule: Rule, items: readonly Item[], idOf: (item: Item) => EntityId): MaybePromise<readonly Item[]>;
   restrictionOf(list: AskedList): MaybePromise<Restriction | null>;
   restrictionOfEdges(from: EntityId, type: AssociationType): MaybePromise<Restriction | null>;
   noteReadable(ids: readonly EntityId[], type: EntityType): void;
@@ -125,6 +134,33 @@ export class VisibleLists {
         return prefix;
       });
     });
+  }
+
+  ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
+    const cached = this.#reader.cachedCount(from, type) ?? Infinity;
+    // The head of a much longer list is checked only as far as it is needed.
+    if (cached > 2 * length || this.#rights.listOf(type).ofEdges !== null)
+      return andThen(this.list(from, type, length, null), endsOfPrefix);
+    return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
+      if (left === null) return endsOfPrefix(emptyPrefix);
+      return andThen(endsIn(this.#reader, from, type, cached + 1), (stored) =>
+        andThen(this.#endsPassing({ from, association: type }, left, stored.ids), (ids) => withOnlyEnds(stored, ids)),
+      );
+    });
+  }
+
+  /** Most of these entities are not shown. So they are not read, nor remembered as readable. */
+  endsAmong(from: EntityId, association: AssociationType, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
+    return andThen(this.#graph.restrictionOfEdges(from, association), (left) =>
+      left === null ? [] : this.#endsPassing({ from, association }, left, ids),
+    );
+  }
+
+  #endsPassing(within: IndexedList, left: Restriction, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
+    if (isPlain(left)) return ids;
+    const list = { type: this.#rights.listOf(within.association).toType, within };
+    const ofEntries = this.ruleOfEntries(list, left.ofEntries ?? this.#rights.ruleOf(list.type));
+    return this.#passing(list, left.ofEdges, ofEntries, ids, itself);
   }
 
   among(from: EntityId, association: AssociationType, edges: readonly Association[]) {
@@ -238,7 +274,7 @@ export class VisibleLists {
       );
     };
     const read = (length: number) => waitFor(andThen(ask(length), headOf));
-    const visible = (ids: readonly EntityId[]) => waitFor(this.#visible(query, left, ids, (id) => id));
+    const visible = (ids: readonly EntityId[]) => waitFor(this.#visible(query, left, ids, itself));
     const { items, isAll } = yield* firstVisible(wanted, { read, visible, lengthMax, mayGiveUp: true });
     return head && (isAll || items.length >= wanted) ? withOnly(head.result, items.slice(0, wanted)) : null;
   }
@@ -283,7 +319,7 @@ export class VisibleLists {
     if (found.kind !== 'ids' && found.kind !== 'page') return found;
     // The entries of a list are not shown, so they need not be read.
     const ofEntries = left.ofEntries ?? (whole && this.#rights.ruleOf(type));
-    const visible = yield* waitFor(this.#visible(query, { ...left, ofEntries }, idsIn(found), (id) => id));
+    const visible = yield* waitFor(this.#visible(query, { ...left, ofEntries }, idsIn(found), itself));
     return { kind: 'number', value: visible.length };
   }
 
@@ -410,7 +446,7 @@ export class VisibleLists {
       read: (length) => waitFor(andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length }))),
       visible: (ids) => {
         if (!this.#rights.isOpen(type)) this.#options.plans?.current?.noteChecked(ids);
-        return waitFor(this.#kept(ids, (id) => this.#graph.isVisible(id, type)));
+        return waitFor(this.#reader.work.filter(ids, (id) => this.#graph.isVisible(id, type)));
       },
       allVisible: () => waitFor(andThen(perform(this.#allIds(type, null)), (ids) => ids && inOrder(ids))),
       lengthMax: limits.checked,
@@ -438,17 +474,28 @@ export class VisibleLists {
     items: readonly Item[],
     idOf: (item: Item) => EntityId,
   ): MaybePromise<readonly Item[]> {
+    const rule = this.ruleOfEntries(list, ofEntries);
+    const kept = this.#passing(list, ofEdges, rule, items, idOf);
+    if (rule === null) return kept;
+    return andThen(kept, (visible) => (this.#graph.noteReadable(visible.map(idOf), list.type), visible));
+  }
+
+  /** `ofEntries`: see `ruleOfEntries`. */
+  #passing<Item>(
+    { type }: Listed,
+    ofEdges: Rule,
+    ofEntries: Rule | null,
+    items: readonly Item[],
+    idOf: (item: Item) => EntityId,
+  ): MaybePromise<readonly Item[]> {
     const graph = this.#graph;
     this.#reader.charge(Math.floor(items.length / edgesPerLookup));
     this.#options.plans?.current?.noteChecked(items.map(idOf));
-    const rule = this.ruleOfEntries(list, ofEntries);
-    const sees = (id: EntityId) => (rule === null ? graph.isVisible(id, list.type) : graph.allows(rule, id));
-    const kept = this.#kept(items, (item) => {
-      const id = idOf(item);
-      return isOpen(ofEdges) ? sees(id) : andThen(graph.allows(ofEdges, id), (isAllowed) => isAllowed && sees(id));
-    });
-    if (rule === null) return kept;
-    return andThen(kept, (visible) => (graph.noteReadable(visible.map(idOf), list.type), visible));
+    return andThen(graph.allowedAmong(ofEdges, items, idOf), (allowed) =>
+      ofEntries === null
+        ? this.#reader.work.filter(allowed, (item) => graph.isVisible(idOf(item), type))
+        : graph.allowedAmong(ofEntries, allowed, idOf),
+    );
   }
 
   /** The rule that is enough for an entry, without reading it. Null: it must be read, and checked by the rule of its own type. */
@@ -462,12 +509,6 @@ export class VisibleLists {
     if (within === null || !declarations.entities.has(type)) return within === null;
     const { inverse } = this.#rights.listOf(within.association);
     return isIntact(history, { type: within.association, inverse, toType: type });
-  }
-
-  #kept<Item>(items: readonly Item[], isKept: (item: Item) => MaybePromise<boolean>): MaybePromise<readonly Item[]> {
-    return andThen(this.#reader.work.map(items, isKept), (results) =>
-      results.includes(false) ? items.filter((_, position) => results[position]) : items,
-    );
   }
 }
 
@@ -490,4 +531,19 @@ function headOf({ result, length }: { readonly result: StoreResult; readonly len
 
 function endOf({ to }: Association): EntityId {
   return to;
+}
+
+function itself(id: EntityId): EntityId {
+  return id;
+}
+
+/** `ids` are in the order of the list. */
+function withOnlyEnds(ends: ListEnds, ids: readonly EntityId[]): ListEnds {
+  if (ids.length === ends.ids.length) return ends;
+  let next = 0;
+  return {
+    ids,
+    times: ends.times.filter((_, nth) => ends.ids[nth] === ids[next] && ++next > 0),
+    complete: ends.complete,
+  };
 }

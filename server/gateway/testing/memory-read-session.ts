@@ -90,6 +90,14 @@ export class MemoryReadSession implements ReadSession {
     return this.#look(`list ${from} ${type}`, length, () => this.#state.graph.list(from, type, length));
   }
 
+  ends(): undefined {
+    return undefined;
+  }
+
+  newest(): undefined {
+    return undefined;
+  }
+
   holdsAll(): boolean {
     return this.#state.known === null && this.#state.hasIndexes;
   }

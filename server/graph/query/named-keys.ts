@@ -64,8 +64,8 @@ function only<Item>(items: readonly Item[]): Item | undefined {
   return items.length === 1 ? items[0] : undefined;
 }
 
-/** A key is a SHA-256, and the rules and lists of one request ask for the same few again and again. */
-const recentKeys = Array.from({ length: 1_024 }, () => ({ parts: new Array<JsonValue>(), key: '' }));
+/** A key is a SHA-256, and the rules and lists of a person's requests ask for the same ones again and again. */
+const recentKeys = Array.from({ length: 16_384 }, (): { parts: readonly JsonValue[]; key: string } | null => null);
 
 function keyOf(values: readonly JsonValue[], ends: EntityId[]): string {
   const parts = values.length === 0 ? ends : [...values, ...ends];

@@ -1,12 +1,12 @@
 /** Decides conditions in memory, for one entity at a time: in rules, along paths and in bulk mutations. It must agree with `server/store/criteria.ts`. */
 import { bound } from '../bound.ts';
 import type { ListPrefix } from '../cache-key.ts';
-import type { Association, Entity, Properties } from '../entity.ts';
+import type { Association, Entity, JsonValue, Properties } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { hasWords, soughtBeginnings } from './has-words.ts';
 import { searchedType } from './word-search.ts';
-import { boundIds, type IdParameters } from './id-parameters.ts';
+import { boundIds, clientParameter, type IdParameters } from './id-parameters.ts';
 import { withJoinedSteps } from './joined-steps.ts';
 import { isAboutEdge } from './indexed-query.ts';
 import type {
@@ -24,6 +24,7 @@ import { absentValue, declaredIndex, valueForm, valueOfEntity } from './property
 import type { IndexForm, IndexDeclarations, IndexedProperty } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { comparisonsPerStep, stepsToFold, stepsToParse, type Meter } from './steps.ts';
+import { leafConditions } from '../rules/logic.ts';
 
 /** Whether something holds. Undefined: that depends on values that are not known. */
 export type Truth = boolean | undefined;
@@ -34,6 +35,8 @@ export interface ScannedGraph extends Meter {
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
+  /** The end of the newest edge, if the graph can tell that more cheaply than `list`. */
+  onlyEnd?(from: EntityId, type: AssociationType): EntityId | null | undefined;
   /** At least the entities that have the values of this key. Null: the keys cannot tell that now. */
   holdersOf?(combination: KeyedCombination, key: string): readonly EntityId[] | null | undefined;
   /** Runs the search of a list, or of a part of one, unless its result is known. Many entities lead to the same list, as tasks to their team's members. */
@@ -106,7 +109,7 @@ function comparedForm(
 
 /** An entity that conditions are about. It is only loaded if one of them needs more than its id. */
 interface Candidate {
-  readonly id: EntityId;
+  id: EntityId;
   readonly edge: Association | null;
   entity: Entity | null | undefined;
   /** The last value that was computed of it. Folding a long text takes milliseconds, and a hundred conditions may be about it. */
@@ -182,7 +185,20 @@ export class Scan {
     return this.#compiled(where)({ id, edge: null, entity: undefined, values: null }, this.#source);
   }
 
-  /** The same for the end of an edge. */
+  /** Those of these entities that are known to meet the conditions. */
+  among(ids: readonly EntityId[], where: Conditions): readonly EntityId[] {
+    if (where.length === 0) return ids;
+    const check = this.#compiled(where);
+    const candidate: Candidate = { id: clientParameter, edge: null, entity: undefined, values: null };
+    return ids.filter((id) => {
+      candidate.id = id;
+      candidate.entity = undefined;
+      candidate.values = null;
+      return check(candidate, this.#source) === true;
+    });
+  }
+
+  /** Whether the end of an edge meets the conditions. */
   holdsAt(edge: Association, where: Conditions): Truth {
     return this.#compiled(where)({ id: edge.to, edge, entity: undefined, values: null }, this.#source);
   }
@@ -265,31 +281,54 @@ function checkOfValue(condition: IndexCondition): Check {
   // A text need not be folded to see that it is there.
   const asksPresence = operator === '>' && condition.values[0] === absentValue;
   const key = `${asksPresence} ${operators[operator].needsWholeText} ${isOfAssociation} ${property}`;
-  let last: { declarations: IndexDeclarations; type: string; index: IndexedProperty | undefined } | undefined;
-  return (candidate, { declarations, graph }) => {
-    const { id, edge, values: earlier } = candidate;
-    const entity = (candidate.entity ??= graph.entity(id));
-    if (!entity) return entity === null ? false : undefined;
-    const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
-    if (last?.type !== type || last.declarations !== declarations) {
-      const index = declaredIndex(declarations, { type, property, isOfAssociation });
-      last = {
-        declarations,
-        type,
-        index: index && asksPresence ? { ...index, form: valueForm(index.property) } : index,
-      };
-    }
-    if (last.index === undefined) return false;
+  const compare = (candidate: Candidate, entity: Entity, index: IndexedProperty, graph: ScannedGraph): Truth => {
+    const { edge, values: earlier } = candidate;
     let known = earlier;
     while (known !== null && known.key !== key) known = known.earlier;
     if (known === null) {
-      const value = meteredValue(last.index, entity, edge, condition, graph);
+      const value = meteredValue(index, entity, edge, condition, graph);
       if (value === undefined) return undefined;
       known = candidate.values = { key, value, earlier };
     }
     const comparisons = condition.values.length + known.value.length / 8;
     return graph.charge(comparisons / comparisonsPerStep) ? isInRange(known.value, condition) : undefined;
   };
+  let last: CheckedProperty | undefined;
+  return (candidate, { declarations, graph }) => {
+    const { id, edge } = candidate;
+    const entity = (candidate.entity ??= graph.entity(id));
+    if (!entity) return entity === null ? false : undefined;
+    const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
+    if (last?.type !== type || last.declarations !== declarations) {
+      const found = declaredIndex(declarations, { type, property, isOfAssociation });
+      const index = found && asksPresence ? { ...found, form: valueForm(found.property) } : found;
+      last = { declarations, type, index, truths: isOfAssociation ? undefined : index && truthsOf(index, condition) };
+    }
+    const { index, truths } = last;
+    if (index === undefined) return false;
+    const isAtHand = truths !== undefined && stepsToParse(entity) === 0;
+    return (
+      (isAtHand ? truths.get(valueOfEntity(index.property, entity)) : undefined) ??
+      compare(candidate, entity, index, graph)
+    );
+  };
+}
+
+interface CheckedProperty {
+  readonly declarations: IndexDeclarations;
+  readonly type: string;
+  readonly index: IndexedProperty | undefined;
+  /** The result for each stored value, if the property has only a few. */
+  readonly truths: ReadonlyMap<unknown, boolean> | undefined;
+}
+
+const fewValuesMax = 16;
+
+function truthsOf({ form, property }: IndexedProperty, condition: IndexCondition): CheckedProperty['truths'] {
+  const values: readonly JsonValue[] | undefined = property.kind === 'Boolean' ? [false, true] : property.values;
+  if (values === undefined || values.length > fewValuesMax) return undefined;
+  const compared = comparedForm(form, condition.operator);
+  return new Map(values.map((value) => [value, isInRange(compared(value), condition)]));
 }
 
 /**
@@ -308,27 +347,41 @@ class ListSearch {
   }
 
   check(): Check {
-    const { association, where, newest } = this.#condition;
-    if (newest === 1) {
-      const isRemembered = !where.some(isAboutEdge) && where.some(({ kind }) => kind !== 'ids');
-      return ({ id }, source) => {
-        const prefix = source.graph.list(id, association, 1);
-        const edge = prefix && (prefix.edges[0] ?? null);
-        return edge && isRemembered ? this.#isMatchOnce(edge, source) : this.#isMatch(edge, source);
-      };
-    }
+    const { where, newest } = this.#condition;
+    if (newest === 1) return this.#checkOfSingle();
     const named = where.find((each) => each.kind === 'ids')?.ids;
     const isTwoWay = where.some(hasReverseLookup);
     return ({ id }, source) => {
       const ids = named && boundIds(named, source.parameters);
       // The list may be long, so the edges themselves are looked up.
       if (ids !== undefined && ids.length <= headLength) return this.#leadsToOneOf(id, ids, source);
-      return this.#once(id, source, () => {
-        const holders = this.#holdersOfKey(id, source);
-        if (holders !== null) return holders && this.#hasOneOf(id, holders, source);
-        return isTwoWay ? this.#searchShorterSide(id, source) : this.#search(id, headLength, source);
-      });
+      return this.#searchOnce(id, isTwoWay, source);
     };
+  }
+
+  #checkOfSingle(): Check {
+    const { association, where } = this.#condition;
+    const newestEdge = (from: EntityId, graph: ScannedGraph) => {
+      const prefix = graph.list(from, association, 1);
+      return prefix && (prefix.edges[0] ?? null);
+    };
+    if (where.some(isAboutEdge)) return ({ id }, source) => this.#isMatch(newestEdge(id, source.graph), source);
+    const isEnough = where.length === 0 && this.#condition.inverse !== null;
+    const isRemembered = leafConditions(where).some(({ kind }) => kind !== 'ids');
+    return ({ id }, source) => {
+      const { graph } = source;
+      const end = graph.onlyEnd ? graph.onlyEnd(id, association) : endOf(newestEdge(id, graph));
+      if (end === undefined || end === null) return end === null ? false : undefined;
+      return isEnough || (isRemembered ? this.#isMatchOnce(end, source) : this.#isMatchAt(end, null, source));
+    };
+  }
+
+  #searchOnce(id: EntityId, isTwoWay: boolean, source: Source): Truth {
+    return this.#once(id, source, () => {
+      const holders = this.#holdersOfKey(id, source);
+      if (holders !== null) return holders && this.#hasOneOf(id, holders, source);
+      return isTwoWay ? this.#searchShorterSide(id, source) : this.#search(id, headLength, source);
+    });
   }
 
   /** At least the entries that match. Null: no key finds them. */
@@ -386,20 +439,24 @@ class ListSearch {
   #leadsToOneOf(from: EntityId, ids: readonly EntityId[], source: Source): Truth {
     const { association, inverse, where } = this.#condition;
     const knownEdge = inverse !== null && where.length === 1 ? source.knownEdge : undefined;
-    return some(
-      ids,
-      (to) =>
-        knownEdge?.(from, association, to) ?? this.#isMatch(source.graph.association(from, association, to), source),
-    );
+    let any: Truth = false;
+    // A closure would take memory for each entry of a list.
+    for (const to of ids) {
+      const holds =
+        knownEdge?.(from, association, to) ?? this.#isMatch(source.graph.association(from, association, to), source);
+      if (holds === true) return true;
+      if (holds === undefined) any = undefined;
+    }
+    return any;
   }
 
-  #isMatchOnce(edge: Association, source: Source): Truth {
+  #isMatchOnce(end: EntityId, source: Source): Truth {
     let decided = source.decided?.get(this);
     if (decided === undefined) source.decided?.set(this, (decided = new Map()));
-    let isMet = decided?.get(edge.to);
+    let isMet = decided?.get(end);
     if (isMet !== undefined) return isMet;
-    isMet = this.#isMatch(edge, source);
-    if (isMet !== undefined) decided?.set(edge.to, isMet);
+    isMet = this.#isMatchAt(end, null, source);
+    if (isMet !== undefined) decided?.set(end, isMet);
     return isMet;
   }
 
@@ -450,11 +507,15 @@ class ListSearch {
   /** Whether the edge exists, and leads to an entity that meets the conditions. */
   #isMatch(edge: Association | null | undefined, source: Source): Truth {
     if (!edge) return edge === null ? false : undefined;
-    const candidate: Candidate = { id: edge.to, edge, entity: undefined, values: null };
+    return this.#isMatchAt(edge.to, edge, source);
+  }
+
+  #isMatchAt(id: EntityId, edge: Association | null, source: Source): Truth {
+    const candidate: Candidate = { id, edge, entity: undefined, values: null };
     const isMet = this.#checkEnd(candidate, source);
     if (isMet === false || this.#condition.inverse !== null) return isMet;
     // An edge without an inverse outlives the entity to which it leads.
-    const entity = candidate.entity ?? source.graph.entity(edge.to);
+    const entity = candidate.entity ?? source.graph.entity(id);
     return entity === null ? false : entity && isMet;
   }
 }
@@ -475,6 +536,10 @@ export function some<Item>(items: readonly Item[], test: (item: Item) => Truth):
     if (holds === undefined) any = undefined;
   }
   return any;
+}
+
+function endOf(edge: Association | null | undefined): EntityId | null | undefined {
+  return edge && edge.to;
 }
 
 function negated(truth: Truth): Truth {

@@ -48,6 +48,9 @@ export const loopThresholds = {
   lookupsOfRun: 400_000,
   /** The most entries of a long list that are found from the client, and then checked one by one. */
   named: bound(256, { small: 3 }),
+  /** The longest list whose ids are checked against a set of the client, or counted under rules. */
+  intersected: bound(1_024, { small: 5 }),
+  counted: bound(256, { small: 3 }),
   /** The head of a long list is read while one of so many entries matches. */
   sparseness: 4,
 };

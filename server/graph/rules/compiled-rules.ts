@@ -37,6 +37,8 @@ export interface CompiledRule {
   readonly where: Conditions;
   /** See `namedIds`. */
   readonly named: readonly EntityId[] | null;
+  /** The rule holds for all entities but these. Null if it asks more about them than their ids. */
+  readonly excluded: readonly EntityId[] | null;
 }
 
 /** An association to the client that takes a right away. It can be decided from the end of the client. */
@@ -98,7 +100,7 @@ export class RuleVariants {
       return ids?.length ? [parameterOf(declarations, type)] : ids;
     });
     const where = precompiled(withJoinedSteps(conditions.ofRule(rule)));
-    return { rule, where, named: namedIds(where) };
+    return { rule, where, named: namedIds(where), excluded: excludedIds(where) };
   }
 }
 
@@ -148,6 +150,21 @@ function lastStepOf(condition: Condition): AssociationType | null {
 
 function parameterOf({ associations }: Declarations, type: AssociationType): EntityId {
   return idParameter(1 + [...associations.keys()].indexOf(type));
+}
+
+function excludedIds(where: Conditions): readonly EntityId[] | null {
+  return allIds(where.map((each) => (each.kind === 'not' ? exactIds(each.where) : null)));
+}
+
+/** The entities that meet the conditions, if these ask for nothing but ids. */
+function exactIds([only, ...others]: Conditions): readonly EntityId[] | null {
+  if (others.length > 0) return null;
+  if (only?.kind === 'any') return allIds(only.of.map(exactIds));
+  return only?.kind === 'ids' ? only.ids : null;
+}
+
+function allIds(parts: readonly (readonly EntityId[] | null)[]): readonly EntityId[] | null {
+  return parts.every((ids) => ids !== null) ? parts.flat() : null;
 }
 
 /** A list that is searched counts as ten entries. */

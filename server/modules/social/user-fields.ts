@@ -13,7 +13,6 @@ import { listLengthMax } from '#server/graph/limits.ts';
 import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { andThen, allOf, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
-import type { GraphReader } from '#server/gateway/context/reader.ts';
 import type { Position } from '#server/gateway/paths/entries.ts';
 import { ThroughList, type ThroughEdge } from '#server/gateway/paths/through-list.ts';
 import { cursorOf, idOfType, pageLength } from '#server/gateway/resolvers/arguments.ts';
@@ -79,9 +78,9 @@ interface WantedPage {
   readonly after: ListPosition | null;
 }
 
-/** Reads the head of the other user's friends first. If that is the whole list, it answers all further look-ups of single edges. */
+/** Reads the head of the other user's friends first. If that is the whole list, the answer is an intersection with its ids. */
 function mutualFriends(
-  reader: GraphReader,
+  reader: OperationContext['reader'],
   other: EntityId,
   { user: from, first, after }: WantedPage,
 ): MaybePromise<Page<Association>> {
@@ -90,6 +89,7 @@ function mutualFriends(
     found: readonly Association[],
     last: ListPosition | null,
     seen: number,
+    ofOther: ReadonlySet<EntityId> | null,
   ): MaybePromise<readonly Association[]> => {
     if (seen >= mutualFriendsSeenMax)
       throw new GraphError(
@@ -98,14 +98,19 @@ function mutualFriends(
       );
     const page = readPage(reader, { from, type: 'friend', first: listLengthMax, after: last });
     return andThen(page, ({ edges, hasNextPage }) =>
-      andThen(allOf(edges.map(({ to }) => reader.association(other, 'friend', to))), (others) => {
-        const all = [...found, ...edges.filter((_edge, index) => others[index] !== null)];
-        return all.length > first || !hasNextPage ? all : collect(all, edges.at(-1) ?? null, seen + edges.length);
-      }),
+      andThen(
+        allOf(edges.map(({ to }) => ofOther?.has(to) ?? andThen(reader.association(other, 'friend', to), Boolean))),
+        (areMutual) => {
+          const all = [...found, ...edges.filter((_edge, index) => areMutual[index])];
+          return all.length > first || !hasNextPage
+            ? all
+            : collect(all, edges.at(-1) ?? null, seen + edges.length, ofOther);
+        },
+      ),
     );
   };
-  return andThen(reader.list(other, 'friend', listLengthMax), () =>
-    andThen(collect([], after, 0), (found) => ({
+  return andThen(reader.ends(other, 'friend', listLengthMax), ({ complete, ids }) =>
+    andThen(collect([], after, 0, complete ? new Set(ids) : null), (found) => ({
       edges: found.slice(0, first),
       hasNextPage: found.length > first,
       hasPreviousPage: after !== null,

@@ -1,0 +1,60 @@
+import { bound } from '#server/graph/bound.ts';
+import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { isPromise } from '../context/maybe-promise.ts';
+import { endsIn, type RuleReader } from './scanned-reader.ts';
+import type { SchemaHistory } from './schema-history.ts';
+
+/** After this many look-ups of single associations to the client, its own list is read, up to this length. That costs about as much as they did. */
+const ownListLengths = new Map([
+  [bound(2, { small: 1 }), bound(128, { small: 2 })],
+  [bound(16, { small: 3 }), 1_024],
+  [128, 8_192],
+]);
+
+export interface ClientSetsOptions {
+  readonly reader: RuleReader;
+  readonly declarations: Declarations;
+  readonly history: SchemaHistory;
+}
+
+/**
+ * The entities that lead to the client, as one set for each association type: its friends, or those whom it follows. They
+ * are read from the client's end, once in a run. Whether Bob has the client among his friends is then a test of
+ * membership, and the answer depends on one list instead of an edge of each person.
+ */
+export class ClientSets {
+  readonly #options: ClientSetsOptions;
+  /** A number: this many single associations were looked up instead. */
+  readonly #sets = new Map<AssociationType, ReadonlySet<EntityId> | number>();
+
+  constructor(options: ClientSetsOptions) {
+    this.#options = options;
+  }
+
+  /** Null: the client's list is not worth reading, or not yet. */
+  leadingTo(client: EntityId, type: AssociationType): ReadonlySet<EntityId> | null {
+    const known = this.#sets.get(type) ?? 0;
+    if (typeof known !== 'number') return known;
+    this.#sets.set(type, known + 1);
+    const length = ownListLengths.get(known);
+    if (length === undefined) return null;
+    const { reader, declarations } = this.#options;
+    const inverse = this.inverseOf(type);
+    if (inverse === null || !reader.holdsAll(declaredAssociation(declarations, type).toType)) return null;
+    const ends = endsIn(reader, client, inverse, length);
+    if (isPromise(ends) || !ends.complete) return null;
+    const all = new Set(ends.ids);
+    this.#sets.set(type, all);
+    return all;
+  }
+
+  /** The inverse, if it finds all entities that lead to the client, and none of other types. */
+  inverseOf(type: AssociationType): AssociationType | null {
+    const { declarations, history } = this.#options;
+    const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
+    const isMirrored =
+      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
+    return isMirrored && declarations.entities.has(fromType) ? inverse : null;
+  }
+}
