@@ -4,7 +4,7 @@ import type { GraphResult } from '#server/embedded/start.ts';
 import { upTo } from '../support/app-graph.ts';
 import { drawApp } from './draw-app.ts';
 import { drawCase } from './draw-case.ts';
-import { drawTenants } from './draw-tenant.ts';
+import { celebrityOf, drawTenants } from './draw-tenant.ts';
 import { isCliff, judgeCase, type Graphs } from './judge-case.ts';
 import { entitiesIn, priceCases } from './price-cases.ts';
 import { TenantGraph } from './tenant-graph.ts';
@@ -91,4 +91,15 @@ test.each(upTo(8))('the product answers the cases of app %i', { timeout: 60_000 
   for (const number of upTo(40))
     for (const request of drawCase(app, tenants, number).requestsOf(0).slice(0, 2))
       expect((await graph.prepare(request)()).errors, request.document).toBeUndefined();
+});
+
+test('the strangers follow the celebrity', { timeout: 60_000 }, async () => {
+  // In this app, everybody may read all people.
+  const app = drawApp(16);
+  const tenants = drawTenants(app, 0);
+  await using graph = await TenantGraph.start(app, tenants, 600);
+  const person = celebrityOf(tenants);
+  const document = `{ person(ref: "${person.ref}") { followers(where: { name: { eq: "Unknown" } }) { totalCount } } }`;
+  const { data } = await graph.prepare({ person, document, variables: {} })();
+  expect(data).toEqual({ person: { followers: { totalCount: 600 } } });
 });
