@@ -34,6 +34,8 @@ import {
   type SelectionSetNode,
 } from 'graphql';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { inputBytes, inputBytesMax } from '#server/graph/input-size.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
@@ -42,7 +44,7 @@ import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
 import { nulled, objectsPerClockReading, ProgramRun } from './program-run.ts';
-import type { CachedParts, Complete, ProgramResult, Readable, RunParts, Slot } from './program-run.ts';
+import type { CachedParts, Complete, FieldArguments, ProgramResult, Readable, RunParts, Slot } from './program-run.ts';
 
 export interface OperationProgram {
   /** Checks their size before anything else. */
@@ -76,6 +78,7 @@ interface Selected {
 const objectBytes = 32;
 const fieldBytes = 32;
 const itemBytes = 16;
+const uncountedArgumentBytesMax = 1_024;
 
 /** How many variants of an operation are cached that differ in what `@skip` and `@include` leave out. */
 const variantsMax = 16;
@@ -223,6 +226,10 @@ export class StartedProgram {
   }
 }
 
+function measured(values: Inputs, info: FieldInfo): FieldArguments {
+  return { values, info, bytes: inputBytes(values) };
+}
+
 function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonly<Record<string, unknown>> {
   const { steps, bytes, hasProto } = selected;
   const answer = (hasProto ? Object.create(null) : {}) as Record<string, unknown>;
@@ -349,15 +356,24 @@ class Compiler {
     if (resolve === undefined) return (source, { context }) => memberOf(source, name, context);
     if (field.args.length === 0) return (source, { context }) => resolve(source, nothing, context, info);
     const readArguments = compileArguments(field, node);
+    // The mutations of a document run one after the other, and must tell of their commits.
+    const isCounted = field !== this.#schema.getMutationType()?.getFields()[name];
+    const resolveWith = (given: FieldArguments, source: unknown, run: ProgramRun): unknown => {
+      if (isCounted && given.bytes > uncountedArgumentBytesMax) run.addArguments(given);
+      if (given.bytes <= inputBytesMax) return resolve(source, given.values, run.context, given.info);
+      throw new GraphError('TOO_LARGE', `the arguments of ${name} take more than ${inputBytesMax} bytes`);
+    };
     if (!(node.arguments ?? []).some(({ value }) => holdsVariable(value))) {
       // All operations get the same object. It is frozen, which tells a resolver that it may keep what follows from it.
-      let args: Inputs | undefined;
-      return (source, { context }) => resolve(source, (args ??= Object.freeze(readArguments(nothing))), context, info);
+      let given: FieldArguments | undefined;
+      return (source, run) =>
+        resolveWith((given ??= measured(Object.freeze(readArguments(nothing)), info)), source, run);
     }
     const slot = this.#slots++;
-    return (source, { args, context, variables }) => {
-      const given = (args[slot] ??= { values: readArguments(variables), info: { ...info, variableValues: variables } });
-      return resolve(source, given.values, context, given.info);
+    return (source, run) => {
+      const { args, variables } = run;
+      const given = (args[slot] ??= measured(readArguments(variables), { ...info, variableValues: variables }));
+      return resolveWith(given, source, run);
     };
   }
 

@@ -72,11 +72,19 @@ export interface CachedParts {
   complete(selection: number, entity: Entity, run: ProgramRun, complete: Complete): unknown;
 }
 
+/** The arguments of a field at one place of an operation. */
+export interface FieldArguments {
+  readonly values: Inputs;
+  readonly info: FieldInfo;
+  /** See `inputBytes`. */
+  readonly bytes: number;
+}
+
 export interface RunParts {
   readonly context: OperationContext;
   readonly variables: Inputs;
   /** Arguments with variables are evaluated once for all objects on which a field is read. */
-  readonly args: ({ readonly values: Inputs; readonly info: FieldInfo } | undefined)[];
+  readonly args: (FieldArguments | undefined)[];
   /** The cached parts of answers. Null if the answer is not sent as JSON, or reads no graph. */
   readonly parts: CachedParts | null;
 }
@@ -127,6 +135,7 @@ export class ProgramRun {
   /** The codes of the listed errors. Null: nothing has failed, as in nearly all answers. */
   #codes: Set<unknown> | null = null;
   #errors = 0;
+  #countedArguments: Set<FieldArguments> | null = null;
 
   /** `onLate`: called when the run begins to postpone fields. */
   constructor({ context, variables, args, parts }: RunParts, onLate: () => void = () => undefined) {
@@ -151,6 +160,13 @@ export class ProgramRun {
 
   addJson(value: JsonValue): void {
     this.addBytes(Math.max(heapBytes(value), this.#bytes > uncheckedBytesMax ? JSON.stringify(value).length : 0));
+  }
+
+  /** Counts them once in a run. A resolver keeps about two copies, as conditions and as keys. */
+  addArguments(given: FieldArguments): void {
+    if ((this.#countedArguments ??= new Set()).has(given)) return;
+    this.#countedArguments.add(given);
+    this.addBytes(2 * given.bytes);
   }
 
   read(field: Readable, source: unknown): unknown {

@@ -2,6 +2,7 @@ import { isOneOf, keySpaces } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration } from '../declarations.ts';
 import { GraphError, withDetails } from '../errors.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
+import { inputBytes, inputBytesMax } from '../input-size.ts';
 import { operationsMax, timeMsMax, timeMsMin } from '../limits.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
@@ -52,6 +53,7 @@ export function validateCommand(command: Command, declarations: Declarations): v
       `${operations.length} operations, at most ${operationsMax} are allowed in one command`,
     );
   }
+  let bytes = 0;
   for (let position = 0; position < operations.length; position++) {
     try {
       if (command.purges === undefined) checkOperation({ declarations, operations, position });
@@ -59,6 +61,7 @@ export function validateCommand(command: Command, declarations: Declarations): v
     } catch (error) {
       throw operations.length === 1 ? error : withDetails(error, { position });
     }
+    if (operations.length > 1) bytes = withPropertiesOf(operations[position], bytes);
   }
   if (command.actor !== undefined && operations.some((operation: Operation) => 'createdAt' in operation))
     throw new GraphError('FORBIDDEN', 'only operators may set createdAt');
@@ -69,6 +72,13 @@ export function validateCommand(command: Command, declarations: Declarations): v
       'the schema of the leader has no rules yet by which this could be authorized',
     );
   valid = { command, declarations };
+}
+
+/** Adds the size of a valid operation's properties to that of the earlier ones. Throws TOO_LARGE. */
+function withPropertiesOf(operation: Operation, counted: number): number {
+  const bytes = 'properties' in operation ? inputBytes(operation.properties, counted) : counted;
+  if (bytes <= inputBytesMax) return bytes;
+  throw new GraphError('TOO_LARGE', `the values take more than ${inputBytesMax} bytes: change fewer entities at once`);
 }
 
 function checkOperation(check: Check): void {
