@@ -363,8 +363,8 @@ export class Tail {
 
   #dataOf(index: LogIndex): Uint8Array {
     const data = this.#data[this.#positionOf(index)];
-    assert(data !== undefined && data !== null, `the tail has an index of entry ${index}, but not the entry`);
-    return data;
+    if (data) return data;
+    assert(false, `the tail has an index of entry ${index}, but not the entry`);
   }
 }
 

@@ -218,8 +218,8 @@ export function declaredAssociation(
   type: AssociationType,
 ): AssociationDeclaration {
   const declaration = declarations.associations.get(type);
-  assert(declaration !== undefined, `the association type ${type} is not declared`);
-  return declaration;
+  if (declaration !== undefined) return declaration;
+  assert(false, `the association type ${type} is not declared`);
 }
 
 /** The declaration of the type that is written at the other end; null if nothing is. Asserts that both declarations agree. */
@@ -229,8 +229,9 @@ export function declaredInverse(
 ): AssociationDeclaration | null {
   if (association.inverse === null) return null;
   const inverse = declaredAssociation(declarations, association.inverse);
+  if (inverse.inverse === association.type) return inverse;
   assert(
-    inverse.inverse === association.type || inverse.formerInverses?.includes(association.type) === true,
+    inverse.formerInverses?.includes(association.type) === true,
     `the inverse of ${association.type} is ${inverse.type}, and that of ${inverse.type} is ${inverse.inverse}`,
   );
   return inverse;

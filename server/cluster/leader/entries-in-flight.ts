@@ -134,6 +134,8 @@ export class LogEnd {
   applied: GraphView | null = null;
   readonly #applied: GraphView;
   #overlay: GraphOverlay | null = null;
+  /** Effects that the overlay lacks. Most entries are applied before the next one is evaluated, and never get there. */
+  #added: (readonly Effect[])[] = [];
 
   constructor() {
     const applied = (): GraphView => {
@@ -149,18 +151,20 @@ export class LogEnd {
     };
   }
 
+  /** Read it again after each change. */
   get view(): GraphView {
+    for (const effects of this.#added.splice(0)) (this.#overlay ??= new GraphOverlay(this.#applied)).apply(effects);
     return this.#overlay ?? this.#applied;
   }
 
   /** Adds the effects of the next entry. */
   add(effects: readonly Effect[]): void {
-    this.#overlay ??= new GraphOverlay(this.#applied);
-    this.#overlay.apply(effects);
+    this.#added.push(effects);
   }
 
   /** Removes all effects. Called when no entry is in flight any more. */
   clear(): void {
     this.#overlay = null;
+    this.#added = [];
   }
 }

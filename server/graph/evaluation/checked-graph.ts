@@ -97,8 +97,12 @@ export class CheckedGraph implements GraphView, ScannedGraph {
     if (!effects) return null;
     const holder = this.unique(combination.space, key);
     if (holder === undefined) return undefined;
-    const changed = effects.map((effect) => changedBy(effect, combination));
-    return [...new Set([holder, ...changed])].filter((id) => id !== null);
+    const holders = holder === null ? [] : [holder];
+    for (const effect of effects) {
+      const id = changedBy(effect, combination);
+      if (id !== null && !holders.includes(id)) holders.push(id);
+    }
+    return holders;
   }
 
   once(condition: AssociatedCondition, part: string, search: () => Truth): Truth {
@@ -123,9 +127,11 @@ export class CheckedGraph implements GraphView, ScannedGraph {
 
 /** Remembers the searches of lists in one state of the graph (`ScannedGraph.once`). */
 export class SearchResults {
-  readonly #results = new Map<AssociatedCondition, Map<EntityId | string, Truth>>();
+  /** Null until the first search, since most checks make none. */
+  #results: Map<AssociatedCondition, Map<EntityId | string, Truth>> | null = null;
 
   once(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth {
+    this.#results ??= new Map();
     const results = this.#results.get(condition) ?? new Map<EntityId | string, Truth>();
     this.#results.set(condition, results);
     if (!results.has(part)) results.set(part, search());
@@ -133,6 +139,6 @@ export class SearchResults {
   }
 
   clear(): void {
-    this.#results.clear();
+    this.#results = null;
   }
 }

@@ -48,12 +48,12 @@ export function followCombinations(draft: GraphDraft, view: GraphView): readonly
 function changedEntities({ declarations, effects }: GraphDraft, view: GraphView): readonly CombinedEntity[] {
   const changed: CombinedEntity[] = [];
   for (const combination of combinationsOf(declarations).values()) {
-    const ids = new Set<EntityId>();
+    let ids: Set<EntityId> | null = null;
     for (const effect of effects) {
       const id = changedBy(effect, combination);
-      if (id !== null && !keepsParts(effect, combination, { declarations, view })) ids.add(id);
+      if (id !== null && !keepsParts(effect, combination, { declarations, view })) (ids ??= new Set()).add(id);
     }
-    for (const id of ids) changed.push({ combination, id });
+    if (ids !== null) for (const id of ids) changed.push({ combination, id });
   }
   return changed;
 }

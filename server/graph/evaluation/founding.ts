@@ -63,7 +63,8 @@ export function unfoundedOf<Each extends Claim>(claims: readonly Each[], command
       for (const read of [before, after]) read.needAll();
       return failing;
     };
-    return failingIn(new GraphWithout(after, pending, waiting), failingIn(before, candidates));
+    const left = failingIn(before, candidates);
+    return left.length === 0 ? left : failingIn(new GraphWithout(after, pending, waiting), left);
   });
 }
 

@@ -138,7 +138,7 @@ export class GraphDraft {
   /** The effects of the whole command so far, also those of earlier calls of its function. Null: there are more than `countMax`. */
   effectsOfCommand(countMax: number): readonly Effect[] | null {
     if (this.#effectsBelow + this.effectsCount > countMax) return null;
-    return [...(this.#below?.effectsOfCommand(Infinity) ?? []), ...this.#effects];
+    return this.#below?.effectsOfCommand(Infinity)?.concat(this.#effects) ?? this.#effects.slice();
   }
 
   /** The graph without the effects of this draft. It knows that the new entities are absent. */
@@ -305,7 +305,7 @@ export class GraphDraft {
 
   #changeCount(from: EntityId, type: AssociationType, change: 1 | -1): void {
     const count = this.count(from, type) + change;
-    assert(count >= 0, `the count of ${type} from ${from} would become ${count}`);
+    if (count < 0) assert(false, `the count of ${type} from ${from} would become ${count}`);
     this.#put({ kind: 'count-put', from, type, count });
   }
 

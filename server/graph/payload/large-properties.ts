@@ -19,7 +19,11 @@ const texts = new WeakMap<Holder, string>();
  * reading them does.
  */
 export function withProperties<Made extends Holder>(made: Made, text: string): Made {
-  if (text.length <= eagerCharactersMax) return Object.assign(made, { properties: parse(text) });
+  if (text.length <= eagerCharactersMax) {
+    const unfinished: { properties: Properties } = made;
+    unfinished.properties = parse(text);
+    return made;
+  }
   texts.set(made, text);
   return Object.defineProperty(made, 'properties', { enumerable: true, get: () => parseLarge(text) });
 }

@@ -71,8 +71,8 @@ export class PackedReader {
   binary(encoding: 'utf8' | 'base64url'): string {
     const length = this.length();
     const start = this.#pass(length);
-    const { buffer, byteOffset, byteLength } = this.bytes;
-    this.#buffer ??= Buffer.from(buffer, byteOffset, byteLength);
+    const { bytes } = this;
+    this.#buffer ??= Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     return this.#buffer.toString(encoding, start, this.at);
   }
 

@@ -203,7 +203,8 @@ function hasOtherFiles(entity: Entity | null, other: Entity | null): boolean {
   const [own, others] = [entity?.properties ?? {}, other?.properties ?? {}];
   for (const name in own) {
     const value = own[name] ?? null;
-    if (value !== others[name] && filesIn({ value }).size > 0) return true;
+    if (value === others[name]) continue;
+    if (typeof value === 'object' ? filesIn({ value }).size > 0 : fileKey(value) !== null) return true;
   }
   return false;
 }
