@@ -70,7 +70,7 @@ export const friends: ComparedApp<Ids> = {
     { name: 'people I may know', draw: suggestions, goal: 3, bound: 0.8 },
     { name: 'the mix of these pages', draw: anyPage, goal: 1.8, bound: 1.2 },
   ],
-  allocatedKiB: { goal: 250, bound: 2_750 },
+  allocatedKiB: { goal: 250, bound: 290 },
   anyPage,
   anyWrite: answer,
   writeToNode,
