@@ -15,7 +15,7 @@ import { operators } from '../query/operators.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
 import { entityTypeName, propertyName, storedValue, valueIn } from '../schema-names.ts';
 import type { StoredSchema } from '../stored-schema.ts';
-import { dataName, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
+import { dataName, deletionRule, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
 import type { AssociationInput, PropertyInput, RuleInput, UsedInput } from './rule-inputs.ts';
 import { unrecordedInputs } from './unrecorded-inputs.ts';
 
@@ -79,10 +79,11 @@ export function possibleLosses(own: Declarations, record: SchemaRecord): readonl
     recorded === undefined
       ? unrecordedInputs(record)
       : { inputs: recorded.inputs, isNew: (input: RuleInput) => !read.has(inputKey(input)) };
+  const rulesBefore = new Map(inputs.map((input) => [inputKey(input), input.rules]));
   const losses = inputs.flatMap((former) => {
     const property = propertyAt(own, former);
     const now = ruleInputsOf(own).get(inputKey({ ...former, property: property?.name ?? former.property }));
-    if (now === undefined) return replaced(own, former, successorsOf(own, former, isNew));
+    if (now === undefined) return replaced(own, former, successorsOf(own, former, { isNew, rulesBefore }));
     if (former.property === null) return changedAssociation(own, former, now);
     return property === undefined ? [] : changedProperty(former, property, now);
   });
@@ -91,12 +92,25 @@ export function possibleLosses(own: Declarations, record: SchemaRecord): readonl
   );
 }
 
-/** What the rules read in place of an input that no field shows any more. */
-function successorsOf(own: Declarations, former: RuleInput, isNew: (input: RuleInput) => boolean): UsedInput[] {
-  const isGone = !isShown(own, former);
+interface FormerUse {
+  /** Whether no rule has read the input. */
+  readonly isNew: (input: RuleInput) => boolean;
+  /** The rules that have read each input, by `inputKey`. */
+  readonly rulesBefore: ReadonlyMap<string, readonly string[]>;
+}
+
+/** What the rules read in place of an input whose field is gone. */
+function successorsOf(own: Declarations, former: RuleInput, { isNew, rulesBefore }: FormerUse): UsedInput[] {
+  const isGone = !isShown(own, former) || isRenamed(own, former);
   const found = [...ruleInputsOf(own).values()].filter(({ input }) => {
     if (isSameField(former, input)) return true;
-    return isGone && isNew(input) && (isAlike(former, input) || input.rules.some((id) => former.rules.includes(id)));
+    if (!isGone) return false;
+    if (isNew(input) && isAlike(former, input)) return true;
+    const before = rulesBefore.get(inputKey(input)) ?? [];
+    // All associations to a type share the rule of its deletion. One of another type replaces only that of a renamed type.
+    const isUnrelated = former.property === null && former.type !== input.type && own.entities.has(former.type);
+    const ignored = isUnrelated ? [...before, ...typesIn(former.toType).map(deletionRule)] : before;
+    return input.rules.some((id) => former.rules.includes(id) && !ignored.includes(id));
   });
   return found.toSorted((one, other) => Number(isAlike(former, other.input)) - Number(isAlike(former, one.input)));
 }
@@ -106,6 +120,14 @@ function isShown(own: Declarations, former: RuleInput): boolean {
   const declared = own.associations.get(former.association);
   const hasField = former.field === null || declared?.field !== undefined;
   return declared !== undefined && hasField && isOneOf(declared.fromType, former.type);
+}
+
+/** Whether this change shows the data under another name. If its rules do not follow, `@was` may be at the wrong field. */
+function isRenamed(own: Declarations, former: RuleInput): boolean {
+  const name = former.field ?? former.property;
+  if (former.rules.length === 0 || name === null) return false;
+  const property = propertyAt(own, former);
+  return name !== (property ? propertyName(property) : own.associations.get(former.association ?? '')?.field);
 }
 
 /** The text of a rule may be unchanged, while its field shows other associations. */

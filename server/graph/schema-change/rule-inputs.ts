@@ -25,6 +25,8 @@ export type PropertyInput = Input & {
   /** The associations that have the property. Null: the entities have it. */
   readonly association: AssociationType | null;
   readonly property: string;
+  /** Its name in the schema, if it has `@was`. */
+  readonly field?: string;
   /** Null: not known. */
   readonly kind: string | null;
   readonly values: readonly string[] | null;
@@ -79,7 +81,7 @@ export const ruleInputsOf = oncePer((own: Declarations): ReadonlyMap<string, Use
   for (const { key, name, rule, from, to } of placedRules(own))
     for (const clause of clausesOf(rule).filter(({ isBuiltIn }) => isBuiltIn !== true)) {
       const { where, after = [], ofTarget = [], caller, location } = clause;
-      const reader = readerOf(key, location === undefined ? name : `${name} (${location})`);
+      const reader: Reader = [ruleHash(key), location === undefined ? name : `${name} (${location})`];
       inputs.addConditions([...where, ...after, ...ifCaller(caller)], { reader, types: from });
       inputs.addConditions(ofTarget, { reader, types: to ?? '' });
     }
@@ -87,7 +89,7 @@ export const ruleInputsOf = oncePer((own: Declarations): ReadonlyMap<string, Use
   for (const { type, fromType, toType, field, onDelete } of own.associations.values()) {
     if (onDelete === undefined) continue;
     const name = `the deletion of a ${entityTypeName(own, toType)} (${onDelete} at ${entityTypeName(own, fromType)}.${field})`;
-    for (const deleted of typesIn(toType)) inputs.addAssociation(type, fromType, readerOf(`onDelete ${deleted}`, name));
+    for (const deleted of typesIn(toType)) inputs.addAssociation(type, fromType, [deletionRule(deleted), name]);
   }
   return new Map([...inputs.found].map(([key, used]) => [key, { ...used, isOnlyForDeletion: !ofRights.has(key) }]));
 });
@@ -131,8 +133,13 @@ function* placedRules(own: Declarations): Generator<PlacedRule> {
 
 type Reader = readonly [hash: string, name: string];
 
-function readerOf(key: string, name: string): Reader {
-  return [hash('sha256', key, 'base64url').slice(0, 5), name];
+function ruleHash(key: string): string {
+  return hash('sha256', key, 'base64url').slice(0, 5);
+}
+
+/** The hash that stands for every `onDelete` of associations to this type. */
+export function deletionRule(type: EntityType): string {
+  return ruleHash(`onDelete ${type}`);
 }
 
 /** What conditions are about: entities of these types, to which this association has led. */
@@ -179,7 +186,8 @@ class InputCollector {
       for (const declared of propertiesAt(this.#own, { type, association })?.values() ?? []) {
         if (formsOf(declared).every(({ key }) => key !== condition.property)) continue;
         const { name: property, kind, values = null, defaultValue = null } = declared;
-        this.#add({ type, association, property, kind, values, defaultValue, rules: [] }, scope.reader, condition);
+        const names = { property, ...(propertyName(declared) !== property && { field: propertyName(declared) }) };
+        this.#add({ type, association, ...names, kind, values, defaultValue, rules: [] }, scope.reader, condition);
       }
   }
 
