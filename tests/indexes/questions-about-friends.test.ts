@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { createIn, untilWhole } from './planned-graph.ts';
+import { askWithPlan, createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
 type Person @entity(key: "handle", plural: "people") @subject @deny(read: ["blocked", "blockedBy"]) {
@@ -102,3 +102,59 @@ test('mutual friends, friends who go and suggestions follow friendships and bloc
     await createIn(graph, 1, () => toggle(random() < 0.5 ? 'blocks' : 'knows', below(clients.length), 7));
   }
 }, 120_000);
+
+const shelves = `
+type Person @entity(key: "handle") @subject {
+  handle: String!
+  shelves: [Shelf!]!
+  books: [Book!]! @through(paths: ["shelves.books"], width: 100)
+  library: [Book!]! @through(paths: ["books"], width: 1000)
+}
+type Shelf @entity {
+  books: [Book!]! @association(type: "holds", inverse: "heldby")
+}
+type Book @entity @access(read: ["everybody"], where: { a: null, b: null, c: null, d: null }) {
+  isNew: Boolean @index
+  a: Person
+  b: Person
+  c: Person
+  d: Person
+}`;
+
+// Twice the look-ups would take a query that is within their limit beyond it.
+test.for(['books(orderBy: { pathCount: DESC }, first: 1)', 'library(where: { isNew: { eq: true } })'])(
+  '%s decides a rule once, and only within the width',
+  { timeout: 60_000 },
+  async (field) => {
+    const graph = await startPatiently({ schema: shelves, memory: true, social: false, port: 0 });
+    onTestFinished(() => graph.stop());
+    const [shelf] = await createIn(graph, 1, () => ({ createShelf: {} }));
+    await createIn(graph, 1, () => ({ createPerson: { handle: 'ada', shelves: [shelf] } }));
+    await untilWhole(graph);
+    for (const length of [100, 200]) {
+      const books = await createIn(graph, 100, () => ({ createBook: {} }));
+      await createIn(graph, 100, (nth) => ({ addAssociation: { from: shelf, type: 'holds', to: books[nth] } }));
+      const { cacheHits } = await askWithPlan(graph, `person(handle: "ada") { ${field} { nodes { id } } }`);
+      // The rule takes four look-ups for each of 100 books.
+      expect.soft(cacheHits, `${length} books`).toBeGreaterThan(400);
+      expect.soft(cacheHits, `${length} books`).toBeLessThan(800);
+    }
+  },
+);
+
+test('the edges of the built-in feed have the properties of their associations', async () => {
+  const graph = await startPatiently({ memory: true });
+  onTestFinished(() => graph.stop());
+  const [ada, bob] = await createIn(graph, 2, (nth) => ({
+    createEntity: { type: 'User', properties: { handle: `user${nth}`, name: 'A user' } },
+  }));
+  const [status] = await createIn(graph, 1, () => ({ createEntity: { type: 'Status', properties: { text: 'Hi' } } }));
+  await createIn(graph, 1, () => ({ addAssociation: { from: ada, type: 'friend', to: bob } }));
+  for (const properties of [{ via: 'phone' }, { via: 'mail' }]) {
+    await createIn(graph, 1, () => ({ addAssociation: { from: bob, type: 'posted', to: status, properties } }));
+    for (const end of ['first', 'last']) {
+      const answer = await graph.query(`{ user(id: "${ada}") { feed(${end}: 1) { edges { properties } } } }`);
+      expect(answer).toEqual({ user: { feed: { edges: [{ properties }] } } });
+    }
+  }
+}, 60_000);

@@ -179,6 +179,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
           from,
           type,
           properties: noProperties,
+          unreadAt: from,
           values,
           path,
           ways: waysOf,

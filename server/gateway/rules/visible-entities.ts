@@ -19,13 +19,13 @@ export function unreadableOf({ unreadable }: VisibleEntity): string {
 export class VisibleEntities {
   readonly #reader: MemoReader;
   readonly #rights: ReadRights;
-  readonly #authorizer: Authorizer;
+  readonly #authorizer: Pick<Authorizer, 'allows'>;
   readonly #decisions: RunMemo<EntityId, boolean>;
   /** The client may read these entities if they have this type. An older association may lead to another one. */
   readonly #allowed: RunMemo<EntityId, EntityType>;
   readonly #readable: RunMemo<EntityId, VisibleEntity>;
 
-  constructor(reader: MemoReader, rights: ReadRights, authorizer: Authorizer) {
+  constructor(reader: MemoReader, rights: ReadRights, authorizer: Pick<Authorizer, 'allows'>) {
     this.#reader = reader;
     this.#rights = rights;
     this.#authorizer = authorizer;

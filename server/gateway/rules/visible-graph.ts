@@ -44,7 +44,10 @@ export class VisibleGraph implements GraphReader {
     this.#rights = rightsOf(declarations);
     this.#authorizer = authorizer;
     this.#counts = options.plans ? null : new Map();
-    this.#entities = new VisibleEntities(reader, this.#rights, authorizer);
+    this.#entities = new VisibleEntities(reader, this.#rights, {
+      // A list that was read as ids may have decided the rule already.
+      allows: (rule, at) => this.#outcomes.get(rule)?.known(at) ?? authorizer.allows(rule, at),
+    });
     const listHistory = listHistoryOf(history, this.#rights);
     this.#restrictions = new ListRestrictions(declarations, listHistory);
     this.#firstQuestion = (type) => firstQuestion(declarations, listHistory, type);

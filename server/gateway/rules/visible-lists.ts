@@ -138,8 +138,8 @@ export class VisibleLists {
 
   ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
     const cached = this.#reader.cachedCount(from, type) ?? Infinity;
-    // The head of a much longer list is checked only as far as it is needed.
-    if (cached > 2 * length || this.#rights.listOf(type).ofEdges !== null)
+    // The head of a longer list is checked only as far as it is needed.
+    if (cached > length || this.#rights.listOf(type).ofEdges !== null)
       return andThen(this.list(from, type, length, null), endsOfPrefix);
     return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
       if (left === null) return endsOfPrefix(emptyPrefix);
