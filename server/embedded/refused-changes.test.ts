@@ -163,16 +163,6 @@ const refused: Readonly<Record<string, readonly [Edits, lost: readonly string[],
     ['Person.isPrivate'],
     'depends on Person.isShy',
   ],
-  '@was at the wrong property': [
-    { isShy: 'isCoy', 'strikes: Int': 'isNew: Boolean @was(name: "isShy") strikes: Int' },
-    ['Person.isShy'],
-    'depends on Person.isCoy',
-  ],
-  '@was at the wrong list': [
-    { blocked: 'foes', 'fans:': 'pals: [Person!]! @was(name: "blocked") fans:' },
-    ['Person.blocked'],
-    'depends on Person.foes',
-  ],
   'another scalar': [
     { 'strikes: Int': 'strikes: String', 'gt: 2': 'gt: "2"' },
     ['Person.strikes as Int'],
@@ -243,6 +233,10 @@ test.for<readonly [string, Edits]>([
     'a required association is removed, and a new type has one',
     { 'payer: Person! @association(type: "paidby", inverse: "pays")': 'sum: Int } type Pet @entity { keeper: Person!' },
   ],
+  [
+    'a property is renamed while its rule switches to another',
+    { '{ isShy': '{ isPrivate', 'isShy: Boolean': 'isCoy: Boolean @was(name: "isShy")' },
+  ],
   ['a rule reads a new list', { '"author.muted"': '"author.muted", "author.foes"', 'fans:': 'foes: [Person!]! fans:' }],
   ['an enum grows, and numbers widen', { 'LOW MID': 'MID FAIR LOW', 'strikes: Int': 'strikes: Float' }],
   [
@@ -262,13 +256,6 @@ test('a renaming in two steps is refused at the second', async () => {
   const app = await storedApp();
   expect((await app.deploy(edited(withoutBlocks))).lost).toEqual([]);
   expect((await app.deploy(edited({ blocked: 'foes' }))).lost).toEqual(['Person.blocked']);
-});
-
-test('a rule may switch away from a property that was renamed earlier', async () => {
-  const app = await storedApp();
-  const renamed = edited({ isShy: 'isCoy', 'isCoy: Boolean': 'isCoy: Boolean @was(name: "isShy")' });
-  await app.deploy(renamed);
-  expect((await app.deploy(edited({ '{ isCoy': '{ isPrivate' }, renamed))).lost).toEqual([]);
 });
 
 test('@was cannot be dropped later', async () => {

@@ -101,7 +101,7 @@ interface FormerUse {
 
 /** What the rules read in place of an input whose field is gone. */
 function successorsOf(own: Declarations, former: RuleInput, { isNew, rulesBefore }: FormerUse): UsedInput[] {
-  const isGone = !isShown(own, former) || isRenamed(own, former);
+  const isGone = !isShown(own, former);
   const found = [...ruleInputsOf(own).values()].filter(({ input }) => {
     if (isSameField(former, input)) return true;
     if (!isGone) return false;
@@ -120,14 +120,6 @@ function isShown(own: Declarations, former: RuleInput): boolean {
   const declared = own.associations.get(former.association);
   const hasField = former.field === null || declared?.field !== undefined;
   return declared !== undefined && hasField && isOneOf(declared.fromType, former.type);
-}
-
-/** Whether this change shows the data under another name. If its rules do not follow, `@was` may be at the wrong field. */
-function isRenamed(own: Declarations, former: RuleInput): boolean {
-  const name = former.field ?? former.property;
-  if (former.rules.length === 0 || name === null) return false;
-  const property = propertyAt(own, former);
-  return name !== (property ? propertyName(property) : own.associations.get(former.association ?? '')?.field);
 }
 
 /** The text of a rule may be unchanged, while its field shows other associations. */

@@ -25,8 +25,6 @@ export type PropertyInput = Input & {
   /** The associations that have the property. Null: the entities have it. */
   readonly association: AssociationType | null;
   readonly property: string;
-  /** Its name in the schema, if it has `@was`. */
-  readonly field?: string;
   /** Null: not known. */
   readonly kind: string | null;
   readonly values: readonly string[] | null;
@@ -186,8 +184,7 @@ class InputCollector {
       for (const declared of propertiesAt(this.#own, { type, association })?.values() ?? []) {
         if (formsOf(declared).every(({ key }) => key !== condition.property)) continue;
         const { name: property, kind, values = null, defaultValue = null } = declared;
-        const names = { property, ...(propertyName(declared) !== property && { field: propertyName(declared) }) };
-        this.#add({ type, association, ...names, kind, values, defaultValue, rules: [] }, scope.reader, condition);
+        this.#add({ type, association, property, kind, values, defaultValue, rules: [] }, scope.reader, condition);
       }
   }
 
