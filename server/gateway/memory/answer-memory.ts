@@ -1,8 +1,10 @@
 import { bound } from '#server/graph/bound.ts';
+import { estimatedBytes } from './estimates.ts';
 import { noMemory, type Reservation } from './memory-budget.ts';
 
 /** An answer takes its memory in steps of at least this size. The first needs no permission. */
 const stepBytes = { first: bound(8 * 1024, { small: 128 }), later: bound(32 * 1024, { small: 256 }) };
+const uncountedCommandBytesMax = 128 * 1024;
 
 /** The memory of one answer while it is built: its data, the work of its look-ups, and the values that it has loaded. */
 export class AnswerMemory {
@@ -39,6 +41,15 @@ export class AnswerMemory {
       this.#loadedBytes -= bytes;
       throw error;
     }
+  }
+
+  /** Counts a command as the body that would spell it out: with `where`, a small request can make a large one. Rejects with `noMemory`. */
+  reserveCommand(commandBytes: number): Promise<void> | undefined {
+    const [reservation, bytes] = [this.#reservation, commandBytes * estimatedBytes.perBodyByte];
+    if (bytes <= reservation.bytesOf('body') + uncountedCommandBytesMax || reservation.tryResize('body', bytes)) return;
+    return reservation.waitToResize('body', bytes).then((isGranted) => {
+      if (!isGranted) throw noMemory;
+    });
   }
 
   /** Keeps only the finished answer. Throws `noMemory`, but not for a mutation, whose client must learn of the commit. */

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MemoryBudget, type MemoryUse } from './memory-budget.ts';
+import { MemoryRetries } from './memory-retries.ts';
 
 const mb = 2 ** 20;
 
@@ -43,6 +44,18 @@ test('a wait ends when memory is given back, or when its signal aborts', async (
   impatient.abort();
   held?.release();
   expect(await Promise.all(waits)).toEqual([false, true]);
+});
+
+test('requests whose bodies fill the share get the overdraft one after the other', async () => {
+  const { budget, take } = budgetOf(16);
+  const requests = Array.from({ length: 6 }, () => take('ada', 1, 'body') ?? expect.unreachable());
+  const [retries, { signal }] = [new MemoryRetries(), new AbortController()];
+  const answers = requests.map((reservation) =>
+    retries
+      .run({ reservation, wantedBytes: 20 * mb, signal, attempt: () => budget.stats().bytes / mb })
+      .finally(() => reservation.release()),
+  );
+  expect(await Promise.all(answers)).toEqual([26, 25, 24, 23, 22, 21]);
 });
 
 test('a document counts once, until its last request has ended', () => {

@@ -53,6 +53,8 @@ export class MemoryBudget {
   readonly #bytesMax: number;
   /** Without the overdraft. */
   readonly #held = new ClientTally();
+  /** The part of that which belongs to requests that wait for memory. */
+  readonly #queued = new ClientTally();
   #overdraft: Reservation | null = null;
   /** Each tries again to get its memory. Bounded by the budget, since a waiting request holds some of it. */
   readonly #waiting = new Set<() => void>();
@@ -84,8 +86,8 @@ export class MemoryBudget {
     const overdraft = this.#overdraft;
     if (overdraft === asking) return true;
     if (this.fits(client, bytes, usesReserve)) return usesReserve || overdraft?.client !== client;
-    if (overdraft !== null || this.#held.of(client) - asking.bytes > this.#bytesMax * besideOverdraftShare)
-      return false;
+    const beside = this.#held.of(client) - this.#queued.of(client) - asking.bytes + asking.queuedBytes;
+    if (overdraft !== null || beside > this.#bytesMax * besideOverdraftShare) return false;
     this.count(client, -asking.bytes);
     this.#overdraft = asking;
     return true;
@@ -108,6 +110,11 @@ export class MemoryBudget {
   count(client: string, change: number): void {
     this.#held.add(client, change);
     if (change < 0) this.#wake();
+  }
+
+  countQueued(client: string, change: number): void {
+    this.#queued.add(client, change);
+    if (change > 0) this.#wake();
   }
 
   /** Resolves when `isOver` returns true, or the signal aborts. `isOver` is called whenever memory has become free. */
@@ -142,6 +149,7 @@ export class Reservation {
   readonly #budget: MemoryBudget;
   readonly #uses: Record<MemoryUse, number> = { request: 0, body: 0, answer: 0, payload: 0, kept: 0 };
   #bytes = 0;
+  #queuedBytes = 0;
   #shared: SharedMemory | null = null;
   #owners = 1;
 
@@ -152,6 +160,10 @@ export class Reservation {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  get queuedBytes(): number {
+    return this.#queuedBytes;
   }
 
   bytesOf(use: MemoryUse): number {
@@ -170,7 +182,9 @@ export class Reservation {
   /** The same, but it waits for the memory until the signal aborts. */
   async waitToResize(use: MemoryUse, bytes: number, signal = AbortSignal.timeout(memoryWaitMsMax)): Promise<boolean> {
     let isGranted = false;
+    this.setQueued(true);
     await this.#budget.until(() => (isGranted = this.tryResize(use, bytes)) || this.#owners === 0, signal);
+    this.setQueued(false);
     return isGranted;
   }
 
@@ -181,6 +195,13 @@ export class Reservation {
     this.#uses[use] = bytes;
     this.#bytes += change;
     this.#budget.onResized(this, change);
+  }
+
+  /** Requests that wait for memory do not keep each other from the overdraft, or all of them would wait in vain. */
+  setQueued(isQueued: boolean): void {
+    const bytes = isQueued ? this.#bytes : 0;
+    this.#budget.countQueued(this.client, bytes - this.#queuedBytes);
+    this.#queuedBytes = bytes;
   }
 
   /** Sets what a stream keeps between answers. It may last for days, so it gets neither the reserve nor the overdraft. */

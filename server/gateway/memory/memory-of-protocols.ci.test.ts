@@ -142,3 +142,14 @@ test('a live query holds little once its answer is read', async () => {
   await (await webSocket()).ask(`query @live ${texts(2)}`);
   await expect.poll(() => stats().bytes).toBeLessThan(mb);
 });
+
+test('a command that is much larger than its request waits until the share has room', async () => {
+  const { gateway, occupy, stats } = await served(0);
+  const occupied = occupy(5.7);
+  const operations = '{ createEntity: { type: "Status", properties: $properties } }'.repeat(50);
+  const mutation = `mutation ($properties: JSONObject!) { batch(input: { operations: [${operations}] }) { ids } }`;
+  const answer = gateway.post(mutation, { variables: { properties: { text: 'x'.repeat(5_000) } } });
+  await expect.poll(() => stats().waits).toBe(1);
+  occupied.release();
+  expect((await answer).text).toContain('"ids":["');
+});

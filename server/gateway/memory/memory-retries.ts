@@ -36,9 +36,11 @@ export class MemoryRetries {
       reservation.resize('answer', 0);
       return repeat(memory.wantedBytes);
     };
+    reservation.setQueued(true);
     try {
       return await this.#turns.run(reservation.client, ended.signal, () => repeat(wantedBytes));
     } finally {
+      reservation.setQueued(false);
       clearTimeout(timer);
       ended.abort();
     }
