@@ -56,7 +56,8 @@ describe.each([
     const [doc] = await second.write({ createDoc: { price: 7, owner: [ada, bob] } });
     await second.graph.stop();
 
-    const { graph } = await startWithRules(typesWith('Person'), { data, env });
+    const abandoned = 'extend schema @abandon(data: "ownedby as a list")';
+    const { graph } = await startWithRules(`${typesWith('Person')} ${abandoned}`, { data, env });
     expect(await graph.as('bob').query(docQuery(doc))).toEqual(seen);
     expect(await graph.as('ada').query(docQuery(doc))).toEqual(hidden);
     expect(await graph.as('ada').query('{ person(name: "ada") { docs { totalCount nodes { price } } } }')).toEqual({
