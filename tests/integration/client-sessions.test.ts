@@ -71,7 +71,7 @@ test('a session works at a node that accepts only trusted documents', async () =
   client.signOut();
   await client.signIn('ada', 'another long phrase');
   expect(await client.query(me)).toEqual(asAda);
-  await expect(client.query('{ myEmail }')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+  await expect(client.query('{ myAccountHasPassword }')).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });
 
 test('the client of a person never takes the token of commands', async () => {
