@@ -50,7 +50,8 @@ export class VisibleGraph implements GraphReader {
     });
     const listHistory = listHistoryOf(history, this.#rights);
     this.#restrictions = new ListRestrictions(declarations, listHistory);
-    this.#firstQuestion = (type) => firstQuestion(declarations, listHistory, type);
+    // V8 allocates a function literal that is assigned to a property in its old generation. It would keep the whole run alive.
+    this.#firstQuestion = firstQuestion.bind(null, declarations, listHistory);
     this.#lists = new VisibleLists(this, options, authorizer);
   }
 
