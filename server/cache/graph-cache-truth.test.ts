@@ -221,7 +221,7 @@ class Run {
     if (value.kind === 'list' && whole.kind === 'list') {
       const { edges, complete } = value.prefix;
       expect(edges, `was answered for ${index}`).toEqual(whole.prefix.edges.slice(0, edges.length));
-      if (complete) expect(edges).toHaveLength(whole.prefix.edges.length);
+      if (complete) expect(edges, `was answered for ${index}`).toHaveLength(whole.prefix.edges.length);
     } else expect(value, `was answered for ${index}`).toEqual(expected);
     if (index < appliedIndex) this.#seen.past += 1;
   }
