@@ -16,7 +16,7 @@ import { answerReplacements } from './process/replace-functions.ts';
 import { standbySteps } from './process/standby.ts';
 import { sendTerminalLine } from './process/terminal-line.ts';
 import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
-import { keepTicksFast, letThreadsSetHeapLimits, paceCollections } from './process/v8-tuning.ts';
+import { allocateYoung, keepTicksFast, letThreadsSetHeapLimits, paceCollections } from './process/v8-tuning.ts';
 import { handleStopSignals, type StopSignal } from './process/stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { startNode, type StartedNode } from './start-node.ts';
@@ -37,6 +37,7 @@ type Log = ReturnType<typeof createLogger>;
  */
 export async function runNode(flags: Flags): Promise<void> {
   letThreadsSetHeapLimits();
+  allocateYoung();
   keepTicksFast();
   try {
     await startAndServe(flags);

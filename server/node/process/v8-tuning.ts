@@ -27,6 +27,14 @@ export function letThreadsSetHeapLimits(): void {
   for (const flag of ['--max-old-space-size', '--max-semi-space-size']) setFlagsFromString(`${flag}=0`);
 }
 
+/**
+ * V8 allocates in the old generation wherever most objects have once outlived a collection. One long query is enough for that. The short
+ * queries that run the same code would from then on leave their garbage there. For a process that is one node and nothing else.
+ */
+export function allocateYoung(): void {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}
+
 const kept: object[] = [];
 
 /**
