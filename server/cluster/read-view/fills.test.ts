@@ -198,6 +198,26 @@ function withFriends(count: number) {
   return { cache, friends, reads, load };
 }
 
+test('a run at an earlier index gets the ids of the lists that have not changed since', () => {
+  const { cache, friends } = withFriends(3);
+  for (const type of ['friend', 'follows']) {
+    const prefix = { edges: friends.map((edge) => ({ ...edge, type })), complete: true };
+    cache.fill({ kind: 'list', from: ada, type, length: 4 }, { kind: 'list', prefix }, 1 as LogIndex);
+  }
+  const effects = friends
+    .slice(0, 1)
+    .map(({ from, type, to }) => ({ kind: 'association-removed', from, type, to }) as const);
+  const records = [{ key: 'k', hash: 'h', outcome: { kind: 'done', results: [] }, effects }] as const;
+  cache.apply(
+    logged({ index: 2 as LogIndex, term: 1 as Term, payload: { kind: 'mutations', time: 1, leader: self, records } }),
+  );
+  const pinned = new PinnedValues(cache);
+  pinned.readAt(1 as LogIndex);
+  expect(pinned.ends(ada, 'follows', 4)?.ids).toEqual(friends.map(({ to }) => to));
+  expect(pinned.newest(ada, 'follows', 'to')).toBe(friends[0]?.to);
+  expect([pinned.ends(ada, 'friend', 4), pinned.newest(ada, 'friend', 'to')]).toEqual([undefined, undefined]);
+});
+
 test('a prefix is long enough although the database still has edges that the log has removed', async () => {
   const { cache, friends, reads, load } = withFriends(30);
   const effects = friends

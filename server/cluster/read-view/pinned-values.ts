@@ -122,11 +122,18 @@ export class PinnedValues implements GraphView {
 
   /** See `CachedEnds`. */
   ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
-    return this.#isBehind() ? undefined : this.#cache.ends(from, type, length);
+    return this.#isAsCached(from, type) ? this.#cache.ends(from, type, length) : undefined;
   }
 
   newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
-    return this.#isBehind() ? undefined : this.#cache.newest(from, type, name);
+    return this.#isAsCached(from, type) ? this.#cache.newest(from, type, name) : undefined;
+  }
+
+  /** Whether no entry has changed a list since the index at which look-ups answer. A run that has paused finds nearly all lists so. */
+  #isAsCached(from: EntityId, type: AssociationType): boolean {
+    if (!this.#isBehind()) return true;
+    const { tail } = this.#cache;
+    return this.index >= tail.horizon && !tail.mayHaveChanged({ kind: 'list', from, type, length: 0 }, this.index);
   }
 
   /** A page from the cached prefix. At an earlier index it is only known if the list has just grown since. */
