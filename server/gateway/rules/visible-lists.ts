@@ -137,16 +137,31 @@ export class VisibleLists {
   }
 
   ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
-    const cached = this.#reader.cachedCount(from, type) ?? Infinity;
-    // The head of a longer list is checked only as far as it is needed.
-    if (cached > length || this.#rights.listOf(type).ofEdges !== null)
+    const cached = this.#reader.cachedCount(from, type);
+    if (cached === undefined || this.#rights.listOf(type).ofEdges !== null)
       return andThen(this.list(from, type, length, null), endsOfPrefix);
     return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
       if (left === null) return endsOfPrefix(emptyPrefix);
+      if (cached > length) return perform(this.#firstEnds({ from, association: type }, left, length));
       return andThen(endsIn(this.#reader, from, type, cached + 1), (stored) =>
         andThen(this.#endsPassing({ from, association: type }, left, stored.ids), (ids) => withOnlyEnds(stored, ids)),
       );
     });
+  }
+
+  /** The head of a longer list is checked only as far as it is needed. */
+  *#firstEnds(within: IndexedList, left: Restriction, wanted: number): Waiting<ListEnds> {
+    const { from, association } = within;
+    let stored = endsOfPrefix(emptyPrefix);
+    const keep = (ends: ListEnds): Head<EntityId> => ({ items: (stored = ends).ids, isAll: ends.complete });
+    const { items, isAll } = yield* firstVisible(wanted, {
+      read: (length) => waitFor(andThen(endsIn(this.#reader, from, association, length), keep)),
+      visible: (ids) => waitFor(this.#endsPassing(within, left, ids)),
+      lengthMax: limits.checked,
+      mayGiveUp: true,
+    });
+    if (isAll || items.length >= wanted) return { ...withOnlyEnds(stored, items), complete: isAll };
+    return endsOfPrefix(yield* waitFor(this.list(from, association, wanted, null)));
   }
 
   /** Most of these entities are not shown. So they are not read, nor remembered as readable. */
