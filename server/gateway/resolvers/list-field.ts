@@ -190,7 +190,7 @@ export class ListField {
     if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
     if (namesEnds || count > thresholds.shortList) return undefined;
-    return this.#visibleMatches(from, this.#graph.storedEdges(from, type, count));
+    return this.#matchingEdges(from, this.#graph.storedEdges(from, type, count));
   }
 
   /** Whether the list is checked against a set of the client. A much longer one is read from the client's end. */
@@ -211,20 +211,15 @@ export class ListField {
     );
   }
 
-  /** The cheapest conditions come first, and the rules only for the entries that are left. */
   #matchingEnds(row: Row, count: number): readonly EntityId[] {
-    const [{ from }, { type }, { associated, inSets, own }] = [row, this.#association, this.#loop];
-    if (row.matches !== undefined && this.#context.plans === null) return row.matches;
+    const [{ from }, { type }, context] = [row, this.#association, this.#context];
+    if (row.matches !== undefined && context.plans === null) return row.matches;
     if (!this.#bindClient(from, count)) return nobody;
-    const stored = (this.#storedScan ??= new Scan(this.#context.inForce, this.#graph.stored(), {
-      parameters: this.#parameters,
-      knownEdge: (start, association, to) => this.#hasEdge(start, association, to),
+    return (row.matches = this.#visibleMatches(this.#graph.storedEnds(from, type, count), (ids) => {
+      const visible = inMemory(context.visibleEndsAmong(from, type, ids));
+      if (this.#loop.associated.length > 0) context.noteVisibleEnds(visible, type);
+      return visible;
     }));
-    const all = this.#graph.storedEnds(from, type, count);
-    const candidates = this.#unplanned(() => stored.among(stored.among(all, inSets), own));
-    const visible = inMemory(this.#context.visibleEndsAmong(from, type, candidates));
-    if (associated.length > 0) this.#context.noteVisibleEnds(visible, type);
-    return (row.matches = this.#unplanned(() => this.#scan.among(visible, associated)));
   }
 
   #edgesTo(ends: readonly EntityId[], from: EntityId, head: Head | null): readonly Association[] {
@@ -236,7 +231,9 @@ export class ListField {
   /** Whether a stored association leads to the client, if one of the client's sets tells that. */
   #hasEdge(from: EntityId, type: string, to: EntityId): Truth {
     if (to !== this.#parameters.get(clientParameter)?.[0]) return undefined;
-    return (this.#sets ??= setsInRun(null, this.#context)).leadingTo(to, type)?.has(from);
+    const context = this.#context;
+    this.#sets ??= ClientSets.of(to, { reader: context.unfiltered, declarations: context.inForce, history: context });
+    return this.#sets.leadingTo(type)?.has(from);
   }
 
   /** The same for a visible one. Conditions only reach visible entities, so it begins at one. */
@@ -292,7 +289,7 @@ export class ListField {
       const edge = inMemory(this.#context.unfiltered.association(from, this.#association.type, to));
       if (edge !== null) edges.push(edge);
     }
-    return this.#visibleMatches(from, edges.length > 1 ? edges.sort(comparePositions) : edges);
+    return this.#matchingEdges(from, edges.length > 1 ? edges.sort(comparePositions) : edges);
   }
 
   #atHead(from: EntityId, { length, after, end }: Head, count: number): readonly Association[] | undefined {
@@ -301,9 +298,12 @@ export class ListField {
     for (let [checked, last] = [0, after]; ;) {
       const first = 2 * (length - matches.length);
       const { edges, hasNextPage } = inMemory(readPage(this.#context.reader, { ...list, first, after: last }));
-      for (const edge of edges) {
-        if (this.#meets(edge, this.#loop.where) && matches.push(edge) === length) return matches;
-        if (++checked > thresholds.shortList + loopThresholds.sparseness * matches.length && checked < count) return;
+      for (let start = 0; start < edges.length;) {
+        // No entry is checked beyond the last match that is needed, since the answer would depend on it.
+        const some = edges.slice(start, (start += length - matches.length));
+        if (matches.push(...this.#meeting(some, this.#loop.where)) === length) return matches;
+        checked += some.length;
+        if (checked > thresholds.shortList + loopThresholds.sparseness * matches.length && checked < count) return;
       }
       if (!hasNextPage) return matches;
       if (edges.length < first) return undefined;
@@ -311,19 +311,36 @@ export class ListField {
     }
   }
 
-  /** Rules cost more than an entry's own values, and each decision narrows who can share the row. So they come second. */
-  #visibleMatches(from: EntityId, stored: readonly Association[]): readonly Association[] {
-    const { own, associated } = this.#loop;
-    return this.#meeting(this.#graph.visible(from, this.#association.type, this.#meeting(stored, own)), associated);
+  #matchingEdges(from: EntityId, stored: readonly Association[]): readonly Association[] {
+    return this.#visibleMatches(stored, (edges) => this.#graph.visible(from, this.#association.type, edges));
   }
 
-  #meeting(edges: readonly Association[], where: Conditions): readonly Association[] {
-    return where.length === 0 || edges.length === 0 ? edges : edges.filter((edge) => this.#meets(edge, where));
+  /**
+   * The loop over stored entries, which are ids or edges. Rules cost more than a set of the client or an entry's own values,
+   * and each decision narrows who can share the row. So `visibleOf` gets only the entries that these leave.
+   */
+  #visibleMatches<Entry extends EntityId | Association>(
+    stored: readonly Entry[],
+    visibleOf: (entries: readonly Entry[]) => readonly Entry[],
+  ): readonly Entry[] {
+    const { inSets, own, associated } = this.#loop;
+    const candidates = inSets.length === 0 ? stored : this.#meeting(stored, inSets, this.#scanOfStored());
+    return this.#meeting(visibleOf(this.#meeting(candidates, own)), associated);
   }
 
-  #meets(edge: Association, where: Conditions): boolean {
-    const [scan, { plans }] = [this.#scan, this.#context];
-    return (plans === null ? scan.holdsAt(edge, where) : plans.outside(scan.holdsAt.bind(scan, edge, where))) === true;
+  #meeting<Entry extends EntityId | Association>(
+    entries: readonly Entry[],
+    where: Conditions,
+    scan = this.#scan,
+  ): readonly Entry[] {
+    return where.length === 0 || entries.length === 0 ? entries : this.#unplanned(() => scan.among(entries, where));
+  }
+
+  #scanOfStored(): Scan {
+    return (this.#storedScan ??= new Scan(this.#context.inForce, this.#graph.stored(), {
+      parameters: this.#parameters,
+      knownEdge: (from, type, to) => this.#hasEdge(from, type, to),
+    }));
   }
 
   /** Other lists that a condition reads are no part of this list's plan. */
@@ -335,8 +352,4 @@ export class ListField {
 
 const personInRun = oncePerRun((_: null, { unfiltered, declarations }, client: OperationContext['client']) =>
   andThen(personOfCaller(client, unfiltered, declarations), (id) => (id === null ? nobody : [id])),
-);
-
-const setsInRun = oncePerRun(
-  (_: null, context) => new ClientSets({ reader: context.unfiltered, declarations: context.inForce, history: context }),
 );

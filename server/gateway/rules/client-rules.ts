@@ -9,7 +9,7 @@ import { holdsUnread, type Place } from '#server/graph/rules/restricted-list.ts'
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { endsIn, ScannedReader } from './scanned-reader.ts';
-import { ClientSets, type ClientSetsOptions } from './client-sets.ts';
+import { ClientSets, inverseOf, type ClientSetsOptions } from './client-sets.ts';
 
 /** The most associations by which a denial is decided from the end of the client. */
 const ownEdgesMax = bound(200, { small: 1 });
@@ -25,7 +25,7 @@ export class ClientRules {
   readonly #parameters = new Map<EntityId, readonly EntityId[]>();
   readonly #compiled = new Map<Rule, MaybePromise<CompiledRule>>();
   readonly #ends = new Map<AssociationType, readonly EntityId[] | null>();
-  readonly #sets: ClientSets;
+  #sets: ClientSets | undefined;
   #excluded: Map<CompiledRule, ReadonlySet<EntityId>> | undefined;
   readonly #leading: LeadingToClient = (type) => this.#ends.get(type) ?? null;
 
@@ -33,10 +33,10 @@ export class ClientRules {
     this.conditions = new RuleConditions(options.declarations, situation);
     this.#options = options;
     this.#situation = situation;
-    this.#sets = new ClientSets(options);
     this.#scanned = new ScannedReader(options.reader, options.declarations, {
       parameters: this.#parameters,
-      knownEdge: (from, type, to) => (to === situation.subject ? this.#sets.leadingTo(to, type)?.has(from) : undefined),
+      knownEdge: (from, type, to) =>
+        to === situation.subject ? (this.#sets ??= ClientSets.of(to, options)).leadingTo(type)?.has(from) : undefined,
     });
     if (situation.subject !== null) this.#parameters.set(clientParameter, [situation.subject]);
   }
@@ -95,7 +95,7 @@ export class ClientRules {
   #readEnds({ clause, type, parameter }: LastStep): MaybePromise<void> {
     const { subject } = this.#situation;
     if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(clause)) return;
-    const inverse = this.#sets.inverseOf(type);
+    const inverse = inverseOf(type, this.#options);
     if (inverse === null) return;
     return andThen(endsIn(this.#options.reader, subject, inverse, ownEdgesMax + 1), ({ ids }) => {
       const ends = ids.length > ownEdgesMax ? null : ids;

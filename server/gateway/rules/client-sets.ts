@@ -25,36 +25,46 @@ export interface ClientSetsOptions {
  */
 export class ClientSets {
   readonly #options: ClientSetsOptions;
+  readonly #client: EntityId;
   /** A number: this many single associations were looked up instead. */
   readonly #sets = new Map<AssociationType, ReadonlySet<EntityId> | number>();
 
-  constructor(options: ClientSetsOptions) {
+  /** Rules and conditions get the same sets if they have the same reader. */
+  static of(client: EntityId, options: ClientSetsOptions): ClientSets {
+    const { prepared } = options.reader;
+    const known = prepared?.get(ClientSets)?.get(client);
+    if (known instanceof ClientSets) return known;
+    const sets = new ClientSets(client, options);
+    prepared?.set(ClientSets, new Map([[client, sets]]));
+    return sets;
+  }
+
+  private constructor(client: EntityId, options: ClientSetsOptions) {
+    this.#client = client;
     this.#options = options;
   }
 
   /** Null: the client's list is not worth reading, or not yet. */
-  leadingTo(client: EntityId, type: AssociationType): ReadonlySet<EntityId> | null {
+  leadingTo(type: AssociationType): ReadonlySet<EntityId> | null {
     const known = this.#sets.get(type) ?? 0;
     if (typeof known !== 'number') return known;
     this.#sets.set(type, known + 1);
     const length = ownListLengths.get(known);
     if (length === undefined) return null;
     const { reader, declarations } = this.#options;
-    const inverse = this.inverseOf(type);
+    const inverse = inverseOf(type, this.#options);
     if (inverse === null || !reader.holdsAll(declaredAssociation(declarations, type).toType)) return null;
-    const ends = endsIn(reader, client, inverse, length);
+    const ends = endsIn(reader, this.#client, inverse, length);
     if (isPromise(ends) || !ends.complete) return null;
     const all = new Set(ends.ids);
     this.#sets.set(type, all);
     return all;
   }
+}
 
-  /** The inverse, if it finds all entities that lead to the client, and none of other types. */
-  inverseOf(type: AssociationType): AssociationType | null {
-    const { declarations, history } = this.#options;
-    const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
-    const isMirrored =
-      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
-    return isMirrored && declarations.entities.has(fromType) ? inverse : null;
-  }
+/** The inverse, if it finds all entities that lead to the client, and none of other types. */
+export function inverseOf(type: AssociationType, { declarations, history }: ClientSetsOptions): AssociationType | null {
+  const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
+  const isMirrored = inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
+  return isMirrored && declarations.entities.has(fromType) ? inverse : null;
 }

@@ -20,7 +20,7 @@ import { bound } from '#server/graph/bound.ts';
 export type UnfilteredReader = GraphReader &
   MemoReader &
   Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'cachedCount' | 'isDeleting'> &
-  Partial<Pick<Reader, 'ends' | 'newest'>>;
+  Partial<Pick<Reader, 'ends' | 'newest' | 'prepared'>>;
 
 /** The part of it by which rules are decided. */
 export type RuleReader = Omit<UnfilteredReader, 'count' | 'cachedCount' | 'queryIfIndexed' | 'isDeleting'>;

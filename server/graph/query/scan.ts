@@ -110,7 +110,7 @@ function comparedForm(
 /** An entity that conditions are about. It is only loaded if one of them needs more than its id. */
 interface Candidate {
   id: EntityId;
-  readonly edge: Association | null;
+  edge: Association | null;
   entity: Entity | null | undefined;
   /** The last value that was computed of it. Folding a long text takes milliseconds, and a hundred conditions may be about it. */
   values: KnownValue | null;
@@ -185,22 +185,17 @@ export class Scan {
     return this.#compiled(where)({ id, edge: null, entity: undefined, values: null }, this.#source);
   }
 
-  /** Those of these entities that are known to meet the conditions. */
-  among(ids: readonly EntityId[], where: Conditions): readonly EntityId[] {
-    if (where.length === 0) return ids;
+  /** Those of these entries that are known to meet the conditions. Conditions about an edge need it, and not only its end. */
+  among<Entry extends EntityId | Association>(entries: readonly Entry[], where: Conditions): readonly Entry[] {
     const check = this.#compiled(where);
     const candidate: Candidate = { id: clientParameter, edge: null, entity: undefined, values: null };
-    return ids.filter((id) => {
-      candidate.id = id;
+    return entries.filter((entry: EntityId | Association) => {
+      candidate.id = typeof entry === 'number' ? entry : entry.to;
+      candidate.edge = typeof entry === 'number' ? null : entry;
       candidate.entity = undefined;
       candidate.values = null;
       return check(candidate, this.#source) === true;
     });
-  }
-
-  /** Whether the end of an edge meets the conditions. */
-  holdsAt(edge: Association, where: Conditions): Truth {
-    return this.#compiled(where)({ id: edge.to, edge, entity: undefined, values: null }, this.#source);
   }
 
   #compiled(where: Conditions): Check {
