@@ -25,3 +25,8 @@ export function inputBytes(value: unknown, counted = 0): number {
     if ((bytes = inputBytes(Reflect.get(value, name), bytes + name.length)) > inputBytesMax) break;
   return bytes;
 }
+
+/** Adds the properties of one operation of a command to those that were counted. */
+export function withPropertyBytes(counted: number, operation: object): number {
+  return 'properties' in operation ? inputBytes(operation.properties, counted) : counted;
+}

@@ -31,7 +31,7 @@ import type { RulesInForce } from './rules-in-force.ts';
 import { andThen, type MaybePromise } from './maybe-promise.ts';
 import { reuses, type Reuse } from './reuse.ts';
 import { isPlain } from '#server/graph/rules/restricted-list.ts';
-import { inputBytes } from '#server/graph/input-size.ts';
+import { withPropertyBytes } from '#server/graph/input-size.ts';
 
 /** An outcome that must be the same in every run. */
 export type Settled =
@@ -499,7 +499,8 @@ export class OperationContext {
   ): Promise<MutationAnswer> {
     for (const module of this.declarations.modules ?? []) module.checkMutation?.(command.operations);
     const { reader, request, service } = this.#options;
-    const reserving = command.operations.length > 1 && reader.memory?.reserveCommand(propertyBytes(command));
+    const reserving =
+      command.operations.length > 1 && reader.memory?.reserveCommand(command.operations.reduce(withPropertyBytes, 0));
     if (reserving) await reserving;
     const { actor, requestId, traceparent = null } = request;
     const subject = command.actor === undefined ? actor?.subject : command.actor;
@@ -539,10 +540,6 @@ export class OperationContext {
 /** The owner of a request's idempotency keys. A key without one belongs to all clients, so visitors need one too. */
 function keyOwnerOf({ actor, owner }: RequestDetails): string | null {
   return owner ?? (actor === undefined ? null : 'visitors');
-}
-
-function propertyBytes({ operations }: Command): number {
-  return inputBytes(operations.map((each) => ('properties' in each ? each.properties : null)));
 }
 
 function pathText(path: ResponsePath): string {

@@ -55,17 +55,32 @@ export function positionAfter(time: number, to = 0 as EntityId): Position {
   return { time, to, from: 0 as EntityId, type: '' };
 }
 
-/** The newer entry, with the ways of both. */
+type GrowingEntry = { -readonly [Name in keyof Entry]: Entry[Name] };
+
+/** The newer entry, with the ways of both. They have the same end. */
 export function joined(left: Entry, right: Entry): Entry {
-  const newer = (compareEntries(left, right) || left.path - right.path) <= 0 ? left : right;
-  const pathCount = Math.min(left.pathCount + right.pathCount, pathCountMax);
-  return entryOf(newer, { path: newer.path, pathCount, distance: Math.min(left.distance, right.distance) });
+  const both = entryOf(left, left);
+  join(both, right.time, right.from, right.type, right);
+  return both;
+}
+
+/** Adds the ways by another association to the same end. That takes the place of the entry's own if it is newer. */
+function join(entry: GrowingEntry, time: number, from: EntityId, type: string, ways: Ways): void {
+  entry.pathCount = Math.min(entry.pathCount + ways.pathCount, pathCountMax);
+  entry.distance = Math.min(entry.distance, ways.distance);
+  if (time < entry.time) return;
+  if (time === entry.time && (compareEntries(entry, { time, to: entry.to, from, type }) || entry.path - ways.path) <= 0)
+    return;
+  entry.time = time;
+  entry.from = from;
+  entry.type = type;
+  entry.path = ways.path;
 }
 
 /** Collects one entry for each end, or with `repeats` for each association. They stay in the order in which they first occur. */
 export class DistinctEntries {
   readonly #repeats: boolean;
-  readonly #byKey = new Map<EntityId | string, { -readonly [Name in keyof Entry]: Entry[Name] }>();
+  readonly #byKey = new Map<EntityId | string, GrowingEntry>();
 
   constructor(repeats: boolean) {
     this.#repeats = repeats;
@@ -89,19 +104,12 @@ export class DistinctEntries {
       this.#add(to, times[nth] ?? 0, list.from, list.step.type, list);
   }
 
-  /** As `joined`, in place. */
-  #add(to: EntityId, time: number, from: EntityId, type: string, { path, pathCount, distance }: Ways): void {
+  #add(to: EntityId, time: number, from: EntityId, type: string, ways: Ways): void {
     const key = this.#repeats ? `${to} ${from} ${type}` : to;
     const known = this.#byKey.get(key);
-    if (known === undefined) return void this.#byKey.set(key, { time, to, from, type, path, pathCount, distance });
-    known.pathCount = Math.min(known.pathCount + pathCount, pathCountMax);
-    known.distance = Math.min(known.distance, distance);
-    if (time < known.time) return;
-    if (time === known.time && (compareEntries(known, { time, to, from, type }) || known.path - path) <= 0) return;
-    known.time = time;
-    known.from = from;
-    known.type = type;
-    known.path = path;
+    const { path, pathCount, distance } = ways;
+    if (known === undefined) this.#byKey.set(key, { time, to, from, type, path, pathCount, distance });
+    else join(known, time, from, type, ways);
   }
 }
 
@@ -126,16 +134,26 @@ export function* firstOf<Item>(
   count: number,
   compare: (left: Item, right: Item) => number,
 ): Steps<Item[]> {
-  let first: Item[] = [];
-  let last: Item | undefined;
+  const first: Item[] = [];
   for (let start = 0; start < items.length; start += entriesPerStep) {
-    for (const item of items.slice(start, start + entriesPerStep)) {
-      if (last !== undefined && compare(item, last) >= 0) continue;
-      if (first.push(item) < 2 * count) continue;
-      first = first.sort(compare).slice(0, count);
-      last = first.at(-1);
-    }
+    keepFirst(first, items.slice(start, start + entriesPerStep), count, compare);
     yield;
   }
-  return first.sort(compare).slice(0, count);
+  return first;
+}
+
+/** Adds items to `first`, which is sorted, and cuts it to `count`. In a generator, this loop would take memory for each item. */
+function keepFirst<Item>(
+  first: Item[],
+  items: readonly Item[],
+  count: number,
+  compare: (left: Item, right: Item) => number,
+): void {
+  let last = first[count - 1];
+  for (const item of items) {
+    if ((last !== undefined && compare(item, last) >= 0) || first.push(item) < 2 * count) continue;
+    first.sort(compare).splice(count);
+    last = first.at(-1);
+  }
+  first.sort(compare).splice(count);
 }

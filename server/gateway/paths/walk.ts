@@ -124,12 +124,10 @@ export class Walk {
   /** Call it before the entities of visible entries are read or followed, so that their rules are not decided again. */
   noteVisible(entries: readonly Entry[]): void {
     if (!(this.reader instanceof VisibleGraph)) return;
-    for (const [type, alike] of Map.groupBy(entries, (entry) => entry.type))
-      if (type !== '')
-        this.#context.noteVisibleEnds(
-          alike.map(({ to }) => to),
-          type,
-        );
+    for (const type of typesOf(entries)) {
+      const ends = entries.filter((entry) => entry.type === type).map(({ to }) => to);
+      if (type !== '') this.#context.noteVisibleEnds(ends, type);
+    }
   }
 
   /** Newest first. Without `repeats`, a position is that of an end, whichever association leads there. */
@@ -334,6 +332,12 @@ export class Walk {
       ? singleInverse
       : null;
   }
+}
+
+function typesOf(entries: readonly Entry[]): readonly string[] {
+  const types: string[] = [];
+  for (const { type } of entries) if (!types.includes(type)) types.push(type);
+  return types;
 }
 
 function startAt(id: EntityId): Entry {

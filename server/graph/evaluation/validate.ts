@@ -2,7 +2,7 @@ import { isOneOf, keySpaces } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration } from '../declarations.ts';
 import { GraphError, withDetails } from '../errors.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
-import { inputBytes, inputBytesMax } from '../input-size.ts';
+import { inputBytesMax, withPropertyBytes } from '../input-size.ts';
 import { operationsMax, timeMsMax, timeMsMin } from '../limits.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
@@ -76,7 +76,7 @@ export function validateCommand(command: Command, declarations: Declarations): v
 
 /** Adds the size of a valid operation's properties to that of the earlier ones. Throws TOO_LARGE. */
 function withPropertiesOf(operation: Operation, counted: number): number {
-  const bytes = 'properties' in operation ? inputBytes(operation.properties, counted) : counted;
+  const bytes = withPropertyBytes(counted, operation);
   if (bytes <= inputBytesMax) return bytes;
   throw new GraphError('TOO_LARGE', `the values take more than ${inputBytesMax} bytes: change fewer entities at once`);
 }
