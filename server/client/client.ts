@@ -1,6 +1,7 @@
 import { print } from '@0no-co/graphql.web';
 import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutation } from '#schema/client-documents.ts';
 import { confirmEmailMutation } from '#schema/link-documents.ts';
+import { endable } from './endable.ts';
 import { Connection, pauseAfter, reportOf, type Sink, type StreamRequest } from './connection.ts';
 import type { Receive } from './download.ts';
 import { takeHandOver } from './hand-over.ts';
@@ -270,7 +271,7 @@ export class Client implements Operations {
   }
 
   readonly live: Follow = (document: AnyDocument, variables?: object, signal?: AbortSignal) =>
-    this.#follow({ query: document, variables }, signal);
+    endable((returned) => this.#follow({ query: document, variables }, { signal, returned }));
 
   /**
    * Resolves once all live queries show the mutations that this client has completed, or are known not to change by them. False: that has not
@@ -325,7 +326,10 @@ export class Client implements Operations {
     return this.#ask(body, { ...options, ...asked, isMutation, timeoutMs, unansweredMs, keepalive });
   }
 
-  async *#follow(operation: Operation, signal: AbortSignal | undefined): AsyncGenerator<never, void, void> {
+  async *#follow(
+    operation: Operation,
+    { signal, returned }: { readonly signal: AbortSignal | undefined; readonly returned: AbortSignal },
+  ): AsyncGenerator<never, void, void> {
     const isOfEvents = kindOf(requestOf(operation)) === 'subscription';
     const results: GraphResult[] = [];
     let end: { readonly error?: unknown } | null = null;
@@ -341,6 +345,7 @@ export class Client implements Operations {
       else finish([{ message: tooSlow, extensions: { code: 'OVERLOADED' } }]);
       wake();
     };
+    returned.addEventListener('abort', () => finish());
     const stop = this.watch(operation, { next, error: finish, complete: finish });
     try {
       for (;;) {

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { GraphQLError, Kind, OperationTypeNode, print, type DocumentNode, type ExecutionResult } from 'graphql';
 import { type StartedNode } from '#server/node/start-node.ts';
 import { type Log } from '#server/observability/logger.ts';
+import { endable } from '#server/client/endable.ts';
 import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
 import { labelOfUpload, uploadOf, type FileUpload } from '#server/client/uploads.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -95,7 +96,7 @@ export class EmbeddedGraph implements Graph {
       query: run,
       mutate: run,
       live: (document: unknown, variables?: unknown, signal?: AbortSignal) =>
-        follow({ document, variables, isLive: true, options: { subject, signal } }),
+        endable((returned) => follow({ document, variables, isLive: true, options: { subject, signal } }, returned)),
     };
   }
 
@@ -135,10 +136,12 @@ export class EmbeddedGraph implements Graph {
     });
   }
 
-  async *#follow(operation: LocalOperation): AsyncGenerator<never, void, void> {
-    const results: AsyncIterable<GraphResult> = await this.#run(() => this.#subscribe(operation));
+  async *#follow(operation: LocalOperation, returned: AbortSignal): AsyncGenerator<never, void, void> {
+    const given = operation.options?.signal;
+    const options = { ...operation.options, signal: given ? AbortSignal.any([given, returned]) : returned };
+    const results: AsyncIterable<GraphResult> = await this.#run(() => this.#subscribe({ ...operation, options }));
     for await (const result of results) yield dataOf(result);
-    operation.options?.signal?.throwIfAborted();
+    given?.throwIfAborted();
   }
 
   execute(document: unknown, variables?: unknown, options?: OperationOptions): Promise<never> {

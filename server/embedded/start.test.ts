@@ -366,6 +366,10 @@ test('the same code runs against a graph of this process and against a node', as
     const next = waiting.next();
     left.abort(new Error('the page was left'));
     await expect(next).rejects.toThrow('the page was left');
+    const returned = live(photos);
+    await returned.next();
+    const ends = await Promise.all([returned.next(), returned.return()]);
+    expect(ends.map(({ done }) => done)).toEqual([true, true]);
     return answers;
   };
   const nodes = (...all: readonly string[]) => ({ photos: { nodes: all.map((url) => ({ url })) } });
