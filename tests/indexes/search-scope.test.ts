@@ -1,5 +1,6 @@
 // Goal: with the real bounds, a search looks only among the entities that its conditions lead back to. Method: all entities have the word, and a few are mine.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { IndexRead } from '#server/cache/indexes/index-read.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
@@ -9,6 +10,15 @@ import { idOf, IndexedNode } from './indexed-node.ts';
 const me = 1 as EntityId;
 const sizes = { all: 5_000, mine: 400, isNew: 100 };
 const first = (length: number): readonly number[] => Array.from({ length }, (_, nth) => nth);
+const put = (
+  id: EntityId,
+  ofType: string,
+  properties: Record<string, string>,
+  version: LogIndex,
+): Extract<Effect, { kind: 'entity-put' }> => {
+  const entity = { id, type: ofType, properties, createdAt: 1, updatedAt: 1, version, deletingKey: null };
+  return { kind: 'entity-put', created: true, entity };
+};
 
 describe.each([
   { type: 'Tool', searched: 'name', association: 'ownedby', inverse: 'owns', kind: 'find' },
@@ -22,10 +32,6 @@ describe.each([
     type: 'Person',
     newest: 1,
     where: [{ kind: 'ids', ids: [me] }],
-  };
-  const put = (id: EntityId, ofType: string, properties: Record<string, string>, version: LogIndex): Effect => {
-    const entity = { id, type: ofType, properties, createdAt: 1, updatedAt: 1, version, deletingKey: null };
-    return { kind: 'entity-put', created: true, entity };
   };
   const link = (nth: number, version: LogIndex): readonly Effect[] =>
     [
@@ -83,4 +89,60 @@ describe.each([
     expect(ids).toHaveLength(sizes.mine + sizes.isNew);
     expect(steps).toBeLessThan(sizes.all / 2);
   });
+});
+
+/** A node with a tool for each name. The first tool is mine. */
+function withTools(names: readonly string[]): IndexedNode {
+  const node = new IndexedNode({ bytesMax: 50_000_000, isWhole: true });
+  const ends = [
+    { from: me, type: 'owns', to: idOf(0) },
+    { from: idOf(0), type: 'ownedby', to: me },
+  ];
+  node.commit((version) => [
+    put(me, 'Person', {}, version),
+    ...names.map((name, nth) => put(idOf(nth), 'Tool', { name }, version)),
+    ...ends.map((each): Effect => ({
+      kind: 'association-put',
+      association: { ...each, time: 1, properties: {}, version },
+      created: true,
+    })),
+  ]);
+  return node;
+}
+
+const ofTools = { kind: 'find', type: 'Tool', isNear: false, after: null, length: 20 } as const;
+
+test('a search for several words reads only the entities that have all of them', async () => {
+  const node = withTools(['saw blades', ...first(3_000).map((nth) => ['saw', 'blade'][nth % 10] ?? 'hammer')]);
+  using entity = vi.spyOn(IndexRead.prototype, 'entity');
+  const before = await node.ask({ ...ofTools, text: 'saw blade' });
+  expect([idsIn(before.result), before.reason]).toEqual([[idOf(0)], null]);
+  expect(new Set(entity.mock.calls.flat())).toEqual(new Set([idOf(0)]));
+  // It has one of the words already, so only the rows of the other change.
+  node.commit((index) => [{ ...put(idOf(2), 'Tool', { name: 'blade saw' }, index), created: false }]);
+  const after = await node.ask({ ...ofTools, text: 'saw blade' });
+  expect([before.isTouched(), idsIn(after.result)]).toEqual([true, [idOf(2), idOf(0)]]);
+});
+
+test.each([
+  { matches: 20, owners: 1, goesBack: false },
+  { matches: 200, owners: 1, goesBack: true },
+  { matches: 200, owners: 100, goesBack: false },
+  { matches: 2_000, owners: 100, goesBack: true },
+])('a search with $matches matches goes back to $owners lists: $goesBack', async ({ matches, owners, goesBack }) => {
+  const node = withTools(first(matches).map(() => 'saw'));
+  const ids = [me, ...first(owners - 1).map((nth) => idOf(matches + nth))];
+  const where: Conditions = [
+    {
+      kind: 'associated',
+      association: 'ownedby',
+      inverse: 'owns',
+      type: 'Person',
+      newest: 1,
+      where: [{ kind: 'ids', ids }],
+    },
+  ];
+  using trying = vi.spyOn(IndexRead.prototype, 'trying');
+  const { result, reason } = await node.ask({ ...ofTools, text: 'saw', where });
+  expect([idsIn(result), reason, trying.mock.calls.length > 0]).toEqual([[idOf(0)], null, goesBack]);
 });

@@ -7,6 +7,7 @@ import { checksPerTable, ColumnRead, columnsFor, testOfAll } from './column-read
 import type { IndexRead } from './index-read.ts';
 import type { KeptValues } from './kept-values.ts';
 import { startsOf } from './planner.ts';
+import { estimatedSize } from './start-sizes.ts';
 import { restOf, type Starts } from './starts.ts';
 
 interface SetOf<Member> {
@@ -62,6 +63,11 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     if (!this.hasNarrowed) this.#narrowBy(this.#where, { lengthMax: few, sizeMax: marked, stepsMax });
   }
 
+  /** At most so many entities will be checked. */
+  expect(matches: number): void {
+    this.#matches = Math.min(this.#matches, matches);
+  }
+
   /** It takes no look-up, so it comes before any other work on an entity. */
   isCandidate(member: Member): boolean {
     return this.candidates === null || this.candidates.has(member);
@@ -92,6 +98,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
   #narrowBy(where: Conditions, { lengthMax, sizeMax, stepsMax }: Bounds): void {
     const { read, type } = this;
     this.hasNarrowed = true;
+    if (!this.#isWorthNarrowing({ lengthMax, sizeMax })) return;
     const starts = startsOf(read, lengthMax);
     const start = read.trying(stepsMax, (trial) => startsOf(trial, lengthMax).of(type, where, namesIds));
     const shareMax = read.graph.countOfType(type) * read.limits.searchedShare;
@@ -101,6 +108,16 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     this.candidates = only ?? this.setOf(this.#membersOf(start.ids).concat(...parts.map((part) => [...part.values()])));
     this.#where = restOf(this.#where, start);
     this.#test = undefined;
+  }
+
+  /** A reverse lookup that fails costs more than checking some hundred entities. For so few, the counts must show that it is short. */
+  #isWorthNarrowing({ lengthMax, sizeMax }: Omit<Bounds, 'stepsMax'>): boolean {
+    const { read } = this;
+    const { few, many, listedPerLookup } = read.limits;
+    if (this.#matches > many || !read.graph.isWhole(this.type)) return true;
+    if (this.#matches <= few) return false;
+    const listsMax = Math.min(lengthMax, Math.max(few, this.#matches / listedPerLookup));
+    return estimatedSize(read, this.#where, { lengthMax: listsMax, sizeMax }) <= sizeMax;
   }
 
   #ofList(starts: Starts, list: IndexedList): Members {

@@ -42,7 +42,10 @@ function reachOf(read: IndexRead, condition: Condition, bounds: Bounds): Reach |
   const listOf = (from: EntityId): Reach | null => {
     const size = read.cachedCount({ from, association: inverse });
     if (size === undefined || !read.charge(1 / readPerStep)) return null;
-    return { size, ids: () => read.graph.view.list(from, inverse, size)?.edges.map(({ to }) => to) ?? [] };
+    const { view } = read.graph;
+    const ids = () =>
+      view.ends?.(from, inverse, size)?.ids ?? view.list(from, inverse, size)?.edges.map(({ to }) => to);
+    return { size, ids: () => ids() ?? [] };
   };
   const ends = smallestReach(read, condition.where, { lengthMax, sizeMax: lengthMax });
   return ends !== null && read.charge(ends.size / readPerStep) ? united(ends.ids(), listOf, sizeMax) : null;

@@ -11,7 +11,8 @@ import { idOf } from './ordered-index.ts';
 import { IdScope } from './search-scope.ts';
 import { wordKey } from './sort-keys.ts';
 import { narrowed, rangeOfKey, type Range } from './sorted-rows.ts';
-import { rangeOfBeginning, WordRows } from './word-rows.ts';
+import { idsWithAll } from './word-matches.ts';
+import { rangeOfBeginning, rowsPerStep, WordRows } from './word-rows.ts';
 import { stepsForTexts } from '#server/graph/query/steps.ts';
 
 /** The ranges of the index that have all entities of one stage, by one word of the query. */
@@ -43,6 +44,13 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
     const all = [...scope.candidates].flatMap((id) => positionOf(id) ?? []);
     return firstSorted(all, length, compare, (each) => (!after || compare(each, after) > 0) && scope.meets(each.id));
   }
+  const withAll = withAllWords(read, index, query, {
+    asked,
+    rowCount: Math.min(rowCount, scope.candidates?.size ?? rowCount),
+  });
+  if (withAll?.size === 0) return [];
+  scope.expect(withAll?.size ?? rowCount);
+  const isWanted = (id: EntityId): boolean => withAll?.has(id) !== false && scope.meets(id);
   const first = after === null ? 0 : sources.findIndex((each) => each.stage === after.stage && each.by === after.by);
   const [only] = asked.length === 1 && !query.isNear ? asked : [];
   const onlyKey = only && wordKey(only.text);
@@ -59,13 +67,42 @@ export function foundPositions(read: IndexRead, query: FindQuery, searched: Sear
     const start = nth === 0 && after !== null ? { key: wordKey(after.word), id: after.id } : null;
     for (const range of source.ranges) {
       const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
-      for (const row of index.within(rest, step, (id) => scope.meets(id))) {
+      for (const row of index.within(rest, step, isWanted)) {
         const position = positionAt(source, row.key, idOf(row));
         if (position && found.push(position) === length) return found;
       }
     }
   }
   return found;
+}
+
+/**
+ * The entities that have all words of the query. Null if reading their rows is more work than it saves. Without them, the
+ * search checks and splits up to `rowCount` entities, until it has a page with the other words.
+ */
+function withAllWords(
+  read: IndexRead,
+  index: WordRows,
+  { type, length, isNear, hasParts }: FindQuery,
+  { asked, rowCount }: { readonly asked: readonly AskedWord[]; readonly rowCount: number },
+): ReadonlySet<EntityId> | null {
+  if (asked.length < 2 || isNear) return null;
+  const words = asked.map((word) => {
+    const part = hasParts === true ? partBeginning(word) : null;
+    const beginnings = part === null ? [word.text] : [word.text, part];
+    return { beginnings, rows: beginnings.reduce((sum, each) => sum + index.estimate(rangeOfBeginning(each)), 0) };
+  });
+  words.sort((one, other) => one.rows - other.rows);
+  const count = Math.max(1, read.graph.countOfType(type));
+  const share = words.slice(1).reduce((left, { rows }) => left * Math.min(1, rows / count), 1);
+  const saved = Math.min(rowCount, length / share) * (1 - share) * read.limits.rowsPerSplit;
+  // Most steps are kept for the conditions.
+  const rowsMax = Math.min(saved, (read.stepsLeft / 4) * rowsPerStep);
+  if (words.reduce((sum, { rows }) => sum + rows, 0) > rowsMax) return null;
+  return idsWithAll(
+    index,
+    words.map(({ beginnings }) => beginnings),
+  );
 }
 
 /** The position of the word with the fewest rows. */

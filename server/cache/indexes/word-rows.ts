@@ -12,7 +12,7 @@ import { rangeOfPrefix, wordKey, wordOfKey } from './sort-keys.ts';
 import type { Range, Row } from './sorted-rows.ts';
 
 /** Reading so many rows is one step. */
-const rowsPerStep = 8;
+export const rowsPerStep = 8;
 
 type Ids = ReadonlySet<EntityId>;
 
@@ -65,7 +65,9 @@ export class WordRows {
   visitIds(beginning: string, visit: (id: EntityId) => void): void {
     const range = rangeOfBeginning(beginning);
     if (!this.#read.charge(this.estimate(range) / rowsPerStep)) return;
-    for (const row of this.#index.within(range, this.#read.note)) visit(idOf(row));
+    // To pass over a row is several times faster than to yield it.
+    const keeps = (id: number): boolean => (visit(idOf({ id })), false);
+    this.#index.within(range, this.#read.note, { keeps }).next();
   }
 
   /** Those that the index has. */
