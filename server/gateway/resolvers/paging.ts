@@ -114,7 +114,8 @@ function between<Item, Position>(
 ): MaybePromise<Page<Item>> {
   if (end === null) return list.forwards(length, start);
   return andThen(list.forwards(length + 1, start, end), (page) => {
-    const edges = page.edges.filter((edge) => list.compare(edge, end) < 0);
+    // The edges are in order, and a comparison may have to make a cursor.
+    const edges = page.edges.slice(0, page.edges.findLastIndex((edge) => list.compare(edge, end) < 0) + 1);
     if (edges.length > length) return endingWith(edges.slice(0, length), page, true);
     const farthest = page.lastChecked ?? page.edges.at(-1);
     return farthest !== undefined && list.compare(farthest, end) >= 0 ? endingWith(edges, page, false) : page;
