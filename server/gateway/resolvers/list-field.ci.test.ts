@@ -1,8 +1,9 @@
 // Goal: the loop of a field answers as a query does, also from parts that other people have cached, and costs little.
 // Method: a chat that changes at random, asked with the loop and without it.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { mix } from '#server/graph/mix.ts';
+import { VisibleGraph } from '../rules/visible-graph.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
@@ -132,6 +133,16 @@ test('an empty list costs one look-up and no query', async () => {
     expect(lookups() - ofRows).toBe(10);
   }
   expect(shared.node.state.fills.flatMap(({ queries }) => queries).filter((query) => 'within' in query)).toEqual([]);
+});
+
+test('counting the entries of a plain list before a cursor notes no older ones as readable', async () => {
+  const { shared, ask, write, room, people } = await startChat();
+  const note = await write('Create', 'Note', { room, rank: 1 });
+  for (const person of people) await write('Create', 'Vote', { note, person });
+  const newest = /"cursor":("[^"]+")/.exec(await ask(shared, 'ada', inRows(`votes(first: 1) ${page}`)))?.[1];
+  using noted = vi.spyOn(VisibleGraph.prototype, 'noteReadable');
+  expect(await ask(shared, 'bob', inRows(`votes { countBefore(cursor: ${newest}) }`))).toContain('"countBefore":0');
+  expect(noted.mock.calls.flatMap(([ids, type]) => (type === 'Vote' ? ids : []))).toHaveLength(1);
 });
 
 test('counting the entries before a cursor decides no rule for older ones', async () => {

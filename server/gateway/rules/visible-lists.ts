@@ -127,7 +127,7 @@ export class VisibleLists {
         const read = (wanted: number) => this.#storedSince(within, wanted, since);
         return perform(this.#firstEdges(within, left, length, read, (all) => all));
       }
-      return andThen(this.#reader.list(from, association, length), (prefix) => {
+      return andThen(this.#storedSince({ from, association }, length, since), (prefix) => {
         if (prefix.edges.length === 0) return prefix;
         const ends = prefix.edges.slice(0, length).map(endOf);
         this.#graph.noteReadable(ends, this.#rights.listOf(association).toType);
