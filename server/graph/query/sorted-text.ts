@@ -113,6 +113,7 @@ function withSmallFirst(text: string): string {
   const [small, capital] = [text.toLowerCase(), text.toUpperCase()];
   // Some letters have no counterpart of the same length, such as ß.
   if (small.length !== text.length || capital.length !== text.length) return text;
+  if (text === small) return capital;
   let exchanged = '';
   for (let position = 0; position < text.length; position += 1)
     exchanged += text[position] === small[position] ? capital[position] : small[position];
