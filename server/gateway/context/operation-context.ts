@@ -23,6 +23,7 @@ import { admitCaller } from '../rules/admit-caller.ts';
 import type { AsyncFunctions } from './async-functions.ts';
 import type { CallReads } from './call-reads.ts';
 import type { Caller, CallerCheck } from './caller.ts';
+import type { IdsCache, IdsKey } from './ids-cache.ts';
 import type { ListPlans } from './list-plans.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
@@ -88,6 +89,7 @@ interface ContextOptions {
   readonly session: ReadSession | null;
   readonly request: RequestDetails;
   readonly plans?: ListPlans | null;
+  readonly idsCache?: IdsCache | undefined;
   /** The idempotency key of a mutation whose input has none. Null: the node makes one. */
   readonly keyOf?: ((responseKey: string | number) => string) | null;
 }
@@ -164,6 +166,11 @@ export class OperationContext {
   /** The whole graph, whatever the client may read. Nothing from it may be shown, except the long text or picture of a visible property. */
   get unfiltered(): Reader {
     return this.#options.reader;
+  }
+
+  /** See `IdsCache`. */
+  sharedIds(key: IdsKey, read: () => readonly EntityId[]): readonly EntityId[] {
+    return this.#options.idsCache?.idsOf(key, read) ?? read();
   }
 
   /** Whether a rule for reading at an entity gives the client its right. */

@@ -97,7 +97,8 @@ export class AnswerParts implements CachedParts {
 
   /** A part that is true in this run, for those who agree with its decisions. */
   find(key: PartKey): CachedPart | null {
-    return this.#options.responseCache.findPart(key, this.#options.session);
+    const part = this.#options.responseCache.findPart(key, this.#options.session);
+    return part !== null && 'data' in part ? part : null;
   }
 
   /** Whether the decisions have the same outcome for the client, and it may read the entity of the part. Undefined: that is not known at once. */

@@ -26,6 +26,7 @@ import type { StartedProgram } from './operation-program.ts';
 import { oversized, type ProgramResult } from './program-run.ts';
 import { cachedReportText, reportOf, type ResponseReport } from './response-report.ts';
 import { SharedAnswer } from './shared-answers.ts';
+import { SharedIds } from './shared-ids.ts';
 import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { cacheKeyFor, type CachedResponse, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
@@ -276,6 +277,7 @@ export class OperationExecutor {
     if (cacheKey !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
     const keyOf = idempotencyKey === null ? null : keysFromHeader(idempotencyKey, operation);
+    const usesParts = session !== null && plans === null && !responseCache.isOff;
     const context = new OperationContext({
       service,
       declarations,
@@ -287,13 +289,11 @@ export class OperationExecutor {
       request,
       keyOf,
       plans,
+      idsCache: usesParts ? new SharedIds(responseCache, reader, session) : undefined,
     });
     const start = (): MaybePromise<ExecutionResult> => {
       const isWhole = request.asText === true && operation.type === OperationTypeNode.QUERY;
-      const parts =
-        isWhole && session !== null && plans === null && !responseCache.isOff
-          ? new AnswerParts({ responseCache, reader, session, context })
-          : null;
+      const parts = isWhole && usesParts ? new AnswerParts({ responseCache, reader, session, context }) : null;
       const program = operation.program.start({ rootValue, context, variableValues, parts });
       if (!('run' in program)) return this.refused(program);
       const shared = parts && SharedAnswer.of(request, parts);

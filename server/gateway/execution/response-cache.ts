@@ -69,10 +69,7 @@ export function cacheKeyFor(
   return cacheKeyOf('operation', JSON.stringify(parts), request);
 }
 
-/** An answer, or a part of answers. */
-interface CachedText {
-  /** JSON. */
-  readonly data: string;
+interface Cached {
   /** The dependencies that it was read from. An Array takes less memory here than an Int32Array or a Set. */
   readonly dependencies: readonly Dependency[];
   /** It is true from this index on, until an entry touches one of its dependencies. */
@@ -81,7 +78,13 @@ interface CachedText {
   readonly outdatedAtMs?: number | undefined;
 }
 
-function hasExpired({ outdatedAtMs }: CachedText): boolean {
+/** An answer, or a part of answers. */
+interface CachedText extends Cached {
+  /** JSON. */
+  readonly data: string;
+}
+
+function hasExpired({ outdatedAtMs }: Cached): boolean {
   return outdatedAtMs !== undefined && Date.now() >= outdatedAtMs;
 }
 
@@ -108,15 +111,23 @@ export interface PartKey {
   /** Identifies the selection set. */
   readonly selection: number;
   readonly id: EntityId;
-  /** The properties of the entity that are hidden from the client, or the variables of an answer. Null: no rules hide anything from the client. */
+  /** The entity's hidden properties, the variables of an answer, or the question about a list. Null: no rules hide anything from the client. */
   readonly variant: string | null;
 }
 
-export interface CachedPart extends CachedText, PartKey {
-  /** It is true for the clients that agree with all of them. */
-  readonly decisions: readonly Decision[];
+interface Part extends Cached, PartKey {
   /** It was true from this index up to `trueSince`. */
   readonly madeAt: LogIndex;
+}
+
+/** See `IdsCache`. */
+interface CachedIds extends Part {
+  readonly ids: readonly EntityId[];
+}
+
+export interface CachedPart extends Part, CachedText {
+  /** It is true for the clients that agree with all of them. */
+  readonly decisions: readonly Decision[];
   /** How many clients in a row did not agree. */
   disagreements: number;
 }
@@ -127,12 +138,13 @@ function hashOfPart({ selection, id, variant }: PartKey): number {
   return mix(mix(seed ^ id) ^ (id / 2 ** 32));
 }
 
-function bytesOf(cached: CachedResponse | CachedPart, key: string | number): number {
-  const more =
-    'decisions' in cached
-      ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, cached.variant?.length ?? 0)
-      : String(key).length;
-  return bytesOfEach + cached.data.length + 8 * cached.dependencies.length + more;
+type Entry = CachedResponse | CachedPart | CachedIds;
+
+function bytesOf(cached: Entry, key: string | number): number {
+  const ofKey = 'variant' in cached ? (cached.variant?.length ?? 0) : String(key).length;
+  const ofData = 'ids' in cached ? 8 * cached.ids.length : cached.data.length;
+  const ofDecisions = 'decisions' in cached ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, 0) : 0;
+  return bytesOfEach + ofKey + ofData + ofDecisions + 8 * cached.dependencies.length;
 }
 
 /** The memory of an answer without its texts and dependencies. */
@@ -149,7 +161,7 @@ const largestShare = 1 / 64;
 export class ResponseCache {
   readonly benefitOf = oncePer((_operation: CompiledOperation) => new CacheBenefit(responsesPerHit));
   /** The cached responses and parts. Null if there is no memory for any. */
-  readonly #entries: LRUCache<string | number, CachedResponse | CachedPart> | null;
+  readonly #entries: LRUCache<string | number, Entry> | null;
   readonly #seen = new SeenRequests();
   /** The memory that it may take now. */
   #bytesAllowed: number;
@@ -225,7 +237,7 @@ export class ResponseCache {
     return this.#entries !== null && this.#seen.ask(hashOfPart(key));
   }
 
-  setPart(part: CachedPart): void {
+  setPart(part: CachedPart | CachedIds): void {
     this.#entries?.set(hashOfPart(part), part);
     this.#makeSpace();
   }
@@ -233,14 +245,14 @@ export class ResponseCache {
   /** An answer that may still be true. */
   find(cacheKey: ResponseCacheKey): CachedResponse | undefined {
     const cached = this.#entries?.get(cacheKey);
-    return cached === undefined || 'decisions' in cached || hasExpired(cached) ? undefined : cached;
+    return cached === undefined || 'variant' in cached || hasExpired(cached) ? undefined : cached;
   }
 
   /** A part that is true in the present run of the session. */
-  findPart(key: PartKey, session: ReadSession): CachedPart | null {
+  findPart(key: PartKey, session: ReadSession): CachedPart | CachedIds | null {
     const slot = hashOfPart(key);
     const part = this.#entries?.get(slot);
-    if (part === undefined || !('decisions' in part) || hasExpired(part)) return null;
+    if (part === undefined || !('variant' in part) || hasExpired(part)) return null;
     if (part.id !== key.id || part.selection !== key.selection || part.variant !== key.variant) return null;
     const index = session.index();
     return index >= part.madeAt && (index <= part.trueSince || this.#isUntouched(slot, part, session)) ? part : null;
@@ -263,7 +275,7 @@ export class ResponseCache {
     return true;
   }
 
-  #isUntouched(key: string | number, cached: CachedText, session: ReadSession): boolean {
+  #isUntouched(key: string | number, cached: Cached, session: ReadSession): boolean {
     const [index, since] = [session.index(), cached.trueSince];
     if (since === index) return true;
     if (since > index || session.isTouched(cached.dependencies, since)) {

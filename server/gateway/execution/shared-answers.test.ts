@@ -93,7 +93,8 @@ test.each([
   markShared(shared);
   const setPart = vi.spyOn(shared.responseCache, 'setPart');
   for (let times = 0; times < 3; times++) await ask(shared, 'eve', query);
-  expect(setPart.mock.lastCall?.[0].decisions.length).toBeLessThan(5);
+  const [part] = setPart.mock.lastCall ?? [];
+  expect(part && 'decisions' in part ? part.decisions.length : Infinity).toBeLessThan(5);
   expect(await ask(shared, null, query)).toEqual({ isShared: true });
   expect(await ask(shared, 'ada', query)).toEqual(await ask(alone, 'ada', query));
 });

@@ -65,6 +65,12 @@ export class CachedGraph implements ScannedGraph {
     return ids;
   }
 
+  /** Those of the entities that have this single association, and then the end of each one, also if that is hidden. */
+  withStoredEnds(ids: readonly EntityId[], type: AssociationType): readonly EntityId[] {
+    const ends = ids.map((id) => this.#known(this.#context.unfiltered.newest(id, type, 'to')));
+    return [...ids.filter((_, nth) => ends[nth] !== null), ...ends.filter((end) => end !== null)];
+  }
+
   /** The graph with its hidden associations, within the same bound. */
   stored(): ScannedGraph {
     const reader = this.#context.unfiltered;

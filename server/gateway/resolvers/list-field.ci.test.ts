@@ -95,7 +95,8 @@ async function startChat() {
 /** A note with the rank 7 has `shared` in its place if it comes from the cache. */
 function markCachedRows({ responseCache }: TestGateway): void {
   const setPart = responseCache.setPart.bind(responseCache);
-  responseCache.setPart = (part) => setPart({ ...part, data: part.data.replace('"rank":7', '"shared":1') });
+  responseCache.setPart = (part) =>
+    setPart('data' in part ? { ...part, data: part.data.replace('"rank":7', '"shared":1') } : part);
 }
 
 stopClock();
@@ -159,6 +160,18 @@ test('counting the entries before a cursor decides no rule for older ones', asyn
   const withoutOlder = await count();
   for (let nth = 0; nth < 10; nth++) await write('Create', 'Note', { room, rank: 0, author: people[0] });
   expect(await count()).toBe(withoutOlder);
+});
+
+test('the entries that a count has read for two people are not read for a third', async () => {
+  const { shared, ask, write, room, people, lookups } = await startChat();
+  for (let nth = 0; nth < 30; nth++) await write('Create', 'Note', { room, rank: nth, author: people[0] });
+  const costs: number[] = [];
+  for (const login of ['bob', 'cid', 'dan']) {
+    const query = `{ ${login}: rooms { nodes { notes(where: { rank: { gt: 27 } }) { totalCount } } } }`;
+    expect(await ask(shared, login, query)).toContain('"totalCount":2');
+    costs.push(lookups());
+  }
+  expect(costs[2]).toBeLessThanOrEqual((costs[1] ?? 0) - 30);
 });
 
 test('people share a row with «mine» unless they have an entry in it', async () => {

@@ -215,11 +215,28 @@ export class ListField {
     const [{ from }, { type }, context] = [row, this.#association, this.#context];
     if (row.matches !== undefined && context.plans === null) return row.matches;
     if (!this.#bindClient(from, count)) return nobody;
-    return (row.matches = this.#visibleMatches(this.#graph.storedEnds(from, type, count), (ids) => {
+    return (row.matches = this.#visibleMatches(this.#candidateEnds(from, count), (ids) => {
       const visible = inMemory(context.visibleEndsAmong(from, type, ids));
       if (this.#loop.associated.length > 0) context.noteVisibleEnds(visible, type);
       return visible;
     }));
+  }
+
+  /** `#candidates` of a whole list. What is read of each entry is cached, if it is the same for all clients. */
+  #candidateEnds(from: EntityId, count: number): readonly EntityId[] {
+    const [{ own, shared }, association] = [this.#loop, this.#association];
+    const stored = () => this.#graph.storedEnds(from, association.type, count);
+    if (shared === null || count < loopThresholds.shared) return this.#candidates(stored());
+    const { question, step } = shared;
+    const known = this.#context.sharedIds({ association, from, question }, () => {
+      const ids = this.#meeting(stored(), own);
+      return step === null ? ids : this.#graph.withStoredEnds(ids, step.association);
+    });
+    if (step === null) return known;
+    const ends = known.slice(known.length / 2);
+    const inSet = this.#meeting(ends, step.where, this.#scanOfStored());
+    let next = 0;
+    return known.slice(0, ends.length).filter((_, nth) => ends[nth] === inSet[next] && ++next > 0);
   }
 
   #edgesTo(ends: readonly EntityId[], from: EntityId, head: Head | null): readonly Association[] {
@@ -312,20 +329,25 @@ export class ListField {
   }
 
   #matchingEdges(from: EntityId, stored: readonly Association[]): readonly Association[] {
-    return this.#visibleMatches(stored, (edges) => this.#graph.visible(from, this.#association.type, edges));
+    return this.#visibleMatches(this.#candidates(stored), (edges) =>
+      this.#graph.visible(from, this.#association.type, edges),
+    );
   }
 
   /**
-   * The loop over stored entries, which are ids or edges. Rules cost more than a set of the client or an entry's own values,
-   * and each decision narrows who can share the row. So `visibleOf` gets only the entries that these leave.
+   * The stored entries, as ids or edges, that the sets of the client and their own values leave. Rules are decided only
+   * for these, since they cost more, and each decision narrows who can share the row.
    */
+  #candidates<Entry extends EntityId | Association>(stored: readonly Entry[]): readonly Entry[] {
+    const { inSets, own } = this.#loop;
+    return this.#meeting(inSets.length === 0 ? stored : this.#meeting(stored, inSets, this.#scanOfStored()), own);
+  }
+
   #visibleMatches<Entry extends EntityId | Association>(
-    stored: readonly Entry[],
+    candidates: readonly Entry[],
     visibleOf: (entries: readonly Entry[]) => readonly Entry[],
   ): readonly Entry[] {
-    const { inSets, own, associated } = this.#loop;
-    const candidates = inSets.length === 0 ? stored : this.#meeting(stored, inSets, this.#scanOfStored());
-    return this.#meeting(visibleOf(this.#meeting(candidates, own)), associated);
+    return this.#meeting(visibleOf(candidates), this.#loop.associated);
   }
 
   #meeting<Entry extends EntityId | Association>(

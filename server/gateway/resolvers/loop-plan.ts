@@ -32,6 +32,8 @@ export interface LoopPlan {
    * does. A set of the client decides them (`ClientSets`). A stored entry that fails them is no match under any rules.
    */
   readonly inSets: Conditions;
+  /** What the loop reads of each entry, if that is the same for all clients. */
+  readonly shared: SharedRead | null;
   /** A condition is about the time or the properties of the entry's edge, so its id is not enough. */
   readonly needsEdges: boolean;
   /** The conditions only leave entries out, as `parent: null` does. So the head of a long list probably fills a page. */
@@ -43,6 +45,13 @@ export interface LoopPlan {
   readonly namesEnds: boolean;
   /** How the conditions depend on the client. Null if they do not. */
   readonly ofClient: ClientInList | null;
+}
+
+/** The entries that meet `own`, with the ends of a single association if these are then looked for in a set of the client. */
+interface SharedRead {
+  /** Equal for equal reads. */
+  readonly question: string;
+  readonly step: AssociatedCondition | null;
 }
 
 interface ClientInList {
@@ -66,13 +75,15 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
     concerns: paths.some(followsList) ? null : ruleOfPaths(list, paths),
     isKeyed: paths.every((path) => namesClient(path) || search([path]).combination !== undefined),
   };
+  const [own, inSets] = [where.filter((each) => !followsAssociation([each])), where.filter(endsInSet)];
   return {
     where,
-    own: where.filter((each) => !followsAssociation([each])),
+    own,
     associated: where.filter((each) => followsAssociation([each])),
     search: search(where),
     start: start ? [start] : null,
-    inSets: where.filter(endsInSet),
+    inSets,
+    shared: sharedRead(own, inSets),
     needsEdges: where.some(isAboutEdge),
     isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasReverseLookup),
     namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasReverseLookup(each)),
@@ -88,6 +99,14 @@ export function isForLoop(declarations: Declarations, query: AnyIndexedQuery): b
     if (each.operator !== undefined && operators[each.operator].needsWholeText) return false;
     return typesIn(each.type).every((type) => rights.guardOf(type, each.property) === undefined);
   });
+}
+
+function sharedRead(own: Conditions, [first, second]: Conditions): SharedRead | null {
+  const step = first?.kind === 'associated' && first.newest === 1 && second === undefined ? first : null;
+  // Any other set is tested first, and leaves few entries to read.
+  const isWorthIt = step !== null || (first === undefined && own.length > 0);
+  if (!isWorthIt || leafConditions(own).some(namesClient)) return null;
+  return { question: JSON.stringify([step?.association, own]), step };
 }
 
 function endsInSet(condition: Condition): boolean {

@@ -75,7 +75,7 @@ test('an empty list needs no decision, and its first entry outdates the part', a
   const voters = (...nodes: object[]) => ({ notes: { nodes: [{ voters: { nodes } }] } });
   const setPart = vi.spyOn(shared.responseCache, 'setPart');
   for (let times = 0; times < 3; times++) await ask(shared, 'ada', query);
-  expect(setPart.mock.lastCall?.[0].decisions).toEqual([]);
+  expect(setPart.mock.lastCall?.[0]).toHaveProperty('decisions', []);
 
   await change({ addAssociation: { from: notes[0], type: 'votedby', to: people[1], properties: { value: 1 } } });
   for (let times = 0; times < 3; times++) expect(await ask(shared, 'ada', query)).toEqual(voters());

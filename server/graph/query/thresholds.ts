@@ -51,6 +51,8 @@ export const loopThresholds = {
   /** The longest list whose ids are checked against a set of the client, or counted under rules. */
   intersected: bound(1_024, { small: 5 }),
   counted: bound(256, { small: 3 }),
+  /** From this length on, what all clients read of each entry is cached between requests. */
+  shared: bound(8, { small: 1 }),
   /** The head of a long list is read while one of so many entries matches. */
   sparseness: 4,
 };
