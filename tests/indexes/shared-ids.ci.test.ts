@@ -1,5 +1,6 @@
 // Goal: what the loop of a list reads for one client serves the next one, until a commit changes it.
-// Method: each client asks once, so that no cached response answers. Plain loops give the expected answers.
+// Method: later clients use what the first have read, and their responses are cached in turn.
+// Plain loops give the expected answers.
 import { expect, onTestFinished, test } from 'vitest';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
@@ -71,7 +72,7 @@ test('each client gets its own answer while the replies change', { timeout: 60_0
   const random = seededRandom(1);
   const below = (count: number): number => Math.floor(random() * count);
   for (let step = 0; step < 60; step++) {
-    for (let me = step % 5; me < size; me += 5)
+    for (const me of [step % size, 0, 0, 1, 1, 1])
       expect(await graph.as(`p${me}`).query(query), `step ${step}, person ${me}`).toEqual(expectedFor(me));
     const [reply] = replies.slice(below(replies.length));
     if (reply === undefined) throw new Error('all replies are deleted');
