@@ -6,7 +6,7 @@ import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
 import { DocumentScope } from './document-scope.ts';
 import type { Document } from './document-set.ts';
-import { firstSorted } from './first-sorted.ts';
+import { firstSorted } from '#server/graph/query/first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
 import { WordRead } from './word-read.ts';
 

@@ -5,7 +5,7 @@ import { compareValues } from '#server/graph/query/operators.ts';
 import { indexParts, partBeginning } from '#server/graph/query/search-words.ts';
 import { searchedTexts, searchedWords, wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import type { FindPosition, FindQuery, FindStage, SearchedType } from '#server/graph/query/word-search.ts';
-import { firstSorted } from './first-sorted.ts';
+import { firstSorted } from '#server/graph/query/first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
 import { idOf } from './ordered-index.ts';
 import { IdScope } from './search-scope.ts';

@@ -2,6 +2,7 @@
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
+import { firstSorted } from '#server/graph/query/first-sorted.ts';
 import type { Steps } from '../context/long-work.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
 import type { ListEnds } from '#server/graph/cache-key.ts';
@@ -134,26 +135,10 @@ export function* firstOf<Item>(
   count: number,
   compare: (left: Item, right: Item) => number,
 ): Steps<Item[]> {
-  const first: Item[] = [];
+  let first: Item[] = [];
   for (let start = 0; start < items.length; start += entriesPerStep) {
-    keepFirst(first, items.slice(start, start + entriesPerStep), count, compare);
+    first = firstSorted(first.concat(items.slice(start, start + entriesPerStep)), count, compare);
     yield;
   }
   return first;
-}
-
-/** Adds items to `first`, which is sorted, and cuts it to `count`. In a generator, this loop would take memory for each item. */
-function keepFirst<Item>(
-  first: Item[],
-  items: readonly Item[],
-  count: number,
-  compare: (left: Item, right: Item) => number,
-): void {
-  let last = first[count - 1];
-  for (const item of items) {
-    if ((last !== undefined && compare(item, last) >= 0) || first.push(item) < 2 * count) continue;
-    first.sort(compare).splice(count);
-    last = first.at(-1);
-  }
-  first.sort(compare).splice(count);
 }

@@ -3,8 +3,8 @@ export function firstSorted<Item>(
   items: readonly Item[],
   length: number,
   compare: (one: Item, other: Item) => number,
-  isListed: (item: Item) => boolean,
-): readonly Item[] {
+  isListed: (item: Item) => boolean = () => true,
+): Item[] {
   let first: Item[] = [];
   let last: Item | undefined;
   for (const item of items) {
