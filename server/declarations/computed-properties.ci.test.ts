@@ -206,9 +206,12 @@ test('a computed property with a rule is null for others, and no condition tells
 });
 
 describe('declarations', () => {
+  const keyOf = (types: string) =>
+    [...(schemaWith(types).declarations.entities.get('Tool')?.properties.values() ?? [])].at(-1)?.computed?.key;
+
   test.each([
-    ['n: Int @computed', 'must state one of count, sum and avg'],
-    ['n: Int @computed(count: "reviews", sum: "reviews.stars")', 'must state one of count, sum and avg'],
+    ['n: Int @computed', 'must state one of count, sum, avg, min and max'],
+    ['n: Int @computed(count: "reviews", sum: "reviews.stars")', 'must state one of count, sum, avg, min and max'],
     ['n: Int @computed(count: "review")', 'Tool has no list of associations "review"'],
     ['n: Int @computed(count: "name")', 'Tool has no list of associations "name"'],
     ['n: Int @computed(count: "reviews.stars")', 'count takes only a list: "reviews"'],
@@ -218,6 +221,18 @@ describe('declarations', () => {
     ['n: Float @computed(avg: "users.age")', 'a User can be in any number of such lists'],
     ['n: Float! @computed(avg: "reviews.stars")', 'its type must be Float, which is null for an empty list'],
     ['n: Int @computed(sum: "users.hours")', 'its type must be Float! or Float'],
+    ['n: Int! @computed(max: "reviews.stars")', 'its type must be Int, which is null for an empty list'],
+    ['n: Int @computed(min: "reviews.createdAt")', 'its type must be DateTime'],
+    ['n: Int @computed(max: "reviews.text")', 'text is not an Int, a Float or a DateTime'],
+    ['n: Float @computed(sum: "reviews.createdAt")', 'createdAt is not an Int or a Float'],
+    ['n: Int @computed(count: "reviews", where: { text: { eq: "" } })', 'properties with @index'],
+    ['n: Int @computed(count: "reviews", where: {})', 'its where is invalid: it states no condition'],
+    ['n: Int @computed(count: "users", where: { id: { isMe: true } })', 'the value is the same for everybody'],
+    ['n: Int @computed(count: "reviews", where: { tool: { createdAt: { eq: null } } })', 'is about other entities'],
+    [
+      'n: Int @computed(count: "users", where: { createdAt: { eq: null } })',
+      'a User can be in any number of such lists',
+    ],
     ['n: [Int] @computed(count: "reviews")', 'its type must be Int! or Int'],
     ['n: Int @computed(count: "reviews") @default(value: 1)', 'it has @default'],
     ['n: Review @association(type: "best") @computed(count: "reviews")', 'it is not a property of an entity'],
@@ -247,9 +262,24 @@ describe('declarations', () => {
     },
   );
 
+  test.each([
+    ['extend type Review @access(field: "stars", read: [])', '{ stars: { gt: 3 } }'],
+    ['type Flag @entity @access(read: []) { name: String } extend type Review { flag: Flag }', '{ flag: null }'],
+  ])('with %s, a count of those with %s must be declared to include hidden ones', (hidden, where) => {
+    const counting = (more: string) => () => schemaWith(toolWith(`n: Int @computed(count: "reviews"${more})`, hidden));
+    expect(counting('')).not.toThrow();
+    expect(counting(`, where: ${where}`)).toThrow('state includeHidden: true');
+    expect(counting(`, where: ${where}, includeHidden: true`)).not.toThrow();
+  });
+
+  test('a changed condition, or a changed default that it compares, is another computation', () => {
+    const counting = (bound: number) =>
+      toolWith(`n: Int @computed(count: "reviews", where: { stars: { gt: ${bound} } })`);
+    const schemas = [counting(1), counting(2), counting(1).replace('stars: Int', 'stars: Int @default(value: 3)')];
+    expect(new Set(schemas.map(keyOf)).size).toBe(3);
+  });
+
   test('renaming keeps the stored accumulators, and another computation does not', () => {
-    const keyOf = (types: string) =>
-      [...(schemaWith(types).declarations.entities.get('Tool')?.properties.values() ?? [])].at(-1)?.computed?.key;
     const rating = toolWith('rating: Float @computed(avg: "reviews.stars")');
     const renamed = toolWith('mark: Float @computed(avg: "reviews.points")').replace(
       'stars: Int',

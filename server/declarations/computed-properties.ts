@@ -1,9 +1,10 @@
-/** Reads `@computed`, which declares a property as the count, sum or average of a list. */
+/** Reads `@computed`, which declares a property as the count, sum, average, minimum or maximum of a list. */
 import { hash } from 'node:crypto';
-import { Kind, type DocumentNode, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText } from './type-nodes.ts';
+import { Kind } from 'graphql';
+import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
 import { accumulatorPrefix } from '#server/graph/computed/accumulator.ts';
-import { typesIn } from '#server/graph/declarations.ts';
+import { declaredAssociation, typesIn } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,
   Computation,
@@ -11,14 +12,22 @@ import type {
   PropertyDeclaration,
   Summation,
 } from '#server/graph/declarations.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { AssociationType } from '#server/graph/identifiers.ts';
+import type { Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
+import { formsOf } from '#server/graph/query/property-indexes.ts';
+import { listProperties, type ListProperty } from '#server/graph/query/where.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
 import { isStatedByApp } from '#server/graph/rules/read-rights.ts';
-import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { entityTypeName, propertyName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
 /** With the stored names. */
 type Declared = Omit<Declarations, 'digest'>;
 
-const kinds = ['count', 'sum', 'avg'] as const;
+const kinds = ['count', 'sum', 'avg', 'min', 'max'] as const;
+type StatedKind = (typeof kinds)[number];
 /** These directives are about values that clients write. */
 const forWritten = ['default', 'constraint'];
 
@@ -26,13 +35,9 @@ const forWritten = ['default', 'constraint'];
 class NotComputable extends Error {}
 
 /** The entity types, with the computations of their properties. */
-export function withComputed(
-  { definitions }: DocumentNode,
-  declared: Declared,
-  errors: SchemaErrors,
-): Declared['entities'] {
-  const objects = definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
-  const reader = new ComputationReader(objects, declared);
+export function withComputed(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): Declared['entities'] {
+  const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
+  const reader = new ComputationReader(objects, declared, new RuleWhere(typeDefs, declared, null));
   const entities = new Map(declared.entities);
   for (const object of objects)
     for (const field of object.fields?.filter(isComputed) ?? [])
@@ -42,7 +47,11 @@ export function withComputed(
         const written = declaration && shownProperties(declaration.properties).get(field.name.value);
         if (!declaration || !written) throw new NotComputable('it is not a property of an entity');
         const computed = reader.read({ object, field, type: declaration.type, property: written });
-        const property = { ...written, computed, defaultValue: computed.kind === 'avg' ? undefined : 0 };
+        const property = {
+          ...written,
+          computed,
+          defaultValue: ['count', 'sum'].includes(computed.kind) ? 0 : undefined,
+        };
         const properties = new Map(declaration.properties).set(property.name, property);
         entities.set(declaration.type, { ...declaration, properties });
       } catch (error) {
@@ -64,107 +73,168 @@ interface ComputedField {
   readonly property: PropertyDeclaration;
 }
 
-type Source = Pick<Summation, 'property' | 'members'>;
+type Source = Pick<Summation, 'property' | 'isOfAssociation'>;
+
+/** What a computation reads of each entry. */
+interface Reading extends Source {
+  readonly where: Conditions;
+  readonly followed: readonly AssociationType[];
+  /** The properties that it takes or compares. */
+  readonly properties: readonly ListProperty[];
+}
 
 /** Its methods throw NotComputable. */
 class ComputationReader {
   readonly #objects: readonly ObjectTypeDefinitionNode[];
   readonly #declared: Declared;
+  readonly #where: RuleWhere;
 
-  constructor(objects: readonly ObjectTypeDefinitionNode[], declared: Declared) {
+  constructor(objects: readonly ObjectTypeDefinitionNode[], declared: Declared, where: RuleWhere) {
     this.#objects = objects;
     this.#declared = declared;
+    this.#where = where;
   }
 
   read({ object, field, type, property }: ComputedField): Computation {
     const directive = directiveOf(field, 'computed');
     const [kind, another] = kinds.filter((each) => directiveText(directive, each) !== null);
     if (kind === undefined || another !== undefined)
-      throw new NotComputable('@computed must state one of count, sum and avg, as in @computed(count: "reviews")');
+      throw new NotComputable(
+        '@computed must state one of count, sum, avg, min and max, as in @computed(count: "reviews")',
+      );
     const misplaced = forWritten.find((name) => directiveOf(field, name) !== undefined);
     if (misplaced !== undefined) throw new NotComputable(`it has @${misplaced}, which is for values that are written`);
     const [name = '', ...path] = (directiveText(directive, kind) ?? '').split('.');
-    const list = this.#listOf(object, name);
+    const { list, node } = this.#listOf(object, name);
     if (path.length !== (kind === 'count' ? 0 : 1))
       throw new NotComputable(
         kind === 'count' ? `count takes only a list: "${name}"` : `${kind} takes a list and a number: "${name}.NUMBER"`,
       );
-    const ofList = { type, association: list.type };
-    const computation =
-      kind === 'count' ? { kind, ...ofList } : { kind, ...ofList, ...this.#sourceOf(list, name, path.join('')) };
-    const source = computation.kind === 'count' ? null : computation;
-    refuseOtherType(property, { kind, isWhole: source?.property.kind === 'Int' });
+    const source = kind === 'count' ? ones : this.#sourceOf(list, { kind, listName: name, name: path.join('') });
+    const reading = this.#readingOf(list, source, this.#conditionsOf(directive, node, list));
+    const members = this.#membersOf(list, name, reading);
+    refuseOtherType(property, kind, source.property);
     const isMeant = directive?.arguments?.some(({ value }) => value.kind === Kind.BOOLEAN && value.value) === true;
-    if (!isMeant && this.#isPartlyHidden(list, source))
+    if (!isMeant && this.#isPartlyHidden(list, reading))
       throw new NotComputable(
         `rules hide parts of ${name} from some clients, and the number would tell of them: state includeHidden: true if that is intended`,
       );
-    const { members = null, property: summed = null } = source ?? {};
-    const determining = [kind, type, list.type, members, summed?.name, summed?.defaultValue];
-    return {
-      ...computation,
-      key: accumulatorPrefix + hash('sha256', JSON.stringify(determining), 'base64url').slice(0, 12),
-    };
+    const { where, followed, properties } = reading;
+    const determining = [kind, type, list.type, members, source.property?.name, source.property?.defaultValue];
+    const isPlain = where.length === 0 && kind !== 'min' && kind !== 'max';
+    // For stored data of 0.8.0: what it could compute keeps its key.
+    const more = isPlain ? [] : [where, properties.map(meaningOf)];
+    const key = accumulatorPrefix + hash('sha256', JSON.stringify([...determining, ...more]), 'base64url').slice(0, 12);
+    const ofList = { key, type, association: list.type };
+    if (kind === 'count' && isPlain) return { kind, ...ofList };
+    return { kind: kind === 'count' ? 'sum' : kind, ...ofList, ...source, where, followed, members };
   }
 
-  #listOf(object: ObjectTypeDefinitionNode, name: string): AssociationDeclaration {
-    const field = object.fields?.find((each) => each.name.value === name);
-    const stated = field && directiveText(directiveOf(field, 'association'), 'type');
-    const association = stated ? typeNamed(this.#declared.associations, stated) : undefined;
-    if (association?.single === false) return association;
+  #listOf(object: ObjectTypeDefinitionNode, name: string) {
+    const node = object.fields?.find((each) => each.name.value === name);
+    const stated = node && directiveText(directiveOf(node, 'association'), 'type');
+    const list = stated ? typeNamed(this.#declared.associations, stated) : undefined;
+    if (node !== undefined && list?.single === false) return { list, node };
     throw new NotComputable(`${object.name.value} has no list of associations ${JSON.stringify(name)}`);
   }
 
   /** `listName` and `name`: as the directive states them. */
-  #sourceOf(list: AssociationDeclaration, listName: string, name: string): Source {
-    const { associations, entities } = this.#declared;
-    const { inverse, toType: type } = list;
+  #sourceOf(list: AssociationDeclaration, stated: { kind: StatedKind; listName: string; name: string }): Source {
+    const { kind, listName, name } = stated;
+    const entity = this.#declared.entities.get(list.toType);
     const ofAssociation = shownProperties(list.properties?.properties ?? new Map()).get(name);
-    const property = ofAssociation ?? shownProperties(entities.get(type)?.properties ?? new Map()).get(name);
-    const member = entityTypeName(this.#declared, type);
+    const property = ofAssociation ?? listProperties(entity, null).get(name)?.property;
+    const member = entityTypeName(this.#declared, list.toType);
     if (property === undefined)
       throw new NotComputable(
-        typesIn(type).length > 1
+        typesIn(list.toType).length > 1
           ? `${listName} has entities of several types, and its associations have no property ${name}`
           : `neither ${member} nor the associations of ${listName} have a property ${name}`,
       );
-    if (property.list || (property.kind !== 'Int' && property.kind !== 'Float'))
-      throw new NotComputable(`${name} is not an Int or a Float`);
-    if (ofAssociation !== undefined) return { property, members: null };
+    const takesTimes = kind === 'min' || kind === 'max';
+    if (property.list || !['Int', 'Float', ...(takesTimes ? ['DateTime'] : [])].includes(property.kind))
+      throw new NotComputable(`${name} is not an Int${takesTimes ? ', a Float or a DateTime' : ' or a Float'}`);
     const fields = this.#objects.find((each) => each.name.value === member)?.fields ?? [];
-    if (fields.some((field) => field.name.value === name && isComputed(field)))
+    if (ofAssociation === undefined && fields.some((field) => field.name.value === name && isComputed(field)))
       throw new NotComputable(`${member}.${name} is computed itself`);
-    // Otherwise the change of one value could change any number of entities.
-    if (inverse === null || associations.get(inverse)?.single !== true)
-      throw new NotComputable(
-        `a ${member} can be in any number of such lists: declare the inverse of ${listName} as a single association of ${member}, or make ${name} a property of the association`,
-      );
-    return { property, members: { type, inverse } };
+    return { property, isOfAssociation: ofAssociation !== undefined };
+  }
+
+  #conditionsOf(directive: ConstDirectiveNode | undefined, node: FieldDefinitionNode, list: AssociationDeclaration) {
+    const value = directive && directiveValue(directive, 'where');
+    try {
+      return value === undefined || value.kind === Kind.NULL ? [] : this.#where.readOfList(value, node, list);
+    } catch (error) {
+      throw error instanceof GraphError ? new NotComputable(`its where is invalid: ${error.message}`) : error;
+    }
+  }
+
+  #readingOf(list: AssociationDeclaration, source: Source, where: Conditions): Reading {
+    const all = [...listProperties(this.#declared.entities.get(list.toType), list).values()];
+    const properties = source.property === null ? [] : [{ ...source, property: source.property }];
+    const followed: AssociationType[] = [];
+    for (const leaf of leafConditions(where))
+      if (leaf.kind === 'value') properties.push(...all.filter((each) => isAbout(leaf, each)));
+      else if (leaf.kind !== 'associated')
+        throw new NotComputable('its where has isMe, and the value is the same for everybody');
+      // Otherwise the change of one entity could change any number of others.
+      else if (leaf.newest !== 1 || leaf.where.length > 0)
+        throw new NotComputable(
+          'its where is about other entities: it may ask for the values of an entry, and whether it has a single association, as in { parent: null }',
+        );
+      else if (leaf.inverse === null)
+        throw new NotComputable('its where asks for an association without an inverse, which outlives its end');
+      else followed.push(leaf.association);
+    return { ...source, where, followed, properties };
+  }
+
+  #membersOf(list: AssociationDeclaration, listName: string, { properties, followed }: Reading): Summation['members'] {
+    const { inverse, toType: type } = list;
+    const own = properties.find(({ isOfAssociation }) => !isOfAssociation);
+    if (own === undefined && followed.length === 0) return null;
+    if (inverse !== null && this.#declared.associations.get(inverse)?.single === true) return { type, inverse };
+    // The change of one value could change any number of entities.
+    const member = entityTypeName(this.#declared, type);
+    const other = own === undefined ? '' : `, or make ${propertyName(own.property)} a property of the association`;
+    throw new NotComputable(
+      `a ${member} can be in any number of such lists: declare the inverse of ${listName} as a single association of ${member}${other}`,
+    );
   }
 
   /** The rules of modules do not count: they may be newer than the schema of the app. */
-  #isPartlyHidden({ type, inverse, toType }: AssociationDeclaration, source: Source | null): boolean {
+  #isPartlyHidden(list: AssociationDeclaration, { properties: read, followed }: Reading): boolean {
     const { types, properties, associations } = this.#declared.rules ?? {};
+    const own = read.filter(({ isOfAssociation }) => !isOfAssociation);
+    const lists = [list, ...followed.map((type) => declaredAssociation(this.#declared, type))];
     const rules = [
-      source?.members ? properties?.get(toType)?.get(source.property.name) : undefined,
-      ...typesIn(toType).map((each) => types?.get(each)),
-      ...[type, inverse ?? type].map((each) => associations?.get(each)),
+      ...own.map(({ property }) => properties?.get(list.toType)?.get(property.name)),
+      ...lists.flatMap(({ toType }) => typesIn(toType)).map((each) => types?.get(each)),
+      ...lists.flatMap(({ type, inverse }) => [type, inverse ?? type]).map((each) => associations?.get(each)),
     ];
     return rules.some((each) => each !== undefined && isStatedByApp(each.read));
   }
 }
 
-/** `isWhole`: the values that are added up are whole numbers. */
-function refuseOtherType(
-  property: PropertyDeclaration,
-  { kind, isWhole }: { readonly kind: Computation['kind']; readonly isWhole: boolean },
-): void {
+const ones: Source = { property: null, isOfAssociation: false };
+
+function isAbout({ property: key, isOfAssociation = false }: IndexCondition, listed: ListProperty): boolean {
+  return listed.isOfAssociation === isOfAssociation && formsOf(listed.property).some((form) => form.key === key);
+}
+
+/** All that decides how the stored values of a property are read. */
+function meaningOf({ property: { name, kind, defaultValue }, isOfAssociation }: ListProperty): readonly unknown[] {
+  return [name, kind, defaultValue, isOfAssociation];
+}
+
+function refuseOtherType(property: PropertyDeclaration, kind: StatedKind, source: PropertyDeclaration | null): void {
   const allowed = {
     count: ['Int!', 'Int'],
-    sum: [...(isWhole ? ['Int!', 'Int'] : []), 'Float!', 'Float'],
+    sum: [...(source?.kind === 'Int' ? ['Int!', 'Int'] : []), 'Float!', 'Float'],
     avg: ['Float'],
-  };
-  if (!property.list && allowed[kind].includes(property.kind + (property.required ? '!' : ''))) return;
-  const reason = kind === 'avg' ? ', which is null for an empty list' : '';
-  throw new NotComputable(`its type must be ${allowed[kind].join(' or ')}${reason}`);
+    min: [source?.kind],
+    max: [source?.kind],
+  }[kind];
+  if (!property.list && allowed.includes(property.kind + (property.required ? '!' : ''))) return;
+  const reason = kind === 'count' || kind === 'sum' ? '' : ', which is null for an empty list';
+  throw new NotComputable(`its type must be ${allowed.join(' or ')}${reason}`);
 }

@@ -1,8 +1,14 @@
-/** Reads the `where` of a rule, as that of a query is read. */
+/** Reads the `where` of a rule or of a computed property, as that of a query is read. */
 import { buildASTSchema, coerceInputValue, isInputObjectType, isObjectType, Kind, valueFromASTUntyped } from 'graphql';
-import type { ConstValueNode, DocumentNode, GraphQLSchema, ObjectTypeDefinitionNode } from 'graphql';
+import type {
+  ConstValueNode,
+  DocumentNode,
+  FieldDefinitionNode,
+  GraphQLSchema,
+  ObjectTypeDefinitionNode,
+} from 'graphql';
 import { isDateTime } from '#server/graph/date-time.ts';
-import { isOneOf, type Declarations } from '#server/graph/declarations.ts';
+import { isOneOf, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
@@ -12,8 +18,8 @@ import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { namesClient } from '#server/graph/rules/client-conditions.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { fieldsIn, filterableIn } from './filterable.ts';
-import { directiveOf } from './type-nodes.ts';
+import { fieldsIn, filterableIn, type FilteredList } from './filterable.ts';
+import { directiveOf, namedType } from './type-nodes.ts';
 import { inputsOf } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 
@@ -40,8 +46,23 @@ export class RuleWhere {
 
   /** Throws GraphError if the conditions are invalid. `type`: the stored name of `object`. */
   read(value: ConstValueNode, object: ObjectTypeDefinitionNode, type: string): Conditions {
+    const { filter } = inputsOf(object, new KnownDefinitions(this.#typeDefs.definitions));
+    const conditions = this.#conditions(value, filter, { type, association: null });
+    this.#refuseOthersAsMe(type, conditions);
+    return conditions;
+  }
+
+  /** The same for the entries of a list, with the properties of its associations. `field`: the expanded field of the list. */
+  readOfList(value: ConstValueNode, field: FieldDefinitionNode, association: AssociationDeclaration): Conditions {
+    const argument = field.arguments?.find(({ name }) => name.value === 'where');
+    if (argument === undefined) throw invalid(`${field.name.value} cannot be filtered`);
+    return this.#conditions(value, namedType(argument.type).name.value, { type: association.toType, association });
+  }
+
+  /** `input`: the name of the input type that a query would use. */
+  #conditions(value: ConstValueNode, input: string, list: FilteredList): Conditions {
     const schema = (this.#schema ??= built(this.#typeDefs));
-    const filter = schema?.getType(inputsOf(object, new KnownDefinitions(this.#typeDefs.definitions)).filter);
+    const filter = schema?.getType(input);
     if (schema === null) return [];
     if (value.kind !== Kind.OBJECT || !isInputObjectType(filter))
       throw invalid('it must be an object, such as { isDraft: { eq: false } }');
@@ -61,13 +82,12 @@ export class RuleWhere {
       isPaired: () => true,
       isComputed: () => true,
     };
-    const conditions = conditionsOf(filterableIn(context, { type, association: null }), where, sortForm, {
+    const conditions = conditionsOf(filterableIn(context, list), where, sortForm, {
       isStrict: true,
       isRule: true,
     });
     if (conditions.length === 0) throw invalid('it states no condition');
-    this.#refuseComputed(schema, type, conditions);
-    this.#refuseOthersAsMe(type, conditions);
+    this.#refuseComputed(schema, list.type, conditions);
     return conditions;
   }
 

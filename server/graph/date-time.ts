@@ -1,3 +1,5 @@
+import { timeMsMax, timeMsMin } from './limits.ts';
+
 const pattern =
   /^(\d{4})-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])T([01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{1,9})?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/;
 const daysOfMonth = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
@@ -16,4 +18,10 @@ export function isDateTime(text: string): boolean {
 export function instantOf(text: string): number {
   // oxlint-disable-next-line no-restricted-globals -- The result depends on the text alone, not on the clock.
   return isDateTime(text) ? Date.parse(text) : Number.NaN;
+}
+
+/** The opposite of `instantOf`. An instant outside of the years 1 to 9999 gives the nearest one within them. */
+export function dateTimeOf(instant: number): string {
+  // oxlint-disable-next-line no-restricted-globals -- The result depends on the number alone, not on the clock.
+  return new Date(Math.max(timeMsMin, Math.min(instant, timeMsMax))).toISOString();
 }

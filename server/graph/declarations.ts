@@ -1,4 +1,4 @@
-import type { KeyedCombination } from './query/indexed-query.ts';
+import type { Conditions, KeyedCombination } from './query/indexed-query.ts';
 import type { AccessRules } from './rules/access-rules.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import { stringCharactersMax } from './limits.ts';
@@ -65,11 +65,18 @@ interface ComputedList {
   readonly association: AssociationType;
 }
 
+/** A computation that reads each entry of its list. */
 export interface Summation extends ComputedList {
-  readonly kind: 'sum' | 'avg';
-  /** The property whose values are added up. */
-  readonly property: PropertyDeclaration;
-  /** The entities that have this property, and the single association that leads back from each. Null: the associations have the property. */
+  readonly kind: 'sum' | 'avg' | 'min' | 'max';
+  /** The property whose values are taken. Null: each entry has the value 1, so the sum is a count. */
+  readonly property: PropertyDeclaration | null;
+  /** Whether the associations have the property, and not their entities. */
+  readonly isOfAssociation: boolean;
+  /** The entries that count. They are about nothing but the entry, so only its own changes can change the outcome. */
+  readonly where: Conditions;
+  /** The single associations of an entry whose presence the conditions ask for. */
+  readonly followed: readonly AssociationType[];
+  /** The entities of the list, and the single association that leads back from each. Null: only the associations are read. */
   readonly members: { readonly type: EntityType; readonly inverse: AssociationType } | null;
 }
 

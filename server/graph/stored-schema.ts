@@ -8,6 +8,7 @@
  */
 import { combinationsOf, isCombinationSpace, recordedCombination } from './combinations.ts';
 import { computationsOf } from './computed/progress.ts';
+import { isRanked, isRanking, rankingOf } from './computed/ranking-types.ts';
 import { allKeySpaces, propertyOfSpace, spaceOf, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
 import type {
   AssociationDeclaration,
@@ -147,7 +148,7 @@ export function schemaProperties({
  */
 export function recordTypes(stored: StoredSchema, own: Declarations): StoredSchema {
   const associations = new Map(stored.associations);
-  for (const declaration of own.associations.values()) {
+  for (const declaration of [...own.associations.values(), ...computationsOf(own).filter(isRanked).map(rankingOf)]) {
     const known = stored.associations.get(declaration.type);
     const { inverse } = declaration;
     const isNew = known?.inverses.includes(inverse) !== true;
@@ -404,7 +405,8 @@ export function everyAssociation(
   inForce: Pick<Declarations, 'associations'>,
   stored: StoredSchema,
 ): readonly AssociationDeclaration[] {
-  return [...inForce.associations.values()].map((declaration) => {
+  const all = [...inForce.associations.values()].filter(({ type }) => !isRanking(type));
+  return all.map((declaration) => {
     const inverses = stored.associations.get(declaration.type)?.inverses ?? [declaration.inverse];
     return { ...declaration, inverse: inverses.length === 1 ? (inverses[0] ?? null) : null };
   });

@@ -21,6 +21,8 @@ export const kinds = {
     'a cascade',
     'a private property',
     'a computed property',
+    'a computed property with a condition',
+    'a computed minimum or maximum',
     'a picture',
     'a property of an association',
     'an association without an inverse',

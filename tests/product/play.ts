@@ -256,6 +256,8 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a cascade': app.fields.some(({ onDelete }) => onDelete === 'CASCADE'),
     'a private property': properties.some(({ read }) => read !== undefined),
     'a computed property': properties.some(({ computed }) => computed !== undefined),
+    'a computed property with a condition': properties.some(({ computed }) => computed?.where !== undefined),
+    'a computed minimum or maximum': properties.some(({ computed }) => ['min', 'max'].includes(computed?.by ?? '')),
     'a picture': properties.some(({ kind }) => kind === 'Picture'),
     'a property of an association': app.fields.some(({ hasRank }) => hasRank),
     'an association without an inverse': app.fields.some(({ isOneWay }) => isOneWay),

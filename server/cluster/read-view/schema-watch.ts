@@ -3,6 +3,7 @@ import { combinationsOf, spaceName } from '#server/graph/combinations.ts';
 import { changedBy, setsPart } from '#server/graph/evaluation/combination-keys.ts';
 import { isCreation, type Command, type Operation } from '#server/graph/evaluation/command.ts';
 import { computationsOf, isComputed } from '#server/graph/computed/progress.ts';
+import { isRanking } from '#server/graph/computed/ranking-types.ts';
 import { keySpaces, typeOfSpace } from '#server/graph/declarations.ts';
 import type { Computation, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
@@ -364,7 +365,7 @@ export class SchemaWatch {
     const { associations, keys } = this.#stored ?? emptyStoredSchema;
     return {
       entities: [...keys.keys()].filter((space) => typeOfSpace(space) === space && !declarations.entities.has(space)),
-      associations: [...associations.keys()].filter((type) => !declarations.associations.has(type)),
+      associations: [...associations.keys()].filter((type) => !declarations.associations.has(type) && !isRanking(type)),
     };
   }
 

@@ -1,5 +1,6 @@
 import type { Entry, RaftStatus } from '#consensus/core/types.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
+import { isRanking } from '#server/graph/computed/ranking-types.ts';
 import { typesIn, type Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, CommandRecord, LogPayload } from '#server/graph/payload/log-payload.ts';
@@ -192,7 +193,8 @@ function summaryOf(records: readonly CommandRecord[], declarations: Declarations
         const edge: EdgeEnds = effect.kind === 'association-put' ? effect.association : effect;
         const isInverse: boolean = last !== null && last.from === edge.to && last.to === edge.from;
         last = isInverse ? null : edge;
-        if (!isInverse) count(counts, edge.type, effect.kind === 'association-put' ? 'added' : 'removed');
+        if (!isInverse && !isRanking(edge.type))
+          count(counts, edge.type, effect.kind === 'association-put' ? 'added' : 'removed');
       }
     }
   }

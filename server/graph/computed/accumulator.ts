@@ -1,14 +1,15 @@
 /**
- * A computed property (`@computed`) is the count, sum or average of a list. Its entity holds an accumulator of the list, in a hidden property. The value follows
+ * A computed property (`@computed`) is the count, sum, average, minimum or maximum of a list. Its entity holds an accumulator of the list, in a hidden property. The value follows
  * from the accumulator, so caches, indexes and live queries treat it like that of any other property.
  */
+import { dateTimeOf } from '../date-time.ts';
 import type { Computation } from '../declarations.ts';
 import type { Entity, Properties } from '../entity.ts';
 import { assert } from '../errors.ts';
 
 /**
  * How many values there are, and their sum. The sum is a decimal number with all of its digits, such as `25e-1`. A floating-point sum would collect rounding
- * errors while values come and go.
+ * errors while values come and go. For a minimum or maximum, it holds only that one value (`rankings.ts`).
  */
 export type Accumulator = readonly [count: number, sum: string];
 
@@ -39,11 +40,12 @@ export function withoutAccumulators(properties: Properties): Properties {
 }
 
 /** The value of a computed property. Undefined if the list has no values. */
-export function computedValue(computation: Computation, properties: Properties): number | undefined {
+export function computedValue(computation: Computation, properties: Properties): number | string | undefined {
   const [count, sum] = accumulatorIn(computation, properties);
   if (count === 0) return undefined;
   if (computation.kind === 'count') return count;
-  return computation.kind === 'sum' ? Number(sum) : Number(sum) / count;
+  if (computation.property?.kind === 'DateTime') return dateTimeOf(Number(sum));
+  return computation.kind === 'avg' ? Number(sum) / count : Number(sum);
 }
 
 /** Takes one value out of an accumulator, and another one into it. Null: none. */

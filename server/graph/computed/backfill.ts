@@ -2,11 +2,13 @@
 import { bound } from '../bound.ts';
 import type { ListPrefix } from '../cache-key.ts';
 import type { Computation, Progress, Summation } from '../declarations.ts';
-import type { ListPosition } from '../entity.ts';
+import type { Entity, ListPosition } from '../entity.ts';
 import { assert } from '../errors.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
 import type { EntityId } from '../identifiers.ts';
-import { ownersOf, putAccumulator } from './follow-changes.ts';
+import { ownersOf, putAccumulator, putBest } from './follow-changes.ts';
+import { isRanked, rankingOf } from './ranking-types.ts';
+import { keysOfRank, rank } from './rankings.ts';
 import { keysOfSummand, summandOf } from './summands.ts';
 import { emptyAccumulator, exchanged, accumulatorIn } from './accumulator.ts';
 
@@ -44,13 +46,59 @@ export function backfillSums(draft: GraphDraft, summation: Summation, parts: rea
   draft.need(
     [...taken.values()].flatMap(({ edges }) => edges.flatMap((edge) => keysOfSummand(draft, summation, edge))),
   );
-  for (const owner of ownersOf(draft, summation, [...taken.keys()])) {
-    const { after = null, edges = [] } = taken.get(owner.id) ?? {};
+  const owners = ownersOf(draft, summation, [...taken.keys()]);
+  if (!isRanked(summation)) addParts(draft, summation, owners, taken);
+  else if (
+    clearRankings(
+      draft,
+      summation,
+      owners.filter(({ id }) => taken.get(id)?.after === null),
+    )
+  )
+    return progressBefore(parts[0] ?? last);
+  else rankParts(draft, summation, owners, taken);
+  return { entity: last.from, place: last.upTo };
+}
+
+type Parts = ReadonlyMap<EntityId, ListPart>;
+
+function addParts(draft: GraphDraft, summation: Summation, owners: readonly Entity[], parts: Parts): void {
+  for (const owner of owners) {
+    const { after = null, edges = [] } = parts.get(owner.id) ?? {};
     // An earlier schema may have left an accumulator behind.
     let accumulator = after === null ? emptyAccumulator : accumulatorIn(summation, owner.properties);
     for (const edge of edges)
       accumulator = exchanged(accumulator, { before: null, now: summandOf(draft, summation, edge) });
     putAccumulator(draft, { owner, computation: summation, accumulator });
   }
-  return { entity: last.from, place: last.upTo };
+}
+
+function rankParts(draft: GraphDraft, summation: Summation, owners: readonly Entity[], parts: Parts): void {
+  const edges = owners.flatMap(({ id }) => parts.get(id)?.edges ?? []);
+  draft.need(edges.flatMap((edge) => keysOfRank(summation, edge)));
+  for (const edge of edges) rank(draft, summation, edge, summandOf(draft, summation, edge));
+  putBest(draft, summation, owners);
+}
+
+/** Removes a part of the rankings that an earlier schema has left behind. Returns false if there are none. */
+function clearRankings(draft: GraphDraft, summation: Summation, owners: readonly Entity[]): boolean {
+  const ranking = rankingOf(summation);
+  const { type } = ranking;
+  draft.need(owners.map(({ id: from }) => ({ kind: 'count', from, type })));
+  let left = backfillEdgesMax;
+  const lists = owners.flatMap(({ id: from }) => {
+    const length = Math.min(left, draft.count(from, type));
+    left -= length;
+    return length === 0 ? [] : ({ kind: 'list', from, type, length } as const);
+  });
+  draft.need(lists);
+  for (const { from, length } of lists)
+    for (const { to } of draft.list(from, type, length).edges.slice(0, length))
+      draft.removeEdge({ from, declaration: ranking, to });
+  return lists.length > 0;
+}
+
+/** The progress with which this part comes next. */
+function progressBefore({ from, after }: ListPart): Progress {
+  return after === null ? { entity: (from + 1) as EntityId, place: null } : { entity: from, place: after };
 }

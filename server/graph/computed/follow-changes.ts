@@ -1,11 +1,15 @@
 /** Keeps computed properties true: the commit that changes a list, or a value in it, also changes the accumulator of the list. */
+import type { CacheKey } from '../cache-key.ts';
 import type { Computation, Summation } from '../declarations.ts';
-import type { Association, Entity } from '../entity.ts';
+import type { Entity } from '../entity.ts';
 import { GraphDraft } from '../evaluation/graph-draft.ts';
-import type { GraphView } from '../evaluation/graph-view.ts';
+import { readEach, type GraphView } from '../evaluation/graph-view.ts';
 import type { EntityId } from '../identifiers.ts';
+import { oncePer } from '../once-per.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import { computationsOf, isAccumulated } from './progress.ts';
+import { isRanked } from './ranking-types.ts';
+import { accumulatorOfBest, keysOfRank, rank, type Ends } from './rankings.ts';
 import { keysOfSummand, summandOf } from './summands.ts';
 import { emptyAccumulator, exchanged, accumulatorIn, withAccumulator, type Accumulator } from './accumulator.ts';
 
@@ -17,16 +21,25 @@ export function followComputed(draft: GraphDraft, view: GraphView): void {
   const { declarations, index, now } = draft;
   if (computationsOf(declarations).length === 0) return;
   const changed = changedTypes(draft.effects);
-  for (const computation of computationsOf(declarations)) {
-    // A schema may have many computed properties, and a command changes few of them.
-    const members = computation.kind === 'count' ? null : computation.members;
-    if (!changed.has(computation.association) && (members === null || !changed.has(members.type))) continue;
-    // It begins when every node runs with it. Until then, a leader without it would not keep the accumulators true.
-    if (declarations.progresses?.has(computation.key) === false) continue;
+  const due = computationsOf(declarations).filter(
+    (computation) =>
+      // A schema may have many computed properties, and a command changes few of them.
+      typesReadBy(computation).some((type) => changed.has(type)) &&
+      // It begins when every node runs with it. Until then, a leader without it would not keep the accumulators true.
+      declarations.progresses?.has(computation.key) !== false,
+  );
+  // What they lack is loaded together, since a command may only load so many times.
+  readEach(due, (computation) => {
     if (computation.kind === 'count') followCounts(draft, computation);
     else new SumChanges(computation, { draft, before: new GraphDraft({ view, declarations, index, now }) }).follow();
-  }
+  });
 }
+
+const typesReadBy = oncePer((computation: Computation): readonly string[] =>
+  computation.kind === 'count' || computation.members === null
+    ? [computation.association]
+    : [computation.association, computation.members.type, ...computation.followed],
+);
 
 function changedTypes(effects: readonly Effect[]): ReadonlySet<string> {
   const types = new Set<string>();
@@ -66,9 +79,15 @@ export function putAccumulator(
   if (changed !== null) draft.putEntity(changed, { created: false });
 }
 
-type Ends = Pick<Association, 'from' | 'to'>;
+/** Gives each owner the value of the first entry of its ranking. Throws KeysMissing. */
+export function putBest(draft: GraphDraft, computation: Summation, owners: readonly Entity[]): void {
+  readEach(owners, (owner) => {
+    const accumulator = accumulatorOfBest(computation, draft.list(owner.id, computation.key, 1));
+    putAccumulator(draft, { owner, computation, accumulator });
+  });
+}
 
-/** Compares the summands of one sum before and after a command. */
+/** Compares the summands of one computation before and after a command. */
 class SumChanges {
   readonly #summation: Summation;
   readonly #draft: GraphDraft;
@@ -86,8 +105,9 @@ class SumChanges {
     const owners = ownersOf(draft, computation, [...changed.keys()]);
     const all: Ends[] = [];
     for (const { id } of owners) for (const ends of changed.get(id)?.values() ?? []) all.push(ends);
+    if (isRanked(computation)) return this.#followRanking(owners, all);
     // The values of several associations are loaded together. Most commands change only one.
-    if (all.length > 1) for (const graph of [before, draft]) this.#load(graph, all);
+    if (all.length > 1) readEach([before, draft], (graph) => this.#load(graph, all));
     for (const owner of owners) {
       const old = draft.view.hasCreated(owner.id) ? null : before.entity(owner.id);
       let accumulator = old === null ? emptyAccumulator : accumulatorIn(computation, old.properties);
@@ -95,6 +115,18 @@ class SumChanges {
         accumulator = exchanged(accumulator, { before: this.#summand(before, each), now: this.#summand(draft, each) });
       putAccumulator(draft, { owner, computation, accumulator });
     }
+  }
+
+  /** The deletion of an owner removes its ranking. */
+  #followRanking(owners: readonly Entity[], all: readonly Ends[]): void {
+    const [summation, draft] = [this.#summation, this.#draft];
+    this.#load(
+      draft,
+      all,
+      all.flatMap((ends) => keysOfRank(summation, ends)),
+    );
+    for (const ends of all) rank(draft, summation, ends, this.#summand(draft, ends));
+    putBest(draft, summation, owners);
   }
 
   /** The associations whose summands may have changed, by their owners and their other ends. */
@@ -112,11 +144,15 @@ class SumChanges {
   }
 
   #edgesOfChangedMembers(): readonly Ends[] {
-    const [{ members }, draft] = [this.#summation, this.#draft];
+    const [{ members, followed }, draft] = [this.#summation, this.#draft];
     if (members === null) return [];
     const { type, inverse } = members;
     // Also those whose value is the same as before: an earlier call may have seen another one.
     const ids = draft.effects.flatMap((effect) => {
+      if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
+        const edge = effect.kind === 'association-put' ? effect.association : effect;
+        return followed.includes(edge.type) ? [edge.from] : [];
+      }
       if (effect.kind !== 'entity-put' || effect.created) return [];
       return effect.entity.type === type && effect.entity.version === draft.index ? [effect.entity.id] : [];
     });
@@ -131,11 +167,11 @@ class SumChanges {
     );
   }
 
-  /** Asks for the associations together, and then for their members. */
-  #load(graph: GraphDraft, all: readonly Ends[]): void {
+  /** Asks for the associations together with `others`, and then for their members. */
+  #load(graph: GraphDraft, all: readonly Ends[], others: readonly CacheKey[] = []): void {
     const { association: type } = this.#summation;
     const known = all.filter((ends) => this.#mayHave(graph, ends));
-    graph.need(known.map(({ from, to }) => ({ kind: 'association', from, type, to })));
+    graph.need([...others, ...known.map(({ from, to }) => ({ kind: 'association', from, type, to }) as const)]);
     const edges = known.flatMap(({ from, to }) => graph.association(from, type, to) ?? []);
     graph.need(edges.flatMap((edge) => keysOfSummand(graph, this.#summation, edge)));
   }

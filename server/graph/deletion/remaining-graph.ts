@@ -6,6 +6,8 @@ import { bound } from '../bound.ts';
 import type { ListPrefix } from '../cache-key.ts';
 import { accumulatorIn, combined, withAccumulator } from '../computed/accumulator.ts';
 import type { Accumulator } from '../computed/accumulator.ts';
+import { isRanked } from '../computed/ranking-types.ts';
+import { accumulatorOfBest } from '../computed/rankings.ts';
 import { declaredAssociation, inverseTypes, type Computation } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
@@ -63,11 +65,12 @@ export class RemainingGraph implements GraphView, DeletionScope {
     return isDoomed(this.draft, from) ? 0 : this.draft.count(from, type) - this.#lost(from, type).size;
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListPrefix {
+  /** `order`: another list of the same entity to read instead, which has some of these entries in its own order. */
+  list(from: EntityId, type: AssociationType, length: number, order = type): ListPrefix {
     if (isDoomed(this.draft, from)) return { edges: [], complete: true };
-    if (!this.#mayShrink(type)) return this.draft.list(from, type, length);
+    if (!this.#mayShrink(type)) return this.draft.list(from, order, length);
     for (const skipped of [0, checkedEntriesMax]) {
-      const head = this.#headAfterCommand(from, type, length + skipped);
+      const head = this.#headAfterCommand(from, type, length + skipped, order);
       if (!this.draft.isDeleting) return head;
       const read = head.edges.slice(0, length + skipped);
       const edges = readEach(read, (edge) => (isDoomed(this.draft, edge.to) ? [] : edge)).flat();
@@ -85,6 +88,10 @@ export class RemainingGraph implements GraphView, DeletionScope {
 
   #accumulatorOf({ id: from, properties }: Entity, computation: Computation): Accumulator {
     const { association: type } = computation;
+    if (isRanked(computation))
+      return this.#mayShrink(type)
+        ? accumulatorOfBest(computation, this.list(from, type, 1, computation.key))
+        : accumulatorIn(computation, properties);
     const [stored, lost] = [accumulatorIn(computation, properties), this.#lost(from, type)];
     if (computation.kind === 'count') return combined(stored, [-lost.size, '0']);
     if (lost.size <= checkedEntriesMax)
@@ -93,14 +100,14 @@ export class RemainingGraph implements GraphView, DeletionScope {
   }
 
   /** At least `length` of the newest entries that the deletions of this command leave, or all. */
-  #headAfterCommand(from: EntityId, type: AssociationType, length: number): ListPrefix {
+  #headAfterCommand(from: EntityId, type: AssociationType, length: number, order: AssociationType): ListPrefix {
     const lost = this.lostByCommand(from, type);
-    const count = this.draft.count(from, type);
-    if (lost.size === count) return { edges: [], complete: true };
+    const count = this.draft.count(from, order);
+    if (count === 0 || lost.size === this.draft.count(from, type)) return { edges: [], complete: true };
     if (lost.size > pageLength && this.progress.leader !== null)
-      return remainingHead(this, { from, type, walk: this.#walkTo(type) }, length);
+      return remainingHead(this, { from, type: order, walk: this.#walkTo(type) }, length);
     const read = Math.min(count, length + lost.size);
-    const edges = this.draft.list(from, type, read).edges.slice(0, read);
+    const edges = this.draft.list(from, order, read).edges.slice(0, read);
     return { edges: edges.filter(({ to }) => !lost.has(to)), complete: read === count };
   }
 

@@ -1,5 +1,6 @@
 import { GraphError, type connect } from '#server/client/client.ts';
 import { withoutAccumulators } from '#server/graph/computed/accumulator.ts';
+import { isRanking } from '#server/graph/computed/ranking-types.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -68,9 +69,12 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
   };
   function* associations(): Generator<Group> {
     for (const edges of [needs.oneWayToChosen(), chosen.keys().flatMap((id) => backup.associations(id))])
-      for (const association of edges)
+      for (const association of edges) {
+        // Rankings grow again with the associations.
+        if (isRanking(association.type)) continue;
         if (needs.isCurrent(association)) yield [{ association, needs: needs.ofAssociation(association) }];
         else leaveOut(association, 'it is single, and had a newer entry');
+      }
   }
   for await (const [{ association }, reason] of sender.send(associations()))
     if (association !== undefined) leaveOut(association, reason);

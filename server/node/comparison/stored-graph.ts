@@ -1,3 +1,4 @@
+import { isRanking } from '#server/graph/computed/ranking-types.ts';
 import { decodeCursor, encodeCursor, decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { allAssociations, allEntities, type GraphPages } from '#server/import-export/transfer/graph-pages.ts';
 import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts';
@@ -92,7 +93,8 @@ export async function withDatabase<Result>(url: string, act: (graph: StoredGraph
 async function graphIn(store: GraphStore): Promise<StoredGraph> {
   const [entity] = await valuesOf(store, [schemaEntityId]);
   const record = storedSchemaOf(entity ?? null);
-  const { keys, associations, defaults, guards } = record;
+  const { keys, defaults, guards } = record;
+  const associations = new Map([...record.associations].filter(([type]) => !isRanking(type)));
   const known = [...keys];
   const counted = known.map(([type]) => ({ kind: 'count-of-type', type }) as const);
   const joined = [...associations.keys()].map((type) => ({ kind: 'most-connected', type, length: 1 }) as const);

@@ -59,7 +59,7 @@ export function drawApp(draws: Draws): App {
   for (const { name } of [...types, ...app.abstractTypes]) app = withInheritedGrants(draws.aside, app, name);
   for (const name of draws.some(0.5, own))
     app = withType(app, name, ({ properties }) => ({
-      guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
+      guard: { counted: properties.find((each) => each.name === 'tally')?.computed?.list },
     }));
   if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
   if (draws.hasConditionsAfter && app.hasMemberships) app = withConditionsAfter(draws.aside, app);
@@ -363,15 +363,46 @@ function withCombination(draws: Draws, app: App, type: string): App {
   return withType(app, type, () => ({ combination: draws.maybe(0.6, () => ({ properties, fields })) }));
 }
 
+function conditionOfEntry(draws: Draws): Condition {
+  const ofSize: Condition = { kind: 'value', property: 'size', operator: 'gte', value: draws.between(1, 6) };
+  const ofShade: Condition = { kind: 'value', property: 'shade', operator: 'eq', value: 'MID' };
+  return draws.pick<Condition>([ofSize, { kind: 'not', of: [ofShade] }, { kind: 'or', of: [ofSize, ofShade] }]);
+}
+
 function withComputed(draws: Draws, app: App, type: string): App {
   const lists = fieldsOf(app, type).filter(({ name, isSingle }) => !isSingle && /(Owner|Parent)Of$/.test(name));
   if (lists.length === 0) return app;
-  const of = (by: 'count' | 'sum' | 'avg') => ({ isIndexed: true, computed: { by, list: draws.pick(lists).name } });
+  const of = (by: NonNullable<Property['computed']>['by'], where?: Condition) => ({
+    isIndexed: true,
+    computed: { by, list: draws.pick(lists).name, where },
+  });
   const drawn = draws.some<Property>(0.6, [
     { name: 'tally', kind: 'Int', isRequired: true, ...of('count') },
     { name: 'amount', kind: 'Int', isRequired: true, ...of('sum') },
     { name: 'mean', kind: 'Float', ...of('avg') },
   ]);
+  if (draws.hasComputedConditions)
+    drawn.push(
+      ...draws.some<Property>(0.6, [
+        { name: 'chosen', kind: 'Int', isRequired: true, ...of('count', conditionOfEntry(draws)) },
+        {
+          name: 'least',
+          kind: 'Int',
+          ...of(
+            'min',
+            draws.maybe(0.5, () => conditionOfEntry(draws)),
+          ),
+        },
+        {
+          name: 'greatest',
+          kind: 'Int',
+          ...of(
+            'max',
+            draws.maybe(0.5, () => conditionOfEntry(draws)),
+          ),
+        },
+      ]),
+    );
   return withType(app, type, ({ properties }) => ({
     properties: [...properties, ...drawn.filter(({ name }) => properties.every((each) => each.name !== name))],
   }));

@@ -6,6 +6,7 @@ const rolesSeedMin = 4_000;
 const questionsSeedMin = 5_000;
 const conditionsAfterSeedMin = 6_000;
 const namedRightsSeedMin = 7_000;
+const computedConditionsSeedMin = 9_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -60,6 +61,11 @@ export class Draws extends Random {
   /** Whether types have named rights, and rules join paths with `and`. */
   get hasNamedRights(): boolean {
     return this.#seed >= namedRightsSeedMin;
+  }
+
+  /** Whether computed properties may have conditions, and be a minimum or a maximum. */
+  get hasComputedConditions(): boolean {
+    return this.#seed >= computedConditionsSeedMin;
   }
 
   newTag(): string {

@@ -58,8 +58,12 @@ export interface Property {
   readonly default?: Value | undefined;
   readonly read?: Rule;
   readonly write?: Rule;
-  /** Sums and averages are those of `size`. */
-  readonly computed?: { readonly by: 'count' | 'sum' | 'avg'; readonly list: string };
+  /** All but counts are about `size`. */
+  readonly computed?: {
+    readonly by: 'count' | 'sum' | 'avg' | 'min' | 'max';
+    readonly list: string;
+    readonly where?: Condition | undefined;
+  };
 }
 
 /** One end of an association. No two fields of an app have the same name. `type` and `to` may be abstract types. */

@@ -101,11 +101,13 @@ export class Graph {
   value(entity: Entity, name: string): Value {
     const { computed, default: fallback = null } = propertyOf(this.app, entity.type, name);
     if (computed === undefined) return entity.values[name] ?? fallback;
-    const listed = this.ends(entity, computed.list);
+    const { where } = computed;
+    const listed = this.ends(entity, computed.list).filter((each) => where === undefined || meets(this, each, where));
     if (computed.by === 'count') return listed.length;
     const sizes = listed.map((each) => this.value(each, 'size')).filter((size) => typeof size === 'number');
     if (computed.by === 'sum') return sum(sizes);
-    return sizes.length === 0 ? null : sum(sizes) / sizes.length;
+    if (sizes.length === 0) return null;
+    return computed.by === 'avg' ? sum(sizes) / sizes.length : Math[computed.by](...sizes);
   }
 
   find(type: string, property: string, value: Value | undefined): Entity | undefined {

@@ -164,7 +164,7 @@ function propertyText(app: App, property: Property): string {
     max === undefined ? '' : ` @constraint(max: ${max})`,
     maxLength === undefined ? '' : ` @constraint(maxLength: ${maxLength})`,
     fallback === undefined ? '' : ` @default(value: ${fallback})`,
-    source === undefined ? '' : ` @computed(${source}, includeHidden: true)`,
+    source === undefined ? '' : ` @computed(${source}, ${argument('where', computed?.where)}includeHidden: true)`,
     access({ read, write }),
   ].join('');
 }
