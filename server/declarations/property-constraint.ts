@@ -2,7 +2,7 @@
 import { Kind, type ConstDirectiveNode, type FieldDefinitionNode, type InputValueDefinitionNode } from 'graphql';
 import { directiveOf, directiveValue, itemOf, namedType } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
-import { fileBytesMax, longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
+import { fileBytesMax, largePictureBytesMax, longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
 /** The property with its constraint. Reports constraints that do not fit the property, and those that no value could meet. */
@@ -44,13 +44,13 @@ function typesIn(directive: ConstDirectiveNode): Pick<PropertyConstraint, 'types
   return { types: items.flatMap((item) => (item.kind === Kind.STRING ? item.value.toLowerCase() : [])) };
 }
 
-const ofFiles: ReadonlySet<string> = new Set(['maxBytes', 'types']);
 /** What the attribute `accept` of an HTML input takes. */
 const fileTypeForm = /^(\.[^\s/,*]+|[\w.+-]+\/([\w!#$&^.+-]+|\*))$/;
 
-function fileProblemOf({ maxBytes = 1, types }: PropertyConstraint): string | null {
+function fileProblemOf({ maxBytes = 1, types }: PropertyConstraint, what: 'file' | 'picture'): string | null {
   if (maxBytes < 1 || types?.length === 0) return 'no value could meet it';
-  if (maxBytes > fileBytesMax) return `a file can have at most ${fileBytesMax} bytes`;
+  const bytesMax = what === 'file' ? fileBytesMax : largePictureBytesMax;
+  if (maxBytes > bytesMax) return `a ${what} can have at most ${bytesMax} bytes`;
   const wrong = types?.find((type) => !fileTypeForm.test(type));
   return wrong === undefined ? null : `"${wrong}" is not like "application/pdf", "video/*" or ".gpx"`;
 }
@@ -68,17 +68,16 @@ function problemOf(
   if (constraint.maxItems !== undefined && !property.list) return 'maxItems is for lists';
   if ((constraint.maxItems ?? 1) < 1) return 'no value could meet it';
   const ofValues = given.filter((argument) => argument.name.value !== 'maxItems');
-  const ofFile = ofValues.find((argument) => ofFiles.has(argument.name.value));
+  const states = (wanted: string): boolean => ofValues.some((argument) => argument.name.value === wanted);
   const hasFiles = property.reference !== undefined && kind.endsWith('File');
-  if (ofFile !== undefined && !hasFiles)
-    return `${ofFile.name.value} is for properties of the type File or PrivateFile`;
-  const misplaced = constraintBounds.find(
-    (bound) =>
-      ofValues.some((argument) => argument.name.value === bound) && !(bound.endsWith('Length') ? isText : isNumber),
-  );
+  const hasPictures = property.reference !== undefined && kind.endsWith('Picture');
+  if (states('types') && !hasFiles) return 'types is for properties of the type File or PrivateFile';
+  if (states('maxBytes') && !hasFiles && !hasPictures)
+    return 'maxBytes is for properties of the type File, PrivateFile, Picture or PrivatePicture';
+  const misplaced = constraintBounds.find((bound) => states(bound) && !(bound.endsWith('Length') ? isText : isNumber));
   if (misplaced !== undefined)
     return `${misplaced} is for ${misplaced.endsWith('Length') ? 'texts' : 'numbers'}, and this is ${values === undefined ? kind : 'an enum'}`;
-  if (hasFiles) return fileProblemOf(constraint);
+  if (hasFiles || hasPictures) return fileProblemOf(constraint, hasFiles ? 'file' : 'picture');
   const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, minLength = 0, maxLength } = constraint;
   const isEmpty = kind === 'Int' ? Math.ceil(min) > Math.floor(max) : min > max;
   if (isEmpty || (maxLength !== undefined && minLength > maxLength)) return 'no value could meet it';

@@ -56,3 +56,5 @@ export const indexShare = 1 / 5;
 
 /** The largest `maxBytes` of a property with files. */
 export const fileBytesMax = 2 ** 30;
+/** The same for pictures, and their default. */
+export const largePictureBytesMax = 25 * 2 ** 20;

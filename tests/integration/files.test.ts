@@ -107,6 +107,30 @@ test('the upload is bounded by the most generous property, and the leader checks
   await expect(set('ada', { video: await graph.sendFile(pdf('a.pdf')) })).rejects.toThrow('must be one of video/*');
 });
 
+test('pictures are bounded in the same way, whether they are small or large', async () => {
+  const limited = `type Book @entity {
+    icon: Picture @constraint(maxBytes: 9000)
+    pages: [Picture!] @constraint(maxBytes: 400000)
+    cover: Picture @constraint(maxBytes: 500000)
+    scan: PrivatePicture @constraint(maxBytes: 9001)
+  }`;
+  const { graph } = await appWith(limited, {}, { data: testFolder(), social: false, port: 0, env: steadyEnv });
+  const send = async (bytes: number, options = {}) => graph.sendPicture(await photo('a', bytes), options);
+  const create = (input: object) =>
+    graph.mutate('mutation ($input: CreateBookInput!) { createBook(input: $input) { __typename } }', { input });
+  await expect(send(500_001)).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await expect(send(9_002, { private: true })).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  // A stream does not announce its size.
+  const stream = { method: 'POST', duplex: 'half', headers: { 'content-type': 'image/jpeg' } } as const;
+  const body = new Blob([await photo('a', 9_002)]).stream();
+  expect(await (await fetch(`${graph.url}/pictures?private`, { ...stream, body })).text()).toContain('TOO_LARGE');
+
+  const [icon, page, cover] = [await send(9_000), await send(400_000), await send(500_000)];
+  await create({ icon, pages: [icon, page], cover, scan: await send(9_001, { private: true }) });
+  for (const input of [{ icon: await send(9_001) }, { icon: page }, { pages: [page, await send(400_001)] }])
+    await expect(create(input)).rejects.toMatchObject({ code: 'TOO_LARGE', field: Object.keys(input)[0] });
+});
+
 test('an app without such properties takes no files, and its own type File keeps its name', async () => {
   const own = 'type File @entity { cover: Picture  scan: InstafaceFile }  type TakeDownFile @entity { a: Int }';
   const { graph } = await appWith(own, 'export const File = () => {};');
@@ -117,6 +141,9 @@ test('an app without such properties takes no files, and its own type File keeps
 
 test.each([
   ['a: String @constraint(maxBytes: 1)', 'is for properties of the type File'],
+  ['a: Picture @constraint(types: ["image/png"])', 'types is for properties of the type File or PrivateFile'],
+  ['a: Picture @constraint(maxBytes: 26214401)', 'a picture can have at most 26214400 bytes'],
+  ['a: PrivatePicture @constraint(maxBytes: 0)', 'no value could meet it'],
   ['a: File @constraint(maxLength: 1)', 'is for texts'],
   ['a: File @constraint(maxBytes: 2000000000)', 'at most 1073741824 bytes'],
   ['a: File @constraint(types: ["pdf"])', '"pdf" is not like'],

@@ -7,7 +7,8 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { signedUrlPeriodMs } from '#server/modules/files/signed-urls.ts';
-import { keyOfPicture, largePictureBytesMax } from '#server/modules/files/stored-files.ts';
+import { largePictureBytesMax } from '#server/graph/limits.ts';
+import { keyOfPicture } from '#server/modules/files/stored-files.ts';
 import { animation, download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 

@@ -50,6 +50,7 @@ const steps = `const img = {};
   assert.match((await head(link.href)).headers.get('content-disposition'), /^attachment/);
   await assert.rejects(graph.mutate(update, { input: { id, video: await read('manual') } }), { reason: 'FILE_TYPE' });
   await graph.mutate(update, { input: { id, video: await graph.sendFile(new File(['film'], 'a.mkv')) } });
+  await assert.rejects(graph.mutate(update, { input: { id, logo: second } }), { code: 'TOO_LARGE' });
 
   assert.equal(await (await fetch(await keepReceipt(pdf))).text(), '%PDF-1.7');
   assert.equal((await head(urlOf(await graph.sendFile(pdf, { private: true })))).ok, false);

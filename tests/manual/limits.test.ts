@@ -26,7 +26,7 @@ import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import { picturePixelsMax } from '#server/modules/files/picture-sizes.ts';
 import { defaultFileBytesMax } from '#server/modules/files/file-limits.ts';
-import { largePictureBytesMax, pictureBytesMax } from '#server/modules/files/stored-files.ts';
+import { pictureBytesMax } from '#server/modules/files/stored-files.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
@@ -346,7 +346,7 @@ test.each<[string, string, number]>([
   ['types', 'a list with more than # entries', checkedEntriesMax],
   ['types', 'fit into # MiB when', stored.keptItemsBytesMax / 2 ** 20],
   ['types', 'more than # associations', stored.smallDeletionEdgesMax],
-  ['limits', '(files.md) | # MiB', largePictureBytesMax / 2 ** 20],
+  ['limits', '(files.md) | # MiB', stored.largePictureBytesMax / 2 ** 20],
   ['limits', '# MiB by default; `maxBytes`', defaultFileBytesMax / 2 ** 20],
   ['limits', 'may allow up to # GiB', stored.fileBytesMax / 2 ** 30],
   ['limits', '# megapixels', picturePixelsMax / 1e6],

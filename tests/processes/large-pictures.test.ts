@@ -7,7 +7,7 @@ import { readSettings } from '#server/config/config-source.ts';
 import { readPictureStore } from '#server/config/picture-settings.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { openObjectStore } from '#server/modules/files/store/open-object-store.ts';
-import { largePictureBytesMax } from '#server/modules/files/stored-files.ts';
+import { largePictureBytesMax } from '#server/graph/limits.ts';
 import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';

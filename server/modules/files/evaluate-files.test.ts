@@ -37,6 +37,8 @@ const withPictures: Declarations = {
                 ...user.properties,
                 ['face', { ...properties, name: 'face', list: false }],
                 ['album', { ...properties, name: 'album', list: true, constraint: { maxItems: 2 } }],
+                ['icon', { ...properties, name: 'icon', list: false, constraint: { maxBytes: pictureBytesMax } }],
+                ['cover', { ...properties, name: 'cover', list: false, constraint: { maxBytes: 400_000 } }],
               ]),
             },
           ] as const,
@@ -225,6 +227,24 @@ test('a large picture is of use only once its bytes are durable, and gets anothe
   graph.expire({ key });
   graph.run({ kind: 'module', name: 'forget-pictures', input: { ids: [first, second, second] } });
   graph.expectNone();
+});
+
+test('a large picture of 0.7.0 has no size, so only a limit that no large one meets refuses it', () => {
+  const graph = new Pictures();
+  const { key, address } = picture('large');
+  const send = (more: { size?: number }) => {
+    graph.run({ kind: 'module', name: 'begin-picture', input: { key } });
+    const input = { key, id: graph.replayed.unique(fileEntityType, key), type: 'image/gif', width: 1, height: 1 };
+    graph.run({ kind: 'module', name: 'finish-picture', input: { ...input, ...more } });
+  };
+  const [ann, bob] = [graph.user('ann'), graph.user('bob')];
+  send({});
+  expect(graph.codeOf(change(ann, { icon: address }))).toBe('TOO_LARGE');
+  expect(graph.codeOf(change(ann, { cover: address }))).toBeNull();
+  send({ size: 400_001 });
+  expect(graph.codeOf(change(bob, { cover: address }))).toBe('TOO_LARGE');
+  // A property keeps the picture that it has.
+  expect(graph.codeOf(change(ann, { cover: address, face: address }))).toBeNull();
 });
 
 test('a picture counts for its latest sender while nothing uses it, and leaves no total behind', () => {

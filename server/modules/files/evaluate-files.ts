@@ -10,7 +10,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { copiesOf, type FileReference } from './copied-files.ts';
-import { checkFile } from './file-limits.ts';
+import { checkFile, checkPicture } from './file-limits.ts';
 import { senderName } from './signed-urls.ts';
 import {
   contentOf,
@@ -262,8 +262,10 @@ function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Wri
       const kind = isPlainFileKey(key) ? 'file' : 'picture';
       throw new Refusal('NOT_FOUND', `there is no ${kind} ${filePath(key)} ${which}: send it again to /${kind}s`);
     }
+    if (property === null) continue;
     const file = factsOf(entity.properties);
-    if (file && property) checkFile(file, propertyName(property), property.constraint);
+    if (file === null) checkPicture(entity.properties, propertyName(property), property.constraint);
+    else checkFile(file, propertyName(property), property.constraint);
   }
 }
 

@@ -1,8 +1,10 @@
 /** Which files an app takes. A node checks an upload against all properties, and the leader checks each new reference against its own. */
 import type { Declarations, PropertyConstraint } from '#server/graph/declarations.ts';
+import type { Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { largePictureBytesMax } from '#server/graph/limits.ts';
 import { typeOfFormat, unknownType, usualType } from './media-types.ts';
-import type { FileFacts, FileLabel } from './stored-files.ts';
+import { bytesOfPicture, type FileFacts, type FileLabel } from './stored-files.ts';
 
 /** For a property without `maxBytes`. */
 export const defaultFileBytesMax = 25 * 2 ** 20;
@@ -24,16 +26,34 @@ export function labelOf(givenName: string | null | undefined, givenType: string 
 }
 
 /** The most bytes that any property takes of such a file. Throws BAD_INPUT if none takes it. */
-export function uploadBytesMax({ entities }: Declarations, label: FileLabel, isPrivate: boolean): number {
+export function uploadBytesMax(declarations: Declarations, label: FileLabel, isPrivate: boolean): number {
   const scalar = isPrivate ? 'PrivateFile' : 'File';
-  const all = [...entities.values()].flatMap(({ properties }) =>
-    [...properties.values()].flatMap(({ kind, constraint = {} }) => (kind === scalar ? [constraint] : [])),
-  );
+  const all = constraintsOf(declarations, scalar);
   if (all.length === 0) throw new GraphError('BAD_INPUT', `this app has no property of the type ${scalar}`);
   const fitting = all.filter((constraint) => takesType(constraint, label));
   if (fitting.length > 0) return Math.max(...fitting.map(({ maxBytes = defaultFileBytesMax }) => maxBytes));
   const wanted = [...new Set(all.flatMap(({ types = [] }) => types))].join(', ');
   throw new GraphError('BAD_INPUT', `the file must be one of ${wanted}, not ${label.type}`, { reason: 'FILE_TYPE' });
+}
+
+/** The same for a picture. An app without such properties takes pictures too, since any property can hold their paths. */
+export function pictureUploadBytesMax(declarations: Declarations, isPrivate: boolean): number {
+  const all = constraintsOf(declarations, isPrivate ? 'PrivatePicture' : 'Picture');
+  return all.length === 0
+    ? largePictureBytesMax
+    : Math.max(...all.map(({ maxBytes = largePictureBytesMax }) => maxBytes));
+}
+
+function constraintsOf({ entities }: Declarations, scalar: string): readonly PropertyConstraint[] {
+  return [...entities.values()].flatMap(({ properties }) =>
+    [...properties.values()].flatMap(({ kind, constraint = {} }) => (kind === scalar ? [constraint] : [])),
+  );
+}
+
+/** Throws unless the picture fits the property with this name. `picture`: the properties of its entity. */
+export function checkPicture(picture: Properties, field: string, { maxBytes }: PropertyConstraint = {}): void {
+  if (maxBytes !== undefined && bytesOfPicture(picture) > maxBytes)
+    throw new GraphError('TOO_LARGE', `${field} may have at most ${maxBytes} bytes`, { field });
 }
 
 /** Throws unless the file fits the property with this name. */

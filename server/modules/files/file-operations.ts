@@ -128,7 +128,10 @@ function finishLarge(
     key,
     id,
     ...properties
-  }: { readonly key: string; readonly id: EntityId } & (FileFacts | ({ readonly type: string } & Dimensions)),
+  }: { readonly key: string; readonly id: EntityId } & (
+    | FileFacts
+    | ({ readonly type: string; readonly size?: number } & Dimensions)
+  ),
   { draft }: EvaluationContext,
 ): void {
   const begun = draft.unique(fileEntityType, key) === id ? draft.entity(id) : null;

@@ -7,14 +7,13 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import { sendingPictures } from '#server/graph/rules/actions.ts';
 import { decoder } from './decoder.ts';
-import { uploadBytesMax } from './file-limits.ts';
+import { pictureUploadBytesMax, uploadBytesMax } from './file-limits.ts';
 import { readAs, readFileEntity, type FileStorage } from './file-server.ts';
 import { senderName } from './signed-urls.ts';
 import {
   checkedMediaType,
   keyOfPlainFile,
   keyOfPicture,
-  largePictureBytesMax,
   objectName,
   filePath,
   pictureBytesMax,
@@ -94,6 +93,7 @@ export class FileUploads {
       if (upload.file !== null) return this.#addFile(upload.file, chunks, upload);
       const head = await readHead(chunks);
       checkedMediaType(head);
+      upload.checkSize(head.length);
       if (head.length > pictureBytesMax) return this.#addLarge(head, chunks, upload);
       return this.#small.hold(upload.client, () => this.#addSmall(head, upload));
     }).then(filePath);
@@ -102,7 +102,10 @@ export class FileUploads {
   async #admit<Result>(upload: Upload, add: (upload: Admitted) => Promise<Result>): Promise<Result> {
     const { actor, bytes, client, file, isPrivate } = upload;
     await authorizeAction(this.#storage, actor, sendingPictures);
-    const bytesMax = file ? uploadBytesMax(this.#storage.declarations, file, isPrivate) : largePictureBytesMax;
+    const { declarations } = this.#storage;
+    const bytesMax = file
+      ? uploadBytesMax(declarations, file, isPrivate)
+      : pictureUploadBytesMax(declarations, isPrivate);
     const checkSize = (size: number): void => {
       if (size > bytesMax)
         throw new GraphError('TOO_LARGE', `${file ? 'such a file' : 'a picture'} may have at most ${bytesMax} bytes`);
@@ -138,7 +141,7 @@ export class FileUploads {
       const key = upload.isPrivate ? privateKeyOf(hash) : hash;
       // Only decoding all of it shows whether a file is damaged.
       const { original, copy } = await decoder.decode(upload.client, { input, size: 'tiny' });
-      const facts = { type: checkedMediaType(head), ...original };
+      const facts = { type: checkedMediaType(head), size, ...original };
       return this.#store({ key, input, size, tiny: copy, facts }, upload);
     });
   }

@@ -16,7 +16,6 @@ import type { Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { GraphError } from '#server/graph/errors.ts';
 
-export const largePictureBytesMax = 25 * 2 ** 20;
 /** The largest picture that passes through the log, where other changes wait behind it. */
 export const pictureBytesMax = 300_000;
 /** How long a file is kept to which nothing refers yet, or any more. */
@@ -131,6 +130,12 @@ export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | '
 /** The name, type and size of a plain file. Null if these are not the properties of a usable one. */
 export function factsOf({ name, type, size }: Properties): FileFacts | null {
   return typeof name === 'string' && typeof type === 'string' && typeof size === 'number' ? { name, type, size } : null;
+}
+
+/** The size of a usable picture. For stored data of 0.7.0: it has not recorded that of a large one, which so counts as the smallest. */
+export function bytesOfPicture({ data, size }: Properties): number {
+  if (typeof data === 'string') return Buffer.byteLength(data, 'base64');
+  return typeof size === 'number' ? size : pictureBytesMax + 1;
 }
 
 /** The entity of such a file has no content. It stays while others refer to it, so that no upload makes their path work again. */

@@ -31,6 +31,11 @@ export function watchedOfMarks({ types }: App): readonly string[] {
   return types.length % 2 === 0 ? ['text'] : ['text', 'next'];
 }
 
+/** The limit of a person's badge: that of a small picture, or of a large one. It follows from the drawn app too. */
+export function badgeBytesMax({ fields }: App): number {
+  return (fields.length % 4 < 2 ? 20_000 : 350_000) + fields.length;
+}
+
 export function schemaOf(app: App): string {
   const values = shades.map((name) => declared(app, name, name));
   const standing = app.fields.some(({ hasRank }) => hasRank)
@@ -42,6 +47,10 @@ export function schemaOf(app: App): string {
     `enum Shade { ${values.join(' ')} }`,
     standing,
     withNewNames(app, `extend type ${app.person} { portrait: ${builtInType(app, 'PrivatePicture')} }`),
+    withNewNames(
+      app,
+      `extend type ${app.person} { badge: ${builtInType(app, 'PrivatePicture')} @constraint(maxBytes: ${badgeBytesMax(app)}) }`,
+    ),
     withNewNames(
       app,
       `extend type ${app.person} { attachment: ${builtInType(app, 'PrivateFile')} @constraint(types: [".gpx"]) }`,
