@@ -11,6 +11,9 @@ const withField = (field: string): string => `type Pet @entity {
   pals: [Pet!]! @association(type: "pal", inverse: "pal")
   toys: [Toy!]! @association(type: "playswith")
   near: [Pet!]! @through(paths: "pals")
+  age: Int @index
+  nick: String
+  palCount: Int! @computed(count: "pals") @index
 }
 union Toy = Pet | Ball
 type Ball @entity { pals: [Pet!]! @association(type: "chasedby") }`;
@@ -30,6 +33,17 @@ test.each([
   ['[Pet!]! @through(paths: "pals", except: "list")', 'goes in a circle'],
   ['[Pet!]! @through(paths: "near+")', 'only an association can be repeated'],
   ['[User!]! @through(paths: "owner+")', 'repeats owner, which leads to a User and cannot go on from there'],
+  ['[Pet!]! @through(paths: "")', 'is not a path'],
+  ['[Pet!]! @through(paths: "pals(age: 1")', 'is not a path'],
+  ['[Pet!]! @through(paths: "pals(age: 1)+")', 'is not a path, such as .*replies+'],
+  ['[Pet!]! @through(paths: "self(age: 1)")', 'has conditions at self, which takes none'],
+  ['[Pet!]! @through(paths: "pals()")', 'has invalid conditions at pals: it states no condition'],
+  ['[Pet!]! @through(paths: "pals(age)")', 'has invalid conditions at pals: Syntax Error'],
+  ['[Pet!]! @through(paths: "near(age: OLD)")', 'has invalid conditions at near: at age.eq'],
+  ['[Pet!]! @through(paths: "pals", except: "pals(nick: null)")', 'except: .* properties with @index'],
+  ['[Toy!]! @through(paths: "toys(age: 1)")', 'it leads to several types'],
+  ['[Pet!]! @through(paths: "pals(palCount: 1)")', 'palCount is computed'],
+  ['[User!]! @through(paths: "owner(id: { isMe: true })")', 'isMe needs to know whom a token stands for'],
   ['[Pet!]! @through(paths: "pals", width: 0)', 'width must be from 1 to 10000'],
   ['[Pet!]! @through(paths: "pals", width: 10001)', 'width must be from 1 to 10000'],
   ['[Pet!]! @through(paths: "pals", width: 1.5)', 'must be a whole number'],
@@ -54,7 +68,7 @@ test('only entity types have such lists, and rules do not follow them', () => {
 
 test('the field is in no input, and not in the digest', () => {
   const plain = read(withField(''));
-  const longest = read(withField('list: [Pet!]! @through(paths: "pals.pals.pals.pals.near", width: 10000)'));
+  const longest = read(withField('list: [Pet!]! @through(paths: "pals(age: 1).pals.pals.pals.near", width: 10000)'));
   expect(longest.declarations.digest).toBe(plain.declarations.digest);
   const [before, after] = [plain, longest].map(({ typeDefs }) => {
     const schema = buildASTSchema(typeDefs);

@@ -8,6 +8,8 @@ import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { ThroughField, ThroughFields, ThroughPath, ThroughStep } from '#server/graph/through-fields.ts';
 import { memberTypes } from './expand-interfaces.ts';
+import { conditionsOfStep, writtenSteps, type StepOptions, type WrittenStep } from './path-steps.ts';
+import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf, directiveText, directiveValue, namedType } from './type-nodes.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
@@ -38,10 +40,18 @@ class ThroughReader {
   readonly #members: ReadonlyMap<string, readonly string[]>;
   readonly #declared: Declared;
   readonly #errors: SchemaErrors;
+  readonly #stepOptions: StepOptions;
   /** By `Type.field`. Null: it is being read. */
   readonly #fields = new Map<string, ThroughField | null>();
 
-  constructor({ definitions }: DocumentNode, declared: Declared, errors: SchemaErrors) {
+  constructor(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors) {
+    const { definitions } = typeDefs;
+    const objects = definitions.filter((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION);
+    this.#stepOptions = {
+      declared,
+      objects: new Map(objects.map((object) => [object.name.value, object])),
+      where: new RuleWhere(typeDefs, declared, declared.rules?.subject ?? null),
+    };
     this.#known = new KnownDefinitions(definitions);
     this.#members = memberTypes(definitions);
     this.#declared = declared;
@@ -84,7 +94,8 @@ class ThroughReader {
     if (!(Number(width) >= 1 && Number(width) <= widthMax)) refuse(`whose width must be from 1 to ${widthMax}`);
     const itemType = typeNamed(this.#declared.entities, item)?.type ?? item;
     const readers = this.#declared.rules?.lists.get(type)?.get(name) ?? noRule;
-    return { readers, itemType, paths, except, repeats: repeats === true, width: Number(width) };
+    const checksEnds = paths.some(({ steps }) => (steps.at(-1)?.where.length ?? 0) > 0);
+    return { readers, itemType, paths, checksEnds, except, repeats: repeats === true, width: Number(width) };
   }
 
   /** `checkEnds`: returns an error message if the path must not end at these types. */
@@ -107,27 +118,37 @@ class ThroughReader {
 
   /** Returns an error message if the path is invalid. */
   #path(type: string, text: string): ThroughPath | string {
-    if (!/^\w+\+?(\.\w+\+?)*$/.test(text)) return 'is not a path, such as "following.posts" or "replies+"';
-    const texts = text === 'self' ? [] : text.split('.');
-    if (texts.length > stepsMax) return `has ${texts.length} steps; at most ${stepsMax} are followed`;
+    if (text === 'self') return { text, steps: [], toType: type };
+    const written = writtenSteps(text) ?? [];
+    if (written.length === 0 || written.some(({ name }) => !/^\w+\+?$/.test(name)))
+      return 'is not a path, such as "following.posts", "readings(status: FINISHED).book" or "replies+(isSpam: false)"';
+    if (written.length === 1 && written[0]?.name === 'self') return 'has conditions at self, which takes none';
+    if (written.length > stepsMax) return `has ${written.length} steps; at most ${stepsMax} are followed`;
     const steps: ThroughStep[] = [];
     let at = type;
-    for (const each of texts) {
+    for (const each of written) {
       const [step = '', ...others] = typesIn(at).map((from) => this.#step(from, each));
       const wrong = others.find((other) => typeof other === 'string');
       if (typeof step === 'string') return step;
       if (wrong !== undefined) return wrong;
       if (others.some((other) => !isDeepStrictEqual(other, step)))
-        return `cannot go on from a ${this.#nameOf(at)}: ${each} is not the same for all of them`;
+        return `cannot go on from a ${this.#nameOf(at)}: ${each.name} is not the same for all of them`;
       steps.push(step);
       at = step.toType;
     }
     return { text, steps, toType: at };
   }
 
-  #step(type: string, text: string): ThroughStep | string {
-    const name = text.replace('+', '');
-    const isRepeated = name !== text;
+  #step(type: string, written: WrittenStep): ThroughStep | string {
+    const step = this.#withoutConditions(type, written);
+    if (typeof step === 'string') return step;
+    const where = conditionsOfStep(written, step.toType, this.#stepOptions);
+    return typeof where === 'string' ? where : { ...step, where };
+  }
+
+  #withoutConditions(type: string, { text, name: written }: WrittenStep): ThroughStep | string {
+    const name = written.replace('+', '');
+    const isRepeated = name !== written;
     const node = this.#known.field(this.#nameOf(type), name);
     if (node !== undefined && directiveOf(node, 'through') !== undefined) {
       if (isRepeated) return `repeats ${name}, which has @through: only an association can be repeated`;
@@ -135,7 +156,7 @@ class ThroughReader {
       if (field === null) return `goes in a circle: ${name} needs itself. To repeat an association, write + after it`;
       return field.paths.length === 0
         ? `needs ${name}, which has no valid path`
-        : { text, field, toType: endsOf(field) };
+        : { text, field, toType: endsOf(field), where: [] };
     }
     const stated = directiveText(directiveOf(node ?? {}, 'association'), 'type');
     const association = typeNamed(this.#declared.associations, stated ?? '');
@@ -144,7 +165,7 @@ class ThroughReader {
       return `repeats ${name}, which leads to a ${this.#nameOf(association.toType)} and cannot go on from there`;
     const inverse = this.#declared.associations.get(association.inverse ?? '');
     const singleInverse = inverse?.single === true ? inverse.type : null;
-    return { text, type: association.type, toType: association.toType, singleInverse, isRepeated };
+    return { text, type: association.type, toType: association.toType, singleInverse, isRepeated, where: [] };
   }
 
   #nameOf(types: string): string {

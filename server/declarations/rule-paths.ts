@@ -2,11 +2,9 @@
  * Reads the texts of `@access`, `@deny` and `@right` into conditions: `club.members`, `memberships(role: ADMIN).person`,
  * `mayRead(channel)` and `author and may(member, group)`.
  */
-import { GraphQLError, Kind, parseConstValue } from 'graphql';
-import type { ConstObjectFieldNode, ConstValueNode, ObjectTypeDefinitionNode } from 'graphql';
+import type { ObjectTypeDefinitionNode } from 'graphql';
 import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { isDerivedName } from '#server/graph/derived-names.ts';
-import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { associated, ruleStepsMax } from '#server/graph/query/where.ts';
 import type { Clause, SubjectProperty } from '#server/graph/rules/access-rules.ts';
@@ -14,6 +12,7 @@ import { anyPerson } from '#server/graph/rules/callers.ts';
 import { isClient } from '#server/graph/rules/client-conditions.ts';
 import { stepsIn } from '#server/graph/rules/logic.ts';
 import { associationTypeName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
+import { conditionsOfStep, writtenSteps } from './path-steps.ts';
 import { needsSubject, type RuleWhere } from './rule-where.ts';
 import { directiveOf, directiveText } from './type-nodes.ts';
 
@@ -63,8 +62,6 @@ interface PathOptions extends RuleContext {
   readonly where: RuleWhere;
 }
 
-/** A name, perhaps with conditions in parentheses, and the dot that follows. */
-const stepPattern = /([^.()]+)(?:\(((?:"(?:[^"\\]|\\.)*"|[^()"])*)\))?(?:\.(?!$)|$)/gy;
 /** A string, a run of spaces, or any other character. */
 const tokenPattern = /"(?:[^"\\]|\\.)*"|\s+|[^]/g;
 /** `may(NAME)` and `may(NAME, PATH)`. A step named `may` has a colon after the first word in its parentheses. */
@@ -144,20 +141,20 @@ export class RulePaths {
   }
 
   #route(text: string, { type, other }: Ends): Route | string {
-    const written = [...text.matchAll(stepPattern)];
-    if (written.map(([whole]) => whole).join('') !== text)
-      return 'is not a path, such as club.members or memberships(role: ADMIN).person';
-    const isFromTarget = other !== null && written[0]?.[1] === target;
-    const namesStart = isFromTarget || (written.length === 1 && written[0]?.[1] === 'self');
+    const written = writtenSteps(text);
+    if (written === null) return 'is not a path, such as club.members or memberships(role: ADMIN).person';
+    const isFromTarget = other !== null && written[0]?.name === target;
+    const namesStart = isFromTarget || (written.length === 1 && written[0]?.name === 'self');
     const steps: { readonly association: AssociationDeclaration | undefined; readonly where: Conditions }[] = [];
     let toType = isFromTarget ? other : type;
-    for (const [nth, [, name = '', conditions]] of written.entries()) {
+    for (const [nth, step] of written.entries()) {
+      const { name } = step;
       const association = nth === 0 && namesStart ? undefined : this.#stepAt(toType, name);
       if (association === null)
         return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnInverse(toType)}`;
       toType = association?.toType ?? toType;
-      const where = conditions === undefined ? [] : this.#conditionsOfStep(conditions, toType);
-      if (typeof where === 'string') return `has invalid conditions at ${name}: ${where}`;
+      const where = conditionsOfStep(step, toType, this.#options);
+      if (typeof where === 'string') return where;
       steps.push({ association, where });
     }
     const leadingTo = (atEnd: Conditions): Conditions =>
@@ -175,22 +172,6 @@ export class RulePaths {
       leadingTo,
       hasConditions: steps.some(({ where }) => where.length > 0),
     };
-  }
-
-  /** `text`: what stands in the parentheses. Returns an error message if it is invalid. */
-  #conditionsOfStep(text: string, type: string): Conditions | string {
-    const { declared, objects, where } = this.#options;
-    const object = declared.entities.has(type) ? objects.get(entityTypeName(declared, type)) : undefined;
-    if (object === undefined) return 'it leads to several types, which have no conditions in common';
-    try {
-      const value = parseConstValue(`{${text}}`);
-      const fields = value.kind === Kind.OBJECT ? value.fields.map(withOperator) : [];
-      return where.read({ kind: Kind.OBJECT, fields }, object, type);
-    } catch (error) {
-      if (error instanceof GraphError) return error.message;
-      if (error instanceof GraphQLError) return `${error.message} Write them like (role: ADMIN).`;
-      throw error;
-    }
   }
 
   /** `types`: if there are several, the fields of all of them must be the same association. */
@@ -232,13 +213,4 @@ function wordsIn(text: string): readonly string[] {
     words.push(depth === 0 && token.trim() === '' ? '' : `${words.pop()}${token}`);
   }
   return words;
-}
-
-/** In a step, a value is short for `{ eq: value }`, and a list of values for `{ in: values }`. */
-function withOperator(field: ConstObjectFieldNode): ConstObjectFieldNode {
-  const { value, name } = field;
-  const isFilter = ({ kind }: ConstValueNode): boolean => kind === Kind.OBJECT;
-  if (value.kind === Kind.NULL || (value.kind === Kind.LIST ? value.values : [value]).some(isFilter)) return field;
-  const operator = { ...name, value: value.kind === Kind.LIST ? 'in' : 'eq' };
-  return { ...field, value: { kind: Kind.OBJECT, fields: [{ ...field, name: operator }] } };
 }

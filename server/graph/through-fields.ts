@@ -1,4 +1,5 @@
 import type { AssociationType, EntityType } from './identifiers.ts';
+import type { Conditions } from './query/indexed-query.ts';
 import type { Rule } from './rules/access-rules.ts';
 
 /** By the stored name of the entity type, then by the name of the field. Nothing of them is stored, so they are not part of the digest. */
@@ -9,6 +10,8 @@ export interface ThroughField {
   /** The type of its items: the stored name of an entity type, or the name of a union or an interface. */
   readonly itemType: string;
   readonly paths: readonly ThroughPath[];
+  /** Whether the last step of one of them has conditions. */
+  readonly checksEnds: boolean;
   /** The ends of these paths are left out. */
   readonly except: readonly ThroughPath[];
   /** Whether an end is listed once for each association that leads to it in a last step. */
@@ -30,12 +33,17 @@ export interface ThroughPath {
 
 export type ThroughStep = AssociationStep | FieldStep;
 
+interface Step extends Pick<ThroughPath, 'text' | 'toType'> {
+  /** The step leads only to entities that meet these conditions. They name the client as those of rules do. */
+  readonly where: Conditions;
+}
+
 /** Follows the list of another field with `@through`. */
-export interface FieldStep extends Pick<ThroughPath, 'text' | 'toType'> {
+export interface FieldStep extends Step {
   readonly field: ThroughField;
 }
 
-export interface AssociationStep extends Pick<ThroughPath, 'text' | 'toType'> {
+export interface AssociationStep extends Step {
   readonly type: AssociationType;
   /** The type of the one edge that leads back from each entity of such a list. Null: an entity may be in several of these lists. */
   readonly singleInverse: AssociationType | null;

@@ -12,6 +12,8 @@ type Person @entity(key: "handle", plural: "people") @subject {
   starred: [Project!]! @association(type: "starred", inverse: "starredby")
   feed: [Issue!]! @through(paths: ["projects.issues"])
   digest: [Issue!]! @through(paths: ["projects.issues", "starred.issues"])
+  rare: [Issue!]! @through(paths: ["projects.issues(or: [{ number: { lt: 11 } }, { number: { gt: 1990 } }])"])
+  ends: [Issue!]! @through(paths: ["projects.issues(number: 0)", "starred.issues(number: 1991)"])
 }
 type Project @entity @access(read: ["members"]) {
   members: [Person!]! @association(type: "members", inverse: "memberof")
@@ -78,6 +80,18 @@ test.each(['', 'orderBy: { number: DESC }'])('a feed finds rare matches in index
     // The lists have 400 entries.
     cacheHits: below(200),
     steps: below(150),
+  });
+});
+
+test.each(['', 'orderBy: { number: DESC }'])('indexes decide the condition of a last step too: %s', async (order) => {
+  await eventually(ofAda(`rare(first: 5 ${order}) { nodes { number } }`)).toMatchObject({
+    data: { person: { rare: { nodes: [1991, 10, 1, 0].map((number) => ({ number })) } } },
+    sources: [sources.index],
+    cacheHits: below(200),
+    steps: below(150),
+  });
+  await eventually(ofAda(`ends(first: 5 ${order}) { nodes { number } }`)).toMatchObject({
+    data: { person: { ends: { nodes: [{ number: 1991 }, { number: 0 }] } } },
   });
 });
 

@@ -28,6 +28,26 @@ describePage('docs/reference/paths.md', (page) => {
     expect(roots).toEqual({ posts: { nodes: [0, 1].map(() => ({ thread: { nodes: [{ text: 'Hi' }] } })) } });
   });
 
+  test('finds what the readers of a book have also finished', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Reading @entity'));
+    await machine.up();
+    const books = new Map<string, string>();
+    for (const title of ['Emma', 'Ivanhoe', 'Kim', 'Walden']) books.set(title, await machine.create('Book', { title }));
+    for (const shelf of [
+      { Emma: 'FINISHED', Ivanhoe: 'FINISHED', Walden: 'WANTED' },
+      { Emma: 'FINISHED', Ivanhoe: 'FINISHED', Kim: 'FINISHED' },
+      { Emma: 'WANTED', Walden: 'FINISHED' },
+    ]) {
+      const reader = await machine.create('Reader', {});
+      for (const [title, status] of Object.entries(shelf))
+        await machine.create('Reading', { status, reader, book: books.get(title) });
+    }
+    expect(await machine.data(page.take('alsoRead(orderBy'))).toEqual({
+      book: { alsoRead: { nodes: [{ title: 'Ivanhoe' }, { title: 'Kim' }] } },
+    });
+  });
+
   test('muting boosts is secret, and keeps the posts that arrive in another way', async () => {
     const { person } = await startApp(
       new Page('docs/recipes.md').take('type Person @entity') + page.take('mutedBoosters: ['),

@@ -14,6 +14,7 @@ import { Draws } from './draw/draws.ts';
 import { hasSecret, readFieldsOf, type App } from './model/app.ts';
 import type { Change } from './model/changes.ts';
 import {
+  withoutForListReads,
   withoutForNamedChanges,
   withoutForNamedReads,
   withoutForRoleChanges,
@@ -34,21 +35,28 @@ const seedsFrom = (first: number, usual: number): readonly number[] =>
   Array.from({ length: Number(count ?? scaled(usual)) }, (_, nth) => first + nth);
 const seeds =
   chosen === undefined
-    ? [...seedsFrom(4_000, 100), ...seedsFrom(6_000, 40), ...seedsFrom(7_000, 40)]
+    ? [...seedsFrom(4_000, 100), ...seedsFrom(6_000, 40), ...seedsFrom(7_000, 40), ...seedsFrom(8_000, 40)]
     : seedsFrom(Number(chosen), 100);
 
 /** The features that have not decided an answer yet. */
 const unseen = {
   reads: new Map(Object.entries({ ...withoutForRoleReads, ...withoutForNamedReads })),
   changes: new Map(Object.entries({ ...withoutForRoleChanges, ...withoutForNamedChanges })),
+  lists: new Map(Object.entries(withoutForListReads)),
   vouching: new Set(['a change', 'a batch']),
   forms: new Set(['a long form']),
 };
 
 test.for(seeds)('seed %i', (seed) => play(seed, (app) => app));
 
+/** Lists along paths have no long form, so their seeds run once. */
+const withNamedRights = seeds.filter((seed) => {
+  const { hasNamedRights, hasListConditions } = new Draws(seed, 0);
+  return hasNamedRights && !hasListConditions;
+});
+
 // The model still has the short forms, and the draws are the same. So both forms give the same answers.
-test.for(seeds.filter((seed) => new Draws(seed, 0).hasNamedRights))('seed %i in its long form', (seed) =>
+test.for(withNamedRights)('seed %i in its long form', (seed) =>
   play(seed, (app) => {
     const long = withLongForms(app);
     if (schemaOf(long) !== schemaOf(app)) unseen.forms.clear();
@@ -69,6 +77,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   }
   const rights = await trial.checkRights();
   await trial.checkRankings(draws.aside);
+  if (draws.hasListConditions) await trial.checkListsAlongPaths();
   const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
   if (fewer === undefined) return;
   trial.deploy(fewer);
@@ -76,7 +85,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
 }
 
 if (isFullLength && chosen === undefined)
-  test('each feature of roles has decided an answer', () => {
+  test('each feature of roles and of paths has decided an answer', () => {
     expect(Object.values(unseen).flatMap((features) => [...features.keys()])).toEqual([]);
   });
 
@@ -166,6 +175,20 @@ class Trial {
           { request, it: sorted(await this.#read({ handle }, request)) },
           { request, it: sorted(expected) },
         );
+      }
+  }
+
+  /** The conditions of their steps could tell it too. */
+  async checkListsAlongPaths(): Promise<void> {
+    const { graph } = this;
+    for (const actor of ['operator' as const, ...[null, ...handles].map((handle) => ({ handle }))])
+      for (const { type, name: field } of graph.app.throughs.filter(({ to }) => to !== 'Entity')) {
+        const fields = [{ field, select: { properties: [], fields: [] } }];
+        const query: Query = { kind: 'list', type, select: { properties: [], fields } };
+        noteFeatures(unseen.lists, graph, (each) => sorted(new View(each, actor).answer(query)));
+        const request = queryRequest(graph.app, query);
+        const expected = this.#withIds(new View(graph, actor).answer(query));
+        deepStrictEqual({ request, it: sorted(await this.#read(actor, request)) }, { request, it: sorted(expected) });
       }
   }
 

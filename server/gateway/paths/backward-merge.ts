@@ -4,7 +4,16 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { orderOfPage } from '#server/graph/query/page-of-list.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { readPageBackwards } from '../resolvers/pages.ts';
-import { compareEntries, distinct, entryOf, firstOf, type Entry, type List, type Position } from './entries.ts';
+import {
+  compareEntries,
+  distinct,
+  entryOf,
+  firstOf,
+  withFailed,
+  type Entry,
+  type List,
+  type Position,
+} from './entries.ts';
 import type { Range } from './merge.ts';
 import { growth, type Ends, type Walk } from './walk.ts';
 
@@ -40,7 +49,7 @@ export class BackwardMerge {
     this.#waiting = ends.entries.filter((entry) => this.#isInRange(entry));
   }
 
-  /** The next entries: about `count`, or fewer if their ends occur again. Null: there are no more. */
+  /** The next entries: about `count`, or fewer if their ends occur again. They must still pass `kept`. Null: there are no more. */
   *next(count: number): Waiting<readonly Entry[] | null> {
     const { work, field } = this.#walk;
     const limit = yield* this.#readOldest(count);
@@ -48,8 +57,11 @@ export class BackwardMerge {
     const due = this.#waiting.filter(isDue).sort(compareEntries);
     if (due.length === 0) return null;
     this.#waiting = this.#waiting.filter((entry) => !isDue(entry));
-    const entries = (yield* waitFor(work.finish(distinct(due, field.repeats)))).toReversed();
-    return this.mayOverlap ? yield* this.#newestOfTheirEnds(entries) : entries;
+    const admitted = yield* waitFor(this.#walk.admitted(due));
+    const entries = (yield* waitFor(work.finish(distinct(admitted, field.repeats)))).toReversed();
+    const merged = this.mayOverlap ? yield* this.#newestOfTheirEnds(entries) : entries;
+    if (admitted === due) return merged;
+    return withFailed(merged, { all: due, admitted }, (left, right) => this.#walk.compare(right, left));
   }
 
   /** Reads until the oldest `count` entries are known, and returns the last of them. Undefined: there are fewer. */
@@ -80,7 +92,9 @@ export class BackwardMerge {
 
   /** An end is listed at its newest association. That one may be waiting, or in a part of a list that was not read. */
   *#newestOfTheirEnds(entries: readonly Entry[]): Waiting<readonly Entry[]> {
-    const newer = new Set(this.#waiting.map(({ to }) => to));
+    const ends = new Set(entries.map(({ to }) => to));
+    const waiting = yield* waitFor(this.#walk.admitted(this.#waiting.filter(({ to }) => ends.has(to))));
+    const newer = new Set(waiting.map(({ to }) => to));
     const rest = entries.filter(({ to }) => !newer.has(to));
     const lists = this.#open.map(({ list }) => list);
     const others = yield* waitFor(this.#walk.work.map(rest, ({ to }) => this.#walk.entriesTo(to, lists)));

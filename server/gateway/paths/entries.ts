@@ -129,6 +129,19 @@ export function distinctSorted(entries: readonly Entry[]): Entry[] {
   return kept;
 }
 
+/**
+ * Puts the entries that have failed the conditions of their steps back among the `merged` ones. A page counts them as checked, and may have
+ * to go on from one. At the same position they come last, so that such a cursor skips no entry of the list.
+ */
+export function withFailed(
+  merged: readonly Entry[],
+  { all, admitted }: Readonly<Record<'all' | 'admitted', readonly Entry[]>>,
+  compare: (left: Position, right: Position) => number,
+): readonly Entry[] {
+  const passed = new Set(admitted);
+  return merged.concat(all.filter((entry) => !passed.has(entry))).sort(compare);
+}
+
 /** The first `count` items in this order, without sorting the others. */
 export function* firstOf<Item>(
   items: readonly Item[],

@@ -37,12 +37,17 @@ export class IndexedEntries {
   /** The entries of the list, found through indexes. Null if indexes would not help, or would find other entries than the walk. */
   static *of(walk: Walk, reader: Reader, wanted: Wanted): Waiting<IndexedEntries | null> {
     const { itemType, repeats, width } = walk.field;
+    if (repeats) return null;
+    const ends = yield* waitFor(walk.ends());
+    const ofSteps = yield* waitFor(walk.conditionsOf(ends));
+    if (ofSteps === null) return null;
     // Without a whole cache, only the key of an index decides a condition without loading entities.
     const isWhole = reader.holdsAll(itemType);
-    const where = wanted.where.filter((each) => isWhole || (each.kind === 'value' && each.operator === '='));
+    const where = [...wanted.where, ...ofSteps].filter(
+      (each) => isWhole || (each.kind === 'value' && each.operator === '='),
+    );
     const isSorted = wanted.orders.length > 0;
-    if (repeats || (!isSorted && where.length === 0)) return null;
-    const ends = yield* waitFor(walk.ends());
+    if (!isSorted && where.length === 0) return null;
     const { lists, entries } = ends;
     // Each list is asked for a whole page. So it is cheaper to read the lists themselves if they are many, or short.
     if (entries.length > 0 || lists.length > thresholds.few || (lists.length > 1 && walk.mayOverlap(ends))) return null;

@@ -2,7 +2,7 @@
  * Merges the lists of the last steps, newest first, and reads as little of them as it can. It begins with the head of each list. Then it reads
  * more only of the lists whose known part ends before the last entry that is wanted.
  *
- * Rules are checked only for the entries that reach the page, so their cost does not grow with the number of lists.
+ * Rules and conditions are checked only for the entries that reach the page, so their cost does not grow with the number of lists.
  */
 import { bound } from '#server/graph/bound.ts';
 import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
@@ -18,6 +18,7 @@ import {
   distinctSorted,
   entryAt,
   firstOf,
+  withFailed,
   type Entry,
   type List,
   type Position,
@@ -79,7 +80,7 @@ export class Merge {
     for (const entry of ends.entries) this.#add(entry);
   }
 
-  /** The next entries: about `count`, or fewer if some are hidden or their ends occur again. Null: there are no more. */
+  /** The next entries: about `count`, or fewer if some are hidden or their ends occur again. They must still pass `kept`. Null: there are no more. */
   *next(count: number): Waiting<readonly Entry[] | null> {
     const { work } = this.#walk;
     yield* this.#beginMore(count);
@@ -106,8 +107,12 @@ export class Merge {
     if (due.length === 0) return null;
     const onHidden = ({ from }: Entry): void => void this.#hidden.set(from, (this.#hidden.get(from) ?? 0) + 1);
     const visible = yield* waitFor(this.#walk.visible(due.sort(compareEntries), onHidden));
-    if (!this.mayOverlap) return distinctSorted(visible);
-    return yield* this.#unseen(yield* waitFor(work.finish(distinct(visible, false))));
+    const admitted = yield* waitFor(this.#walk.admitted(visible));
+    const merged = this.mayOverlap
+      ? yield* this.#unseen(yield* waitFor(work.finish(distinct(admitted, false))))
+      : distinctSorted(admitted);
+    if (admitted === visible) return merged;
+    return withFailed(merged, { all: visible, admitted }, (left, right) => this.#walk.compare(left, right));
   }
 
   /** Begins further lists, until `count` of their heads are in the range. The other lists have only older entries than these. */
@@ -139,7 +144,7 @@ export class Merge {
 
   *#unseen(entries: readonly Entry[]): Waiting<readonly Entry[]> {
     const earlier = yield* waitFor(this.#walk.visible(entries.flatMap(({ to }) => this.#before.get(to) ?? [])));
-    for (const { to } of earlier) this.#returned.add(to);
+    for (const { to } of yield* waitFor(this.#walk.admitted(earlier))) this.#returned.add(to);
     const unseen = entries.filter(({ to }) => !this.#returned.has(to));
     for (const { to } of unseen) this.#returned.add(to);
     if (this.#skipped.length === 0) return unseen;

@@ -9,6 +9,8 @@ const served = pathSchema({
     narrow: [Post!]! @through(paths: "following.posts", width: 2)
     both: [Post!]! @through(paths: ["posts", "boosts"], width: 2)
     own: [Post!]! @through(paths: "posts")
+    ranked: [Post!]! @through(paths: "posts(rank: 1)")
+    unranked: [Post!]! @through(paths: "posts(rank: null)")
     fresh: [Post!]! @through(paths: "posts", except: "boosts")
     unmuted: [Post!]! @through(paths: "boosts", except: "muted.posts")
     boosted: [Post!]! @through(paths: "following.boosts")`,
@@ -67,6 +69,7 @@ test('totalCount ends at 1,000, unless the counts of the lists tell it', async (
   expect(await listOf(graph, 'feed { totalCount }', 'person(name: "cyd")')).toEqual({ totalCount: 1_002 });
   for (const list of [`own(since: ${timeText(0)})`, 'both'])
     expect(await listOf(graph, `${list} { totalCount }`)).toEqual({ totalCount: null });
+  expect(await listOf(graph, 'unranked { totalCount }')).toEqual({ totalCount: 1_000 });
 });
 
 test('a count with `since` loads hardly more of a list than its recent entries', async () => {
@@ -92,6 +95,25 @@ test('a page checks 10,000 entries, and the next one goes on from there', async 
   expect(short).toMatchObject({ totalCount: null, nodes: [], pageInfo: { hasNextPage: true } });
   expect(await ask(`after: ${JSON.stringify(at(short, 'pageInfo', 'endCursor'))}`)).toMatchObject(whole);
 });
+
+test.each([
+  { time: (index: number) => index, page: 'first: 2, after', more: 'hasNextPage', cursor: 'endCursor' },
+  { time: (index: number) => 20_000 - index, page: 'last: 2, before', more: 'hasPreviousPage', cursor: 'startCursor' },
+])(
+  'a page with $page checks 10,000 entries against the condition of a last step',
+  async ({ time, page, more, cursor }) => {
+    const graph = await graphWith(10_002, (post, index) => [['ada', 'wrote', post, time(index)]]);
+    const ask = (from: Data) =>
+      listOf(
+        graph,
+        `ranked(${page}: ${JSON.stringify(from)}) { nodes { name } pageInfo { more: ${more} cursor: ${cursor} } }`,
+      );
+    const short = await ask(null);
+    expect(short).toMatchObject({ nodes: [], pageInfo: { more: true } });
+    expect(await ask(at(short, 'pageInfo', 'cursor'))).toMatchObject({ nodes: nodes('p0'), pageInfo: { more: false } });
+    expect(await listOf(graph, 'unranked { totalCount }')).toEqual({ totalCount: null });
+  },
+);
 
 test('except fails beyond 10,000 entities, unless it can be traced back', async () => {
   const graph = await graphWith(10_002, (post, index) => [

@@ -34,13 +34,28 @@ const timesMax = 12;
 const rankOf = (name: string): number => Number(name.replace(/\D+/, '')) % 3;
 const iso = (time: number): string => new Date(time).toISOString();
 
+/** What a step may have in parentheses, and what that means for a visible entity. */
+const stepConditions: Readonly<Record<string, { on?: Kind; isMet: (name: string, trial: Trial) => boolean }>> = {
+  'rank: 1': { isMet: (name) => rankOf(name) === 1 },
+  'rank: [0, 2]': { isMet: (name) => rankOf(name) !== 1 },
+  'rank: { gt: 0 }': { isMet: (name) => rankOf(name) > 0 },
+  'replyOf: null': { on: 'Post', isMet: (name, trial) => trial.seenNext(name, 'answers').length === 0 },
+  'muted: { some: { rank: { lt: 2 } } }': {
+    on: 'Person',
+    isMet: (name, trial) => trial.seenNext(name, 'mutes').some((muted) => rankOf(muted) < 2),
+  },
+  'id: { isMe: false }': { on: 'Person', isMet: (name, trial) => name !== trial.graph.subject },
+};
+
 class Trial {
   readonly draw: (max: number) => number;
   readonly fields: Record<string, NaiveField & { readonly item: Kind | 'Entity' }> = {};
   readonly links: Link[] = [];
   readonly graph: PathGraph;
+  readonly #hasConditions: boolean;
 
-  constructor(ownSeed: number) {
+  constructor(ownSeed: number, { hasConditions = false } = {}) {
+    this.#hasConditions = hasConditions;
     this.draw = drawer(ownSeed);
     for (const [index, item] of (['Person', 'Post', 'Person', 'Post', 'Post', 'Entity'] as const).entries()) {
       const paths = (count: number) => [...new Set(Array.from({ length: count }, () => this.#path(item)))];
@@ -72,7 +87,9 @@ class Trial {
       );
       const lists = Object.entries(this.fields).map(([name, field]) => [name, field.item] as const);
       const [step, to] = this.one([...plain, ...(end === 'Person' ? lists : [])]);
-      steps.push(step);
+      const possible = Object.entries(stepConditions).flatMap(([text, { on = to }]) => (on === to ? text : []));
+      const isNarrowed = this.#hasConditions && to !== 'Entity' && this.draw(2) === 0;
+      steps.push(isNarrowed ? `${step}(${this.one(possible)})` : step);
       end = to;
     }
     return item === 'Entity' || item === end ? steps.join('.') || 'self' : this.#path(item);
@@ -98,6 +115,10 @@ class Trial {
     return this.links.flatMap(([from, each, to]) => (each === type && names.includes(from) ? to : []));
   }
 
+  seenNext(name: string, type: string): readonly string[] {
+    return this.next([name], type).filter((to) => this.isVisible(to));
+  }
+
   isVisible(name: string): boolean {
     const { subject } = this.graph;
     const [authors, followers] = [this.next([name], 'writtenby'), this.next([name], 'followedby')];
@@ -110,13 +131,17 @@ class Trial {
   reference(): NaivePaths {
     const entityOf = (name: string) => this.graph.node.state.graph.entity(this.graph.idOf(name)) ?? expect.fail();
     const visible = new Set([...people, ...posts].filter((name) => this.isVisible(name)));
-    return new NaivePaths({ links: this.links, types, fields: this.fields, entityOf }, (name) => visible.has(name));
+    const meets = (name: string, text: string) =>
+      visible.has(name) && (stepConditions[text] ?? expect.fail(text)).isMet(name, this);
+    return new NaivePaths({ links: this.links, types, fields: this.fields, meets, entityOf }, (name) =>
+      visible.has(name),
+    );
   }
 
   /** Arguments of a list, and what they mean. */
   question(item: Kind | 'Entity') {
     const [field, type] = item === 'Post' ? ['boostedBy', 'boostedby'] : ['muted', 'mutes'];
-    const leadsToRank = (name: string) => this.next([name], type).some((to) => this.isVisible(to) && rankOf(to) === 1);
+    const leadsToRank = (name: string) => this.seenNext(name, type).some((to) => rankOf(to) === 1);
     const conditions: readonly (readonly [string, (name: string) => boolean])[] = [
       ['where: { rank: { gt: 0 } }', (name) => rankOf(name) > 0],
       [`where: { ${field}: { some: { rank: { eq: 1 } } } }`, leadsToRank],
@@ -205,11 +230,15 @@ async function checkTrial(trial: Trial): Promise<number> {
   return compared;
 }
 
-test('random lists are those of the reference, page by page', { timeout: 300_000 }, async () => {
-  let compared = 0;
-  for (let round = 0; round < scaled(12); round++) compared += await checkTrial(new Trial(seed + round));
-  if (isFullLength) expect(compared).toBeGreaterThan(200);
-});
+test.for([{ hasConditions: false }, { hasConditions: true }])(
+  'random lists are those of the reference, page by page: %j',
+  { timeout: 300_000 },
+  async (options) => {
+    let compared = 0;
+    for (let round = 0; round < scaled(12); round++) compared += await checkTrial(new Trial(seed + round, options));
+    if (isFullLength) expect(compared).toBeGreaterThan(200);
+  },
+);
 
 test('an empty cache answers a list whose entities are reached both through granted lists and through others', async () => {
   expect(await checkTrial(new Trial(1_188_207_573))).toBeGreaterThan(0);

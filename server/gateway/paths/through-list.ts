@@ -6,8 +6,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from '#server/graph/opaque-text.ts';
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
-import { touchedBy } from '#server/graph/query/touched-by.ts';
-import { formsOf, sortForm } from '#server/graph/query/property-indexes.ts';
+import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { compareInDirection, directionMark, directions } from '#server/graph/query/directions.ts';
 import { indexedValue } from '#server/graph/query/scan.ts';
 import { ordersIn, type Filterable } from '#server/graph/query/where.ts';
@@ -23,18 +22,17 @@ import type { ListArguments } from '../resolvers/list-plan.ts';
 import type { Page } from '../resolvers/pages.ts';
 import type { TwoWayList } from '../resolvers/paging.ts';
 import type { FieldResolvers } from '../resolvers/resolver.ts';
-import type { VisibleEntity } from '../rules/read-authorizer.ts';
-import { ScannedReader } from '../rules/scanned-reader.ts';
 import { BackwardMerge } from './backward-merge.ts';
 import { distinct, firstOf, positionAfter, type Entry, type Position, type Sorted, type Ways } from './entries.ts';
 import { IndexedEntries } from './indexed-entries.ts';
 import { Merge } from './merge.ts';
+import { SeenConditions } from './seen-conditions.ts';
 import { growth, Walk } from './walk.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
 import { StepMeter } from '../context/long-work.ts';
 import { noProperties } from '#server/graph/payload/large-properties.ts';
 
-/** How many entries are checked against `except` and `where`, for one page or count. */
+/** How many entries are checked against `except`, `where` and the conditions of last steps, for one page or count. */
 const checkedMax = 10_000;
 const countMax = 1_000;
 const hiddenInRowMax = 16;
@@ -106,12 +104,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   /** For each order, the field of the edge that it is about, if it is not about the entity. */
   readonly #edgeFields: readonly ReturnType<typeof edgeFieldOf>[] = [];
   /** The conditions and the order that are about the entities, if there are any. */
-  readonly #asked: Filterable | null = null;
+  readonly #asked: SeenConditions | null = null;
   /** The search from the start of the list, which its page and its counts share. Null: there is none, or it is in use. */
   #fromStart: Search | null = null;
-  #seen: MaybePromise<Conditions> | undefined;
-  #scanned: ScannedReader | undefined;
-  #properties: readonly string[] | undefined;
   #sorted: MaybePromise<readonly Sorted<Entry>[]> | undefined;
 
   constructor(
@@ -130,7 +125,8 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     this.#where = statedConditions(context, asked, args.where ?? {});
     this.#orders = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], sortForm);
     this.#edgeFields = this.#orders.map(edgeFieldOf);
-    if (this.#where.length > 0 || this.#edgeFields.includes(undefined)) this.#asked = asked;
+    if (this.#where.length > 0 || this.#edgeFields.includes(undefined))
+      this.#asked = new SeenConditions(context, { type, where: this.#where, order: this.#orders });
   }
 
   readonly cursor = ({ cursor }: ThroughEdge): string => cursor?.() ?? '';
@@ -209,10 +205,6 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
 
   /** Goes on until at least `wanted` entries of the list are found, or all. */
   *#findMore(wanted: number, earlier: Search): Waiting<Search> {
-    const { unfiltered, declarations } = this.#context;
-    const where = yield* waitFor(this.#seenWhere());
-    const meets = (entity: Entity): MaybePromise<boolean> =>
-      where.length === 0 || (this.#scanned ??= new ScannedReader(unfiltered, declarations)).meets(entity, where);
     let { source, found, last, left } = earlier;
     for (let round = 0; found.length < wanted && left >= 0; round++) {
       // Further entries probably match as often as the first ones did.
@@ -223,46 +215,20 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       const entries = yield* source.next(Math.min(factor * (wanted - found.length), checkedMax));
       if (entries === null) break;
       const checked = entries.slice(0, left);
-      found = found.concat(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), meets));
+      found = found.concat(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), this.#asked?.holdsFor));
       last = checked.at(-1) ?? last;
       left -= entries.length;
     }
     return { source, found, last, left };
   }
 
-  #seenWhere(): MaybePromise<Conditions> {
-    return (this.#seen ??= this.#where.length === 0 ? this.#where : this.#context.asSeen(this.#where));
-  }
-
-  /** As in other lists, an entity is left out if the client may not read a value by which it would be found or sorted. */
   *#matching<Item extends Entry>(
     entries: readonly Item[],
-    meets: (entity: Entity) => MaybePromise<boolean>,
+    passes: ((id: EntityId) => MaybePromise<boolean>) | undefined,
   ): Waiting<readonly Item[]> {
-    const asked = this.#asked;
-    if (asked === null || entries.length === 0) return entries;
-    const { reader, work } = this.#walk;
-    const matches = (entity: VisibleEntity | null): MaybePromise<boolean> =>
-      entity !== null && !this.#hasHiddenValue(entity, asked) && meets(entity);
-    const areMet = yield* waitFor(work.map(entries, ({ to }) => andThen(reader.entity(to), matches)));
+    if (passes === undefined || entries.length === 0) return entries;
+    const areMet = yield* waitFor(this.#walk.work.map(entries, ({ to }) => passes(to)));
     return entries.filter((_, index) => areMet[index]);
-  }
-
-  #hasHiddenValue({ unreadable }: VisibleEntity, asked: Filterable): boolean {
-    if (unreadable === undefined) return false;
-    return (this.#properties ??= this.#propertiesIn(asked)).some((name) => unreadable.has(name));
-  }
-
-  /** The stored names of the properties that the conditions and the orders are about. */
-  #propertiesIn({ properties }: Filterable): readonly string[] {
-    const [type, where, order] = [this.#walk.field.itemType, this.#where, this.#orders];
-    const touched = touchedBy({ kind: 'indexed', type, within: null, where, order, after: null, length: 0 });
-    const keys = new Set(
-      touched.flatMap((each) => (each.kind === 'property' && !each.isOfAssociated ? each.property : [])),
-    );
-    return [...properties.values()].flatMap(({ property }) =>
-      formsOf(property).some(({ key }) => keys.has(key)) ? property.name : [],
-    );
   }
 
   *#after(after: Sorted<Position> | null): Waiting<Source> {
@@ -271,9 +237,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
 
   /** The entries from indexes. Null if the lists must be read. They also take over if the indexes fail later. */
   *#fromIndexes(after: Sorted<Position> | null, perMatch = 1): Waiting<Source | null> {
-    if (this.#asked === null || this.#orders.some(edgeFieldOf)) return null;
+    if ((this.#asked === null && !this.#walk.field.checksEnds) || this.#orders.some(edgeFieldOf)) return null;
     const { since = null, until = null } = this.#args;
-    const wanted = { where: yield* waitFor(this.#seenWhere()), perMatch, orders: this.#orders, since, until };
+    const wanted = { where: yield* waitFor(this.#asked?.where() ?? []), perMatch, orders: this.#orders, since, until };
     const indexed = yield* IndexedEntries.of(this.#walk, this.#context.unfiltered, wanted);
     const progress: IndexedProgress | null = indexed && { indexed, last: after, lists: null };
     return progress && { mayOverlap: false, next: (count) => this.#nextIndexed(progress, count) };
@@ -293,7 +259,7 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     if (visible.length === 0 && entries.length >= hiddenInRowMax)
       progress.lists = yield* this.#fromLists(progress.last);
     // An entry may become a cursor even if it fails a condition, so none with a hidden value is returned.
-    return yield* this.#matching(visible, () => true);
+    return yield* this.#matching(yield* waitFor(this.#walk.admitted(visible)), this.#asked?.isReadable);
   }
 
   #fromLists(after: Sorted<Position> | null): Waiting<Source> {

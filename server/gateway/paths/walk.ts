@@ -4,6 +4,7 @@ import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type {
   AssociationStep,
@@ -19,6 +20,7 @@ import type { Reader } from '../context/reader.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import { compareEntries, DistinctEntries, entryAt, entryOf, firstOf, joined, positionAfter } from './entries.ts';
 import type { Entry, List, Position } from './entries.ts';
+import { StepConditions } from './seen-conditions.ts';
 
 /** If more is needed of a list, so many times as much is read. */
 export const growth = 4;
@@ -39,11 +41,18 @@ export interface Ends {
 interface Exception {
   readonly reached: ReadonlySet<EntityId>;
   /** The last one first. */
-  readonly steps: readonly { readonly type: string; readonly inverse: string }[];
+  readonly steps: readonly { readonly step: AssociationStep; readonly inverse: string }[];
 }
 
 /** Gets the ends of a list, of which the first `count` are followed. */
 type Take = (list: List, ends: ListEnds, count: number) => void;
+
+/** How a walk within another one differs. */
+interface InnerWalk {
+  /** It finds what to leave out. It reads the whole graph and is never cut, since either would let entries through. */
+  readonly isExcept: boolean;
+  readonly outer: Walk;
+}
 
 export class Walk {
   readonly field: ThroughField;
@@ -56,14 +65,16 @@ export class Walk {
   readonly #context: OperationContext;
   readonly #start: EntityId;
   readonly #isExcept: boolean;
+  readonly #outer: Walk | undefined;
+  #ownConditions: StepConditions | undefined;
   /** By the text of the steps, which several paths may begin with. */
   readonly #reached = new Map<string, MaybePromise<readonly Entry[]>>();
   #exceptions: readonly Exception[] = [];
   #ends: MaybePromise<Ends> | undefined;
   #byEnd: MaybePromise<{ readonly known: ReadonlyMap<EntityId, Entry>; readonly long: readonly List[] }> | undefined;
 
-  /** `isExcept`: the walk finds what to leave out. It reads the whole graph and is never cut, since either would let entries through. */
-  constructor(context: OperationContext, field: ThroughField, start: EntityId, isExcept = false) {
+  constructor(context: OperationContext, field: ThroughField, start: EntityId, inner?: InnerWalk) {
+    const isExcept = inner?.isExcept ?? false;
     this.field = field;
     this.reader = isExcept ? context.unfiltered : context.reader;
     this.unfiltered = context.unfiltered;
@@ -71,6 +82,13 @@ export class Walk {
     this.#context = context;
     this.#start = start;
     this.#isExcept = isExcept;
+    this.#outer = inner?.outer;
+  }
+
+  /** They see only what the client may read, also in `except`. A list would otherwise tell hidden values. */
+  get #conditions(): StepConditions {
+    if (this.#outer !== undefined) return this.#outer.#conditions;
+    return (this.#ownConditions ??= new StepConditions(this.#context));
   }
 
   /** Follows all steps but the last. */
@@ -86,6 +104,7 @@ export class Walk {
 
   /** The number of entries, from the counts of the last lists. Null: these do not tell it, or they are too many. */
   *sumOfCounts(): Waiting<number | null> {
+    if (this.field.checksEnds) return null;
     const ends = yield* waitFor(this.ends());
     const lists = [...new Map(ends.lists.map((list) => [`${list.from} ${list.step.type}`, list])).values()];
     if (this.#exceptions.length > 0 || ends.entries.length > 0 || (lists.length > 1 && this.mayOverlap(ends)))
@@ -95,8 +114,27 @@ export class Walk {
     return counts.reduce((sum, count) => sum + count, 0);
   }
 
-  /** The entries that `except` does not remove. They must come from `ends`. */
+  /** The entries that neither a condition nor `except` removes. They must come from `ends`. */
   kept<Item extends Entry>(entries: readonly Item[]): MaybePromise<readonly Item[]> {
+    return andThen(this.admitted(entries), (admitted) => this.#notExcepted(admitted));
+  }
+
+  /** The entries that meet the conditions of their last steps. It returns the same array if all do. */
+  admitted<Item extends Entry>(entries: readonly Item[]): MaybePromise<readonly Item[]> {
+    const { checksEnds, paths } = this.field;
+    if (!checksEnds) return entries;
+    return this.work.filter(entries, ({ path, to }) => this.#conditions.admits(paths[path]?.steps.at(-1), to));
+  }
+
+  /** The conditions of the last lists, as `SeenConditions` gives them. Null: they differ from list to list. */
+  conditionsOf({ lists }: Ends): MaybePromise<Conditions | null> {
+    const first = lists[0]?.step;
+    if (first === undefined || !this.field.checksEnds) return [];
+    const isSame = ({ step }: List): boolean => step.type === first.type && step.text === first.text;
+    return lists.every(isSame) ? this.#conditions.where(first) : null;
+  }
+
+  #notExcepted<Item extends Entry>(entries: readonly Item[]): MaybePromise<readonly Item[]> {
     if (this.#exceptions.length === 0) return entries;
     const traced = this.#exceptions.filter(({ steps }) => steps.length > 0);
     const isKept = (entry: Entry) =>
@@ -155,7 +193,7 @@ export class Walk {
     const found = this.work.map(lists, (list) =>
       andThen(this.reader.association(list.from, list.step.type, end), (edge) => edge && entryOf(edge, list)),
     );
-    return andThen(found, (entries) => entries.filter((entry) => entry !== null));
+    return andThen(found, (entries) => this.admitted(entries.filter((entry) => entry !== null)));
   }
 
   /** Counts edges that were read against the limit on look-ups. */
@@ -173,8 +211,8 @@ export class Walk {
     let lists = ends.reduce<readonly List[]>((all, each) => all.concat(each.lists), []);
     // A list whose entries would all be removed is not read.
     for (const { reached, steps } of this.#exceptions)
-      if (steps.length === 1)
-        lists = lists.filter(({ from, step }) => step.type !== steps[0]?.type || !reached.has(from));
+      if (steps.length === 1 && steps[0]?.step.where.length === 0)
+        lists = lists.filter(({ from, step }) => step.type !== steps[0]?.step.type || !reached.has(from));
     return { lists, entries: ends.flatMap(({ entries }) => entries) };
   }
 
@@ -231,9 +269,11 @@ export class Walk {
       length = Math.max(growth * length, headLength, Math.ceil((widthMax + 1) / open.length));
       const read = (list: List): MaybePromise<void> => {
         if (this.#context.wasList(list.step.type))
-          return andThen(this.#context.onlyEdge(list.from, list.step.type, this.reader), (edge) => {
-            if (edge !== null) take(list, endsOfPrefix({ edges: [edge], complete: true }), 1);
-          });
+          return andThen(this.#context.onlyEdge(list.from, list.step.type, this.reader), (edge) =>
+            edge === null
+              ? undefined
+              : this.#takeAdmitted(take, list, endsOfPrefix({ edges: [edge], complete: true }), 1),
+          );
         const width = this.#widthOf(list.step);
         // A whole cache has each list, so it is read only once.
         const wanted = this.unfiltered.holdsAll(this.field.itemType) ? width + 1 : Math.min(length, width + 1);
@@ -245,12 +285,30 @@ export class Walk {
             if (long !== undefined) return void long.push(list);
             this.#cut(list.step);
           }
-          take(list, ends, Math.min(width, ids.length));
+          return this.#takeAdmitted(take, list, ends, Math.min(width, ids.length));
         });
       };
       yield* waitFor(this.work.map(open, read));
       open = longer;
     }
+  }
+
+  /** Leaves out those of the first `count` ends that fail the conditions of the step. */
+  #takeAdmitted(take: Take, list: List, ends: ListEnds, count: number): MaybePromise<void> {
+    return list.step.where.length === 0 ? take(list, ends, count) : this.#takeMatches(take, list, ends, count);
+  }
+
+  /** Apart from `#takeAdmitted`, where its closures would take memory for every list. */
+  #takeMatches(take: Take, list: List, { complete, ids, times }: ListEnds, count: number): MaybePromise<void> {
+    const { step } = list;
+    const followed = ids.slice(0, count);
+    if (this.reader instanceof VisibleGraph) this.#context.noteVisibleEnds(followed, step.type);
+    const decisions = this.work.map(followed, (id) => this.#conditions.admits(step, id), quickItems);
+    return andThen(decisions, (areMet) => {
+      const isMet = (_: unknown, nth: number): boolean => areMet[nth] === true;
+      const matches = { complete, ids: followed.filter(isMet), times: times.slice(0, count).filter(isMet) };
+      take(list, matches, matches.ids.length);
+    });
   }
 
   /** The entities, and all that the step reaches from them again and again. Each counts as one way, at its shortest distance. */
@@ -272,11 +330,13 @@ export class Walk {
 
   /** The list of another field with `@through`, as a step. Each of its entries is one way. */
   *#listOf(step: FieldStep, owner: Entry, path: number): Waiting<readonly Entry[]> {
-    const walk = new Walk(this.#context, step.field, owner.to, this.#isExcept);
+    const walk = new Walk(this.#context, step.field, owner.to, { isExcept: this.#isExcept, outer: this });
     const all = yield* waitFor(walk.kept(yield* walk.all()));
     const width = this.#widthOf(step);
     if (walk.isCut || all.length > width) this.#cut(step);
-    const followed = all.length > width ? yield* waitFor(this.work.finish(firstOf(all, width, compareEntries))) : all;
+    let followed = all.length > width ? yield* waitFor(this.work.finish(firstOf(all, width, compareEntries))) : all;
+    if (step.where.length > 0)
+      followed = yield* waitFor(this.work.filter(followed, ({ to }) => this.#conditions.admits(step, to)));
     const { pathCount, distance } = owner;
     return followed.map((entry) => entryOf(entry, { path, pathCount, distance: distance + entry.distance }));
   }
@@ -307,20 +367,25 @@ export class Walk {
     for (const step of path.steps.toReversed()) {
       const inverse = 'field' in step || step.isRepeated ? null : this.#singleInverse(step);
       if ('field' in step || inverse === null) break;
-      steps.push({ type: step.type, inverse });
+      steps.push({ step, inverse });
     }
-    const walk = new Walk(this.#context, this.field, this.#start, true);
+    const walk = new Walk(this.#context, this.field, this.#start, { isExcept: true, outer: this });
     const reached = walk.#reach(path.steps.slice(0, path.steps.length - steps.length));
     return andThen(reached, (entries) => ({ reached: new Set(entries.map(({ to }) => to)), steps }));
   }
 
   #removes({ reached, steps }: Exception, entry: Entry): MaybePromise<boolean> {
     const traceBack = (id: EntityId | null, done: number): MaybePromise<boolean> => {
-      const step = steps[done];
-      if (id === null || step === undefined) return id !== null && reached.has(id);
-      return andThen(this.unfiltered.newest(id, step.inverse, 'to'), (end) => traceBack(end, done + 1));
+      const traced = steps[done];
+      if (id === null || traced === undefined) return id !== null && reached.has(id);
+      const { step, inverse } = traced;
+      const before = done === 0 && step.type === entry.type ? entry.from : this.unfiltered.newest(id, inverse, 'to');
+      const isReached = andThen(before, (end) => traceBack(end, done + 1));
+      return step.where.length === 0
+        ? isReached
+        : andThen(isReached, (yes) => yes && this.#conditions.admits(step, id));
     };
-    return steps[0]?.type === entry.type ? traceBack(entry.from, 1) : traceBack(entry.to, 0);
+    return traceBack(entry.to, 0);
   }
 
   /** Associations from before a change of the schema may lack their inverse, or have several. */

@@ -20,6 +20,7 @@ const types = `
     peers: [Person!]! @through(paths: ["clubs.members"])
     circles: [Club!]! @through(paths: ["clubs"]) @access(read: ["self"])
     news: [Note!]! @through(paths: ["clubs.notes"])
+    praise: [Note!]! @through(paths: ["clubs.members(phone: { gte: \\"b\\" }).notes(stars: { gte: 1 }, voters: { none: {} })"])
   }
   type Club @entity {
     isOpen: Boolean! @index
@@ -63,6 +64,7 @@ const fields = {
     'blocked { totalCount }',
     'circles { totalCount }',
     'news { totalCount }',
+    'praise { totalCount }',
     'peers(where: { notes: { some: { stars: { gte: 1 } } } }) { totalCount }',
   ],
 };

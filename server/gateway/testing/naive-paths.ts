@@ -25,6 +25,8 @@ export interface NaiveGraph {
   /** The association type of each field. */
   readonly types: Readonly<Record<string, string>>;
   readonly fields: Readonly<Record<string, NaiveField>>;
+  /** Whether an entity meets what a step has in parentheses, as the client sees the graph. */
+  readonly meets: (name: string, conditions: string) => boolean;
   readonly entityOf: (name: string) => { readonly id: number; readonly createdAt: number };
 }
 
@@ -65,14 +67,16 @@ export class NaivePaths {
     const time = this.#graph.entityOf(start).createdAt;
     let ways: readonly Arrival[] = [{ node: start, from: '', type: '', time, path, pathCount: 1, distance: 0 }];
     const steps = path === 'self' ? [] : path.split('.');
-    for (const [index, step] of steps.entries()) {
+    for (const [index, text] of steps.entries()) {
+      const [step = '', conditions] = text.split(/[()]/);
+      const isMet = ({ node }: Arrival): boolean => conditions === undefined || this.#graph.meets(node, conditions);
       const inner = this.#graph.fields[step];
       const isWhole = step.endsWith('+') || (isMerged && index === steps.length - 1 && inner === undefined);
-      ways = (step.endsWith('+') ? this.#closure(ways, step) : ways).flatMap((way) => {
+      ways = (step.endsWith('+') ? this.#closure(ways, step, isMet) : ways).flatMap((way) => {
         const all = inner === undefined ? this.#associations(way.node, step) : this.list(inner, way.node, false);
         const followed = isWhole || this.#isVisible === null ? all : all.slice(0, width);
         this.hasCut ||= followed.length < all.length;
-        return followed.map((next) => ({ ...next, path, distance: way.distance + next.distance }));
+        return followed.filter(isMet).map((next) => ({ ...next, path, distance: way.distance + next.distance }));
       });
     }
     return ways;
@@ -86,12 +90,13 @@ export class NaivePaths {
       .sort(this.newestFirst);
   }
 
-  #closure(first: readonly Arrival[], step: string): readonly Arrival[] {
+  #closure(first: readonly Arrival[], step: string, isMet: (way: Arrival) => boolean): readonly Arrival[] {
     const reached = new Map<string, Arrival>();
     const visit = (way: Arrival): void => {
       if ((reached.get(way.node)?.distance ?? Number.POSITIVE_INFINITY) <= way.distance) return;
       reached.set(way.node, way);
-      for (const next of this.#associations(way.node, step)) visit({ ...next, distance: way.distance + 1 });
+      for (const next of this.#associations(way.node, step).filter(isMet))
+        visit({ ...next, distance: way.distance + 1 });
     };
     for (const way of first) visit(way);
     return [...reached.values()];

@@ -12,7 +12,7 @@ import {
   type Rule,
   type Through,
 } from '../model/app.ts';
-import { withFields, withoutStatements, withRules } from '../model/features.ts';
+import { withFields, withLists, withoutStatements, withRules } from '../model/features.ts';
 import { newNames, storedAssociationType } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
@@ -129,9 +129,15 @@ function abandoning(app: App, data: string): App {
   return { ...app, abandoned: [...(app.abandoned ?? []), data] };
 }
 
-/** Removes the property `secret` from all types, and the statements that name it. */
+/** Removes the property `secret` from all types, and the statements and the conditions of steps that name it. */
 export function withoutSecrets(app: App): App {
-  const { types, ...rest } = withoutStatements((_, statement) => JSON.stringify(statement).includes('"secret"'))(app);
+  const plain = (paths: readonly string[]) => [
+    ...new Set(paths.map((path) => path.replaceAll(/\([^)]*secret.*?\)/g, ''))),
+  ];
+  const changed = withLists(({ paths, except }) => ({ paths: plain(paths), except: plain(except) }))(app);
+  const { types, ...rest } = withoutStatements((_, statement) => JSON.stringify(statement).includes('"secret"'))(
+    changed,
+  );
   return withoutInvalidGrants({
     ...rest,
     types: types.map((type) => ({ ...type, properties: type.properties.filter(({ name }) => name !== 'secret') })),

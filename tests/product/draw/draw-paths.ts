@@ -1,4 +1,5 @@
-import { abstractOf, fieldsOf, throughOf, type App, type Through } from '../model/app.ts';
+import { abstractOf, fieldsOf, throughOf, typeOf, type App, type Condition, type Through } from '../model/app.ts';
+import { fieldsIn, listStepConditions } from '../model/path-steps.ts';
 import type { Draws } from './draws.ts';
 
 interface Path {
@@ -12,7 +13,7 @@ export function withThrough(draws: Draws, app: App): App {
   const repeats = draws.chance(0.3);
   // Which association stands for an entry of a list without repeats depends on times, which the model does not know.
   const drawn = Array.from({ length: 40 }, () => drawPath(draws, app, type)).filter(
-    ({ steps }) => !repeats || throughOf(app, steps.at(-1) ?? '')?.repeats !== false,
+    ({ steps }) => !repeats || throughOf(app, fieldsIn(steps.join('.')).at(-1) ?? '')?.repeats !== false,
   );
   const end = draws.pick(drawn).to;
   const to = draws.chance(0.15) || abstractOf(app, end) ? 'Entity' : end;
@@ -36,7 +37,22 @@ function drawPath(draws: Draws, app: App, type: string): Path {
     const lists = app.throughs.filter((list) => list.type === from && list.to !== 'Entity');
     const loops = fields.filter(({ to }) => to === from).map(({ name, to }) => ({ name: `${name}+`, to }));
     const { name, to } = draws.pick([...fields, ...lists, ...loops]);
-    path = { steps: [...path.steps, name], to };
+    path = { steps: [...path.steps, withCondition(draws, app, { name, to })], to };
   }
   return path;
+}
+
+function withCondition(draws: Draws, app: App, { name, to }: Record<'name' | 'to', string>): string {
+  if (!draws.hasListConditions) return name;
+  const possible = Object.entries(listStepConditions).filter(([, where]) => fits(app, to, where));
+  return possible.length > 0 && draws.chance(0.4) ? `${name}(${draws.pick(possible)[0]})` : name;
+}
+
+/** Whether the type has all that the condition asks about. */
+function fits(app: App, type: string, where: Condition): boolean {
+  if ('of' in where) return where.of.every((each) => fits(app, type, each));
+  if (where.kind === 'value') return typeOf(app, type).properties.some(({ name }) => name === where.property);
+  if (!('field' in where)) return app.hasRules && type === app.person;
+  const field = fieldsOf(app, type).find(({ name }) => name === where.field);
+  return field !== undefined && (!('to' in where) || fits(app, field.to, where.to));
 }

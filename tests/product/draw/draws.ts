@@ -6,6 +6,7 @@ const rolesSeedMin = 4_000;
 const questionsSeedMin = 5_000;
 const conditionsAfterSeedMin = 6_000;
 const namedRightsSeedMin = 7_000;
+const listConditionsSeedMin = 8_000;
 const computedConditionsSeedMin = 9_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
@@ -61,6 +62,11 @@ export class Draws extends Random {
   /** Whether types have named rights, and rules join paths with `and`. */
   get hasNamedRights(): boolean {
     return this.#seed >= namedRightsSeedMin;
+  }
+
+  /** Whether the steps of lists along paths may have conditions. */
+  get hasListConditions(): boolean {
+    return this.#seed >= listConditionsSeedMin;
   }
 
   /** Whether computed properties may have conditions, and be a minimum or a maximum. */

@@ -46,7 +46,7 @@ export const withoutForReads = {
   repeats: withLists(() => ({ repeats: false })),
   'a repeated step': withLists(({ paths }) => ({ paths: paths.map((path) => path.replaceAll('+', '')) })),
   'a step along other paths': withLists(({ paths }, app) => ({
-    paths: paths.filter((path) => !path.split('.').some((step) => throughOf(app, step))),
+    paths: paths.filter((path) => !fieldsIn(path).some((step) => throughOf(app, step))),
   })),
 } satisfies Record<string, Without>;
 
@@ -82,6 +82,14 @@ export const withoutForRoleReads = {
         passesList(app, each) &&
         inheritedBy(app, each.inherits).some(({ where, isDenial }) => where !== undefined || isDenial),
     )(app),
+} satisfies Record<string, Without>;
+
+export const withoutForListReads = {
+  'a condition of a last step': withoutListConditions('paths', /\([^(]*\)$/),
+  'a condition of an earlier step': withoutListConditions('paths', /\([^(]*\)(?=\.)/g),
+  'a condition of a repeated step': withoutListConditions('paths', /(?<=\+)\(.*?\)/g),
+  'a condition of a step along other paths': withoutListConditions('paths', /(?<=reach\d)\(.*?\)/g),
+  'a condition in except': withoutListConditions('except', /\(.*?\)/g),
 } satisfies Record<string, Without>;
 
 export const withoutForRoleChanges = {
@@ -175,7 +183,11 @@ export function withRules(change: (rule: Rule, right: string, place: Place) => R
   });
 }
 
-function withLists(change: (list: Through, app: App) => Partial<Through>): Without {
+function withoutListConditions(argument: 'paths' | 'except', pattern: RegExp): Without {
+  return withLists((list) => ({ [argument]: list[argument].map((path) => path.replace(pattern, '')) }));
+}
+
+export function withLists(change: (list: Through, app: App) => Partial<Through>): Without {
   return (app) => ({ ...app, throughs: app.throughs.map((list) => ({ ...list, ...change(list, app) })) });
 }
 

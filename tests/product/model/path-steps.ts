@@ -1,4 +1,4 @@
-/** The steps of a rule's path, such as `loanParentOf(shade: HIGH).loanOwner`. */
+/** The steps of a path, such as `loanParentOf(shade: HIGH).loanOwner`. */
 import type { Condition, Value } from './app.ts';
 
 const equals = (property: string, value: Value): Condition => ({ kind: 'value', property, operator: 'eq', value });
@@ -15,12 +15,29 @@ export const stepConditions: Readonly<Record<string, Condition>> = {
   },
 };
 
+/** In a list along paths, a step may also ask about what rules hide: a secret, or the owner of an entity. */
+export const listStepConditions: Readonly<Record<string, Condition>> = {
+  ...stepConditions,
+  'secret: { lt: 6 }': { kind: 'value', property: 'secret', operator: 'lt', value: 6 },
+  'secret: null': equals('secret', null),
+  'id: { isMe: false }': { kind: 'isMe', value: false },
+  ...Object.fromEntries(
+    ['toolOwner', 'loanOwner', 'noteOwner'].flatMap((field): [string, Condition][] => [
+      [`${field}: null`, { kind: 'unset', field }],
+      [
+        `${field}: { secret: { gte: 3 } }`,
+        { kind: 'leadsTo', field, to: { kind: 'value', property: 'secret', operator: 'gte', value: 3 } },
+      ],
+    ]),
+  ),
+};
+
 export function stepsIn(path: string): { readonly field: string; readonly where: Condition | undefined }[] {
   return path.split('.').flatMap((step) => {
     const [field = '', condition = ''] = step.split(/[()]/);
     return ['self', 'target', 'everybody', 'signedIn'].includes(field)
       ? []
-      : { field, where: stepConditions[condition] };
+      : { field, where: listStepConditions[condition] };
   });
 }
 

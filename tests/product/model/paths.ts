@@ -1,6 +1,7 @@
 /** Lists along paths, as `docs/reference/paths.md` describes them. */
-import { throughOf, type Through } from './app.ts';
+import { throughOf, type Condition, type Through } from './app.ts';
 import { sum, type Entity, type Graph } from './graph.ts';
+import { stepsIn } from './path-steps.ts';
 
 /** The ways on which a path reaches an entity by one last association. */
 export interface Arrival {
@@ -21,12 +22,14 @@ export interface Entry extends Pick<Arrival, 'end' | 'pathCount' | 'distance'> {
 export interface Walker {
   ends(entity: Entity, field: string): readonly Entity[];
   mayRead(list: Through, entity: Entity): boolean;
+  /** Whether the client sees that the entity meets the condition of a step. */
+  meets(entity: Entity, where: Condition): boolean;
 }
 
 /** In no order, since the model does not know the times. */
 export function entriesOf(graph: Graph, walker: Walker, start: Entity, list: Through): Entry[] {
   if (!walker.mayRead(list, start)) return [];
-  const whole: Walker = { ends: graph.ends.bind(graph), mayRead: () => true };
+  const whole: Walker = { ...walker, ends: graph.ends.bind(graph), mayRead: () => true };
   const excepted = new Set(list.except.flatMap((path) => follow(graph, whole, start, path)).map(({ end }) => end));
   const arrivals = list.paths
     .flatMap((path) => follow(graph, walker, start, path))
@@ -47,7 +50,7 @@ function merged(all: readonly Arrival[], repeats: boolean): Entry[] {
 }
 
 function follow(graph: Graph, walker: Walker, start: Entity, path: string): readonly Arrival[] {
-  const step = (arrivals: readonly Arrival[], field: string): Arrival[] =>
+  const take = (arrivals: readonly Arrival[], field: string): Arrival[] =>
     merged(arrivals, false).flatMap(({ end: from, pathCount, distance }) => {
       const list = throughOf(graph.app, field);
       if (list === undefined)
@@ -64,19 +67,21 @@ function follow(graph: Graph, walker: Walker, start: Entity, path: string): read
         })),
       );
     });
+  const step = (arrivals: readonly Arrival[], field: string, where?: Condition): Arrival[] =>
+    take(arrivals, field).filter(({ end }) => where === undefined || walker.meets(end, where));
   // The step is taken once from each entity that it reaches, however many ways lead there.
-  const repeat = (first: readonly Arrival[], field: string): Arrival[] => {
+  const repeat = (first: readonly Arrival[], field: string, where?: Condition): Arrival[] => {
     const nearest = new Map<Entity, Arrival>();
     for (let found = first; found.length > 0;) {
       const nearer = found.filter(({ end, distance }) => distance < (nearest.get(end)?.distance ?? Infinity));
       for (const each of nearer.toSorted((a, b) => b.distance - a.distance))
         nearest.set(each.end, { ...each, pathCount: 1 });
-      found = step(nearer, field);
+      found = step(nearer, field, where);
     }
-    return step([...nearest.values()], field);
+    return step([...nearest.values()], field, where);
   };
   let arrivals: readonly Arrival[] = [{ end: start, by: null, path, pathCount: 1, distance: 0 }];
-  for (const name of path === 'self' ? [] : path.split('.'))
-    arrivals = name.endsWith('+') ? repeat(arrivals, name.slice(0, -1)) : step(arrivals, name);
+  for (const { field, where } of stepsIn(path))
+    arrivals = field.endsWith('+') ? repeat(arrivals, field.slice(0, -1), where) : step(arrivals, field, where);
   return arrivals;
 }

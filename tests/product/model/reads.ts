@@ -153,8 +153,9 @@ export class View {
 
   entries(entity: Entity, list: Through, where?: Condition): Entry[] {
     const mayRead = ({ read }: Through, at: Entity): boolean => this.#graph.allows(this.#actor, read, at);
-    return entriesOf(this.#graph, { ends: this.ends.bind(this), mayRead }, entity, list).filter(({ end }) =>
-      this.#passes(end, where),
+    const isMet = (end: Entity, ofStep: Condition): boolean => this.sees(end) && this.#passes(end, ofStep);
+    return entriesOf(this.#graph, { ends: this.ends.bind(this), mayRead, meets: isMet }, entity, list).filter(
+      ({ end }) => this.#passes(end, where),
     );
   }
 
