@@ -18,6 +18,8 @@ const types = [
   'Me',
   'New',
   'Later',
+  'Cancel',
+  'JobClient',
   'May',
   'Operator',
   'Name',
@@ -42,6 +44,7 @@ const functions = `
     const names = [graph.meEntity(graph.createMe({})).type, graph.new(graph.createNew({})).type, graph.later(graph.createLater({})).type,
       graph.operator(graph.operator.createOperator({})).type, graph.operator.name(graph.createName({})).type];
     graph.later(tidy, undefined);
+    graph.cancel(tidy, graph.cancel(graph.createCancel({})));
     if (!graph.may('read', graph.may(graph.createMay({}))) || !graph.may('createList', {})) throw new Error('no right');
     const { id, createdAt, updatedAt, ...values } = graph.updateList({ ...list, title: [list.__typename, ...names].join() });
     // @ts-expect-error A spread has no associations.

@@ -15,7 +15,7 @@ import { mutateOnce, type Receipts } from './job-receipts.ts';
 const deadlineMs = 60_000;
 /** A function may catch a temporary error, whose end no commit shows. Its live query runs again after this time. */
 const retryMs = 1_000;
-const operator = { client: 'the jobs of the app', owner: 'jobs', role: 'operate' } as const;
+export const operator = { client: 'the jobs of the app', owner: 'jobs', role: 'operate' } as const;
 const none = 0 as LogIndex;
 const isReport = is.fields({ index: is.string });
 

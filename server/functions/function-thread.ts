@@ -6,9 +6,10 @@ import { format, inspect, types } from 'node:util';
 import { parentPort, workerData } from 'node:worker_threads';
 import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
 import { operationsMax, propertiesBytesMax } from '#server/graph/limits.ts';
+import { askedCancel, askedLater, type LaterArguments } from './asked-jobs.ts';
 import { forAll, ValueUnknown, type Ask } from './entity-objects.ts';
 import { loadFile } from './functions-file.ts';
-import { GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values.ts';
+import { GraphRefusal, idIn, resultAsJson } from './given-values.ts';
 import { GraphObjects } from './graph-objects.ts';
 import { Mailbox, type MailboxEnd } from './mailbox.ts';
 import { requestText, type EarlyAnswer, type FileNote, type GraphRequest, type RequestWithRights } from './messages.ts';
@@ -17,6 +18,7 @@ import type {
   FromFunction,
   FunctionCall,
   FunctionsCode,
+  JobChange,
   Moment,
   SentChange,
   ToFunction,
@@ -70,9 +72,9 @@ function askLeader({ request, isOperator }: RequestWithRights): unknown {
   // The request may change the graph.
   ahead = { early: [], used: 0 };
   const number = ++requests;
-  if (request.kind === 'mutate') {
+  if (request.kind === 'mutate' || request.kind === 'job') {
     run.writes += 1;
-    noteEffect(request.input);
+    noteEffect(request.kind === 'mutate' ? request.input : undefined);
   }
   leader.send({ kind: 'request', request, isOperator, number, used });
   for (;;) {
@@ -97,19 +99,34 @@ function isStoppedBy(message: ToFunction | null): boolean {
 replaceClockAndRandom();
 const { app, loaded } = await loadFile(code);
 
+function newRun(nowMs: number) {
+  const jobs: AskedJob[] = [];
+  return { nowMs, jobs, jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false, ignoresJobs: false };
+}
+
 /** The state of the present run. */
-let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false };
+let run = newRun(0);
 
 const [caller, operator] = [
-  new GraphObjects(outline, askAs(false), later),
-  new GraphObjects(outline, askAs(true), later),
+  new GraphObjects(outline, askAs(false), { later, cancel }),
+  new GraphObjects(outline, askAs(true), { later, cancel }),
 ];
 for (const each of [caller, operator]) each.addOperator(operator);
 
-function later(job: unknown, input: unknown, options?: { readonly at?: unknown } | null): void {
-  const name = typeof job === 'function' ? Object.keys(app).find((each) => app[each] === job) : undefined;
-  if (name === undefined) throw new TypeError('later() takes a function that the file exports');
-  const asked = { function: name, input: jsonOf('later', input), at: timeOf(options?.at ?? new Date(run.nowMs)) };
+function cancel(job: unknown, key: unknown): void {
+  changeJob(askedCancel(app, job, key));
+}
+
+/** It depends on the stored jobs, so it is a write like any other. Jobs without a key are sent at the end of the run. */
+function changeJob(change: JobChange): void {
+  if (!run.ignoresJobs) askLeader({ request: { kind: 'job', ...change }, isOperator: true });
+}
+
+function later(...given: LaterArguments): void {
+  const change = askedLater(app, given, run.nowMs);
+  if (change.name !== null) return changeJob(change);
+  if (run.ignoresJobs) return noteEffect();
+  const { job: asked } = change;
   if (run.jobs.length === operationsMax || run.jobCharacters + asked.input.length > jobCharactersMax)
     throw new GraphRefusal(
       'TOO_LARGE',
@@ -121,7 +138,7 @@ function later(job: unknown, input: unknown, options?: { readonly at?: unknown }
 }
 
 function answerTo(call: FunctionCall): FromFunction {
-  run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false };
+  run = newRun(call.nowMs);
   notedFiles.clear();
   try {
     if (call.kind === 'trigger') return runTriggers(call.changes, call);
@@ -145,8 +162,7 @@ function runTriggers(changes: readonly SentChange[], moment: Moment): FromFuncti
 }
 
 function runTrigger({ type, now, before, isIncomplete, repeats }: SentChange, moment: Moment): void {
-  const { jobs, jobCharacters } = run;
-  const askedBefore = jobs.length;
+  run.ignoresJobs = isIncomplete;
   try {
     const given = [caller.entities.shownOrNull(now), caller.entities.shownOrNull(before), caller.look];
     withSteadyValues({ id: (now ?? before)?.id ?? '', nowMs: moment.nowMs, repeats }, () =>
@@ -157,9 +173,6 @@ function runTrigger({ type, now, before, isIncomplete, repeats }: SentChange, mo
     const isOfGap = codeOf(error) === null || (run.writes > 0 && codeOf(error) === 'BAD_INPUT');
     if (!isIncomplete || error instanceof ValueUnknown || !isOfGap) throw error;
   }
-  if (!isIncomplete) return;
-  jobs.length = askedBefore;
-  run.jobCharacters = jobCharacters;
 }
 
 function callFunction(name: string, given: readonly unknown[], { me, visibleMe = me, nowMs }: Moment): unknown {

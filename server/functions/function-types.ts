@@ -62,6 +62,7 @@ class FunctionTypes {
   /** A type of the app keeps its name. */
   readonly #callerClient: string;
   readonly #typedClient: string;
+  readonly #jobClient: string;
   /** The entity types of each union and interface. */
   readonly #members: ReadonlyMap<string, readonly string[]>;
   /** The values of each enum as a type. */
@@ -93,6 +94,7 @@ class FunctionTypes {
     );
     this.#callerClient = this.#known.has('CallerClient') ? 'CallerClient$' : 'CallerClient';
     this.#typedClient = this.#known.has('TypedClient') ? 'TypedClient$' : 'TypedClient';
+    this.#jobClient = this.#known.has('JobClient') ? 'JobClient$' : 'JobClient';
   }
 
   text(): string {
@@ -122,8 +124,7 @@ export interface Look {
   readonly now: Date;
   /** The entity of the client's token. */
   readonly me: ${this.#subject()};
-  /** Calls an async function of the file after the commit, or at a later time. */
-  later<Input>(job: (input: Input, client: ${this.#typedClient}) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
+${jobCalls(this.#jobClient, 'void')}
   /** Whether the rules give the caller this right, with the changes so far. Asking about a \`person\` takes all rights; \`null\` is a visitor. */
   may(right: 'read' | 'update' | 'delete', entity: Reference, of?: ${person}): boolean;
 ${this.#namedRights(person)}${trials}${operator}${reads}}
@@ -132,7 +133,7 @@ ${this.#namedRights(person)}${trials}${operator}${reads}}
 export interface Graph extends Look {
 ${writes}}
 
-${clientTypes(this.#typedClient, this.#callerClient)}
+${clientTypes(this.#typedClient, this.#callerClient, this.#jobClient)}
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
 export interface Functions {
 ${calls}  // Called at each change of such an entity: \`now\` is null if it is deleted, \`before\` if it is new. Throw an Error to refuse the change, and write through \`graph.operator\`.
@@ -384,8 +385,15 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
   }
 }
 
+function jobCalls(jobClient: string, result: string): string {
+  return `  /** Queues an async function of the file, for now or for a later time. With a \`key\`, it replaces that function's job with the same key. */
+  later<Input>(job: (input: Input, client: ${jobClient}) => Promise<void>, input: Input, options?: { readonly at?: Date; readonly key?: Reference }): ${result};
+  /** Deletes that function's job with this key, if there is one. An attempt that has begun goes on. */
+  cancel(job: (input: never, client: ${jobClient}) => Promise<void>, key: Reference): ${result};`;
+}
+
 /** They need neither the types of Node nor those of a browser. For clients of 0.3.0: their tests implement `Client`, so it has no overloads. */
-function clientTypes(typedClient: string, callerClient: string): string {
+function clientTypes(typedClient: string, callerClient: string, jobClient: string): string {
   return `/** The graph for async functions. A job has the rights of an operator. */
 export interface Client {
   /** The same in each attempt, so that other services can recognise a repetition. */
@@ -401,6 +409,13 @@ export interface ${typedClient} extends Client {
     ...variables: {} extends Variables ? [variables?: Variables] : [variables: Variables]
   ): Promise<Data>;
   execute<Data = any>(document: string, variables?: Readonly<Record<string, unknown>>): Promise<Data>;
+}
+
+/** The graph for jobs, with what only they can do. */
+export interface ${jobClient} extends ${typedClient} {
+${jobCalls(jobClient, 'Promise<void>')}
+  /** Opens a file or a picture, as \`fetch\` would. It takes the value that \`execute\` gives for its property. The body is a stream. */
+  readFile(url: string): Promise<typeof globalThis extends { Response: { prototype: infer Read } } ? Read : unknown>;
 }
 
 /** The graph for async fields and routes, with the rights of their caller. */

@@ -8,7 +8,6 @@ import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { WrongResult } from '#server/gateway/resolvers/function-results.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import type { JsonValue } from '#server/graph/entity.ts';
 import { GraphError, refusalDetails } from '#server/graph/errors.ts';
 import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
@@ -20,19 +19,20 @@ import type {
   FunctionContext,
   Returned,
 } from '#server/graph/evaluation/app-functions.ts';
-import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import type { WantedChanges } from '#server/graph/evaluation/wanted-changes.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { decodeGlobalId, globalIdOrNull } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionThreadStart } from './function-thread.ts';
 import { answerOf, earlyAnswerOf, entitiesPerMessageMax, sentEntity } from './graph-answers.ts';
+import { changeByJob, evaluateChangeByJob, jobOperation } from './job-changes.ts';
 import { LateRuns } from './late-runs.ts';
 import { Mailbox, mailboxEnds } from './mailbox.ts';
-import type { Answer, AskedJob, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
+import type { Answer, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
 import type { FunctionsCode } from './messages.ts';
 import type { Outline } from './outline.ts';
 import { ReadAhead, type Step } from './read-ahead.ts';
@@ -128,6 +128,10 @@ export class FunctionsOfApp implements AppFunctions {
     { name, input }: { readonly name: string; readonly input: PropertyChanges },
     context: FunctionContext,
   ): Returned {
+    if (name === changeByJob) {
+      evaluateChangeByJob(context, this.jobs.type, input);
+      return [];
+    }
     if (!this.has(name))
       throw new FunctionFailed(`the leader has no function ${name}: finish the restart of all nodes`);
     const { result } = this.#run(name, { kind: 'call', name, input, ...momentOf(context, context.caller) }, context);
@@ -205,6 +209,7 @@ export class FunctionsOfApp implements AppFunctions {
     const voided = new VoidedRun();
     const accessOf = (isOperator: boolean) => ({
       context,
+      jobType: this.jobs.type,
       schema: this.#options.writes,
       writes: call.kind === 'call' || isOperator ? this.#options.writes : null,
       caller: isOperator ? null : context.caller,
@@ -280,7 +285,7 @@ export class FunctionsOfApp implements AppFunctions {
       this.#failed(name, `it has returned ${JSON.stringify(text)}, which is no ${types.join(' or ')}`);
     const isWanted = (type: EntityType): boolean => types.includes(entityTypeName(draft.declarations, type));
     const results = texts.map((text) => {
-      const decoded = decodedOrNull(text);
+      const decoded = globalIdOrNull(text);
       if (decoded === null || !isWanted(decoded.type)) throw wrong(text);
       return { ...decoded, text };
     });
@@ -425,18 +430,4 @@ function messageChunks<Item>(items: readonly Item[]): readonly (readonly Item[])
   return Array.from({ length }, (_, nth) =>
     items.slice(nth * entitiesPerMessageMax, (nth + 1) * entitiesPerMessageMax),
   );
-}
-
-function jobOperation(type: EntityType, { function: name, input: json, at }: AskedJob): Operation {
-  const input = JSON.parse(json) as JsonValue;
-  return { kind: 'create-entity', type, properties: { function: name, at, ...(input === null ? {} : { input }) } };
-}
-
-function decodedOrNull(id: string): ReturnType<typeof decodeGlobalId> | null {
-  try {
-    return decodeGlobalId(id);
-  } catch {
-    // It is no id.
-    return null;
-  }
 }

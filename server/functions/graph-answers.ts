@@ -28,6 +28,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import { askedCombination } from './asked-combination.ts';
 import { askedList } from './asked-list.ts';
 import { rightsHint } from './given-values.ts';
+import { changeJob } from './job-changes.ts';
 import type { Answers, AnswerValue, Asked, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { Access } from './request-access.ts';
 import { rightToChange, rightToEntity } from './right-answers.ts';
@@ -103,6 +104,9 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
       return computedValueOf(request, access);
     case 'text':
       return longTextOf(request, context);
+    case 'job':
+      changeJob(context, access.jobType, request);
+      return null;
     case 'mutate':
       return mutate(request, access);
   }

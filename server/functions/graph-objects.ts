@@ -1,12 +1,13 @@
 /** The `graph` that functions get, in their thread. There is one set of objects for the caller, and one for `graph.operator`. */
 import { keyBytesMax } from '#server/graph/limits.ts';
+import type { LaterArguments } from './asked-jobs.ts';
 import { EntityObjects, type Ask } from './entity-objects.ts';
 import { describe, GraphRefusal, idIn, jsonOf } from './given-values.ts';
 import type { OfPerson, SentEntity } from './messages.ts';
 import type { Outline } from './outline.ts';
 
 type Members = Record<string, unknown>;
-type Later = (job: unknown, input: unknown, options?: { readonly at?: unknown } | null) => void;
+type JobCalls = Readonly<Record<'later' | 'cancel', (...given: LaterArguments) => void>>;
 
 export class GraphObjects {
   readonly entities: EntityObjects;
@@ -19,11 +20,11 @@ export class GraphObjects {
   /** The object is made when it is first read. Most triggers never do that. */
   #me: { readonly sent: SentEntity | null; shown?: unknown } = { sent: null };
 
-  constructor(outline: Outline, ask: Ask, later: Later) {
+  constructor(outline: Outline, ask: Ask, jobs: JobCalls) {
     this.#ask = ask;
     this.entities = new EntityObjects(outline, ask);
     this.#outline = outline;
-    this.look = { later, may: (...given: readonly unknown[]) => this.#may(given) };
+    this.look = { ...jobs, may: (...given: readonly unknown[]) => this.#may(given) };
     Object.defineProperty(this.look, 'me', {
       enumerable: true,
       get: () => (this.#me.shown ??= this.entities.shownOrNull(this.#me.sent)),
@@ -32,9 +33,9 @@ export class GraphObjects {
       },
     });
     for (const [name, type] of Object.entries(outline.reads))
-      this.look[name] = (...given: Parameters<Later>) => {
-        // The functions that read the types Later and May also queue jobs, and tell rights.
-        if (name === 'later' && typeof given[0] === 'function') return later(...given);
+      this.look[name] = (...given: LaterArguments) => {
+        // The functions that read the types Later, Cancel and May also queue jobs, cancel them, and tell rights.
+        if ((name === 'later' || name === 'cancel') && typeof given[0] === 'function') return jobs[name](...given);
         return name === 'may' && this.#isRight(given[0]) ? this.#may(given) : this.#entityBy(name, type, given[0]);
       };
     Reflect.setPrototypeOf(this.graph, this.look);

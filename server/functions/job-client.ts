@@ -3,6 +3,12 @@ import { hash } from 'node:crypto';
 import { print } from '@0no-co/graphql.web';
 import type { Properties } from '#server/graph/entity.ts';
 import { refusalDetails, type RefusalDetails } from '#server/graph/errors.ts';
+import { askedCancel, askedLater, type LaterArguments } from './asked-jobs.ts';
+import type { Exports } from './import-code.ts';
+import type { JobChange } from './messages.ts';
+
+/** Longer than the URL of any file. */
+const urlCharactersMax = 1_000;
 
 export interface JobError {
   readonly message: string;
@@ -27,6 +33,33 @@ export type SendOperation = (
   operation: SentByJob,
 ) => Promise<{ readonly data: unknown; readonly error: JobError | null }>;
 
+interface WantedPart {
+  readonly url: string;
+  /** The position of its first byte. */
+  readonly start: number;
+}
+
+/** `type` and `size` are those of the whole file. `bytes` is empty only at its end. */
+interface FilePart {
+  readonly type: string;
+  readonly size: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Rejects with GraphError. `client`: the one that has asked for the job. */
+export type ReadFilePart = (part: WantedPart, client: string) => Promise<FilePart>;
+
+export type Answered<Value> = { readonly value: Value } | { readonly error: JobError };
+
+/** What only a job may call at its leader. `key`: that of its run. */
+export interface JobCalls {
+  changeJob(
+    key: string,
+    sent: { readonly change: JobChange; readonly idempotencyKey: string },
+  ): Promise<Answered<null>>;
+  readFile(key: string, part: WantedPart): Promise<Answered<FilePart>>;
+}
+
 /** The first error of an operation. If the function lets it pass, its caller gets it, unless it is a bug. */
 class OperationFailed extends Error {
   readonly code: string | undefined;
@@ -47,20 +80,78 @@ class OperationFailed extends Error {
   }
 }
 
-/** Makes `client.execute`. `key`: the same in each attempt. So is the idempotency key of each mutation. */
-export function executeWith(key: string, send: SendOperation) {
+/**
+ * Makes idempotency keys that are the same in each attempt, as `key` is. Another attempt may do other things, or in
+ * another order. The nth call with the same identity gets the same key. Stored jobs depend on this form.
+ */
+function keysWith(key: string): (identity: readonly unknown[]) => string {
   const counts = new Map<string, number>();
-  return async (document: unknown, variables: object = {}): Promise<unknown> => {
-    const query = isSyntaxTree(document) ? print(document) : String(document);
-    // Another attempt may do other things, or in another order. The same mutation gets the same key. Stored jobs depend on this form.
-    const digest = hash('sha256', JSON.stringify([query, variables]), 'base64url').slice(0, 22);
+  return (identity) => {
+    const digest = hash('sha256', JSON.stringify(identity), 'base64url').slice(0, 22);
     const count = (counts.get(digest) ?? 0) + 1;
     counts.set(digest, count);
+    return `${key}-${digest}-${count}`;
+  };
+}
+
+/** Makes `client.execute`. `key`: the same in each attempt. So is the idempotency key of each mutation. */
+export function executeWith(key: string, send: SendOperation) {
+  const keyOf = keysWith(key);
+  return async (document: unknown, variables: object = {}): Promise<unknown> => {
+    const query = isSyntaxTree(document) ? print(document) : String(document);
+    const idempotencyKey = keyOf([query, variables]);
     const json = JSON.parse(JSON.stringify(variables)) as Properties;
-    const { data, error } = await send({ query, variables: json, idempotencyKey: `${key}-${digest}-${count}` });
+    const { data, error } = await send({ query, variables: json, idempotencyKey });
     if (error === null) return data;
     throw new OperationFailed(error, data);
   };
+}
+
+/** Makes the members of `client` that only jobs have. `app`: the exports of the file. */
+export function jobMembers(key: string, app: Exports, leader: JobCalls) {
+  const keyOf = keysWith(key);
+  const send = async (change: JobChange): Promise<void> => {
+    const { job, name } = change;
+    const idempotencyKey = keyOf([name, job?.function, job?.input]);
+    valueOf(await leader.changeJob(key, { change, idempotencyKey }));
+  };
+  // A job reads one part at a time, however many files it opens. That bounds the memory of the leader.
+  let last: Promise<unknown> = Promise.resolve();
+  const read = async (part: WantedPart): Promise<FilePart> => {
+    const answer = last.then(() => leader.readFile(key, part));
+    last = Promise.allSettled([answer]).then(() => undefined);
+    return valueOf(await answer);
+  };
+  return {
+    later: async (...given: LaterArguments) => send(askedLater(app, given, Date.now())),
+    cancel: async (job: unknown, jobKey: unknown) => send(askedCancel(app, job, jobKey)),
+    readFile: (url: unknown) => responseOf(typeof url === 'string' ? url.slice(0, urlCharactersMax) : '', read),
+  };
+}
+
+/** Its body asks for the next part when the job has taken the one before. */
+async function responseOf(url: string, read: (part: WantedPart) => Promise<FilePart>): Promise<Response> {
+  const { bytes: first, size, type } = await read({ url, start: 0 });
+  let start = first.length;
+  const source: UnderlyingDefaultSource<Uint8Array> = {
+    start: (body) => body.enqueue(first),
+    pull: async (body) => {
+      if (start >= size) return body.close();
+      const part = await read({ url, start });
+      // The copy of a picture may have been made again.
+      if (part.size !== size)
+        throw new OperationFailed({ code: 'PICTURES_UNAVAILABLE', message: 'the file has changed: try again' }, null);
+      start += part.bytes.length;
+      body.enqueue(part.bytes);
+    },
+  };
+  const headers = { 'content-type': type, 'content-length': String(size) };
+  return new Response(new ReadableStream(source, { highWaterMark: 0 }), { headers });
+}
+
+function valueOf<Value>(answer: Answered<Value>): Value {
+  if ('error' in answer) throw new OperationFailed(answer.error, null);
+  return answer.value;
 }
 
 function isSyntaxTree(document: unknown): document is Parameters<typeof print>[0] {

@@ -11,7 +11,8 @@ import type { SentRequest, SentResponse } from '#server/gateway/context/async-fu
 import { BusyTime } from './busy-time.ts';
 import { resultAsJson } from './given-values.ts';
 import { importCode } from './import-code.ts';
-import { executeWith, refusalIn, type JobError, type SendOperation, type SentByJob } from './job-client.ts';
+import { executeWith, jobMembers, refusalIn } from './job-client.ts';
+import type { JobCalls, JobError, SendOperation, SentByJob } from './job-client.ts';
 import type { FunctionsCode } from './messages.ts';
 import { sentResponse } from './route-response.ts';
 
@@ -73,7 +74,7 @@ const exit = process.exit.bind(process);
 /** The job that has begun the code which is running, also through timers and promises. */
 const runs = new AsyncLocalStorage<Run>();
 
-const leader = createBirpc<LeaderCalls, JobProcessCalls>(
+const leader = createBirpc<LeaderCalls & JobCalls, JobProcessCalls>(
   { load, run, ping: () => loaded },
   {
     // The callback takes the error if the leader has gone.
@@ -104,10 +105,15 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   const timer = setTimeout(() => fail(new Error(`it took more than ${msMax / 1_000} s`)), msMax);
   const sent = new Set<Promise<unknown>>();
   const busy = caller?.isLive === true ? new BusyTime() : null;
-  const send: SendOperation = (operation) => {
-    const answer = leader.execute(caller?.id ?? key, operation).then((made) => busy?.resume().then(() => made) ?? made);
+  const track = <Answer>(answer: Promise<Answer>): Promise<Answer> => {
     sent.add(answer);
     return answer.finally(() => sent.delete(answer));
+  };
+  const send: SendOperation = (operation) =>
+    track(leader.execute(caller?.id ?? key, operation).then((made) => busy?.resume().then(() => made) ?? made));
+  const calls: JobCalls = {
+    changeJob: (...given) => track(leader.changeJob(...given)),
+    readFile: (...given) => leader.readFile(...given),
   };
   const call = async (): Promise<void> => {
     const called = (await app)[name];
@@ -116,7 +122,7 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
     state.isLoaded = true;
     if (typeof called !== 'function') throw new TypeError(`the file of the functions exports no ${name}`);
     const apply = (...given: unknown[]): unknown => Reflect.apply(called, undefined, given);
-    result = await runs.run({ name, fail }, () => resultOf(job, apply, { send, signal: ended.signal }));
+    result = await runs.run({ name, fail }, () => resultOf(job, apply, { send, calls, signal: ended.signal }));
   };
   const returned = call()
     .catch((error: unknown) => fail(error, state.isLoaded))
@@ -135,10 +141,10 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
 async function resultOf(
   { caller, input, key, request }: JobCall,
   apply: (input: unknown, client: object) => unknown,
-  { send, signal }: { readonly send: SendOperation; readonly signal: AbortSignal },
+  { send, calls, signal }: { readonly send: SendOperation; readonly calls: JobCalls; readonly signal: AbortSignal },
 ): Promise<JobEnd['result']> {
   const operator = { key, execute: executeWith(key, send) };
-  if (caller === undefined) return void (await apply(input, operator));
+  if (caller === undefined) return void (await apply(input, { ...operator, ...jobMembers(key, await app, calls) }));
   const execute = executeWith(`${key}-caller`, (operation) => send({ ...operation, isOfCaller: true }));
   const client = { key, execute, operator, me: caller.me, signal };
   if (request === undefined) return resultAsJson(await apply(input, client), resultBytesMax);

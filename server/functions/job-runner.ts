@@ -6,7 +6,7 @@ import { LRUCache } from 'lru-cache';
 import { noClient } from '#consensus/collections/fair-queue.ts';
 import { afterRunning } from '#consensus/collections/pauses.ts';
 import { inheritedOptions } from './inherited-options.ts';
-import type { JobError } from './job-client.ts';
+import type { JobCalls, JobError } from './job-client.ts';
 import type { JobCall, JobEnd, JobMessage, JobProcessCalls, LeaderCalls } from './job-process.ts';
 import type { FunctionsCode } from './messages.ts';
 
@@ -14,6 +14,8 @@ export interface JobRunnerOptions extends LeaderCalls {
   /** The version that a new process loads. */
   readonly code: () => FunctionsCode;
   readonly jobMsMax: number;
+  /** Absent if all functions run for callers. */
+  readonly jobCalls?: JobCalls;
 }
 
 /** `interrupted`: the runner was stopped, and the job is still due. */
@@ -192,7 +194,11 @@ class JobProcess {
     this.#child = child;
     this.#options = options;
     this.#calls = createBirpc<JobProcessCalls, LeaderCalls>(
-      { execute: (...given) => options.execute(...given), log: (...given) => options.log(...given) },
+      {
+        ...options.jobCalls,
+        execute: (...given) => options.execute(...given),
+        log: (...given) => options.log(...given),
+      },
       {
         // The callback takes the error if the process has ended.
         post: (ofJobs: unknown) => child.send({ ofJobs } satisfies JobMessage, () => undefined),

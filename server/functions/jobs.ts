@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import { delay, processClock } from '#consensus/collections/timer-clock.ts';
 import { retry } from '#consensus/collections/retry.ts';
@@ -5,24 +6,28 @@ import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { dependencyOnType } from '#server/graph/dependencies.ts';
+import { GraphError, refusalDetails } from '#server/graph/errors.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Log } from '#server/observability/logger.ts';
+import { keyedNames } from './asked-jobs.ts';
 import { DueJobs, type DueJob } from './due-jobs.ts';
 import type { CurrentFunctions } from './current-functions.ts';
 import { afterFailure, attemptOf, jobRunKey, type Job } from './job-attempts.ts';
-import type { JobError, SentByJob } from './job-client.ts';
+import { commandOfJob } from './job-changes.ts';
+import type { Answered, JobCalls, JobError, ReadFilePart, SentByJob } from './job-client.ts';
 import type { JobCall, LeaderCalls } from './job-process.ts';
-import { receiptsIn, receiptsMax, type Receipts } from './job-receipts.ts';
+import { mutateOnce, receiptsIn, receiptsMax, type Receipts } from './job-receipts.ts';
 import { JobRunner, type JobOutcome } from './job-runner.ts';
 import { hasCode, JobStore } from './job-store.ts';
 import { callForPage, migrationPrefix, Migrations, pageOf, withShorterPages } from './migrations.ts';
 import { nextTime } from './open-functions.ts';
-import type { ExecuteOperation } from './function-operations.ts';
+import { operator, type ExecuteOperation } from './function-operations.ts';
 
 export interface JobsOptions {
   readonly functions: CurrentFunctions;
-  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader' | 'whenCommitted'>;
+  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader' | 'whenCommitted' | 'mutate'>;
   readonly execute: ExecuteOperation;
+  readonly readFile: ReadFilePart;
   readonly timings: { readonly idempotencyKeyHours: number };
   readonly log: Log;
 }
@@ -31,6 +36,10 @@ export interface JobsOptions {
 interface RunReceipts {
   readonly answers: Record<string, MutationAnswer>;
   areAll: boolean;
+}
+
+interface RunningJob extends DueJob {
+  readonly receipts: RunReceipts;
 }
 
 const jobMsMax = 60_000;
@@ -57,7 +66,7 @@ export class Jobs {
   readonly #migrations: Migrations;
   readonly #due: DueJobs;
   /** The running jobs, by their keys. */
-  readonly #running = new Map<string, { readonly client: string; readonly receipts: RunReceipts }>();
+  readonly #running = new Map<string, RunningJob>();
   readonly #pauses = new LogPauses();
   #isClosed = false;
   /** Aborted when this node's latest term as leader has ended. */
@@ -77,6 +86,10 @@ export class Jobs {
       code: () => functions.code,
       jobMsMax,
       execute: (key, operation) => this.#executeFor(key, operation),
+      jobCalls: {
+        changeJob: (key, sent) => this.#answer(key, (own) => this.#changeJob(own, sent)),
+        readFile: (key, part) => this.#answer(key, ({ client }) => options.readFile(part, client)),
+      },
       log: (level, name, text) => log[level]({ function: name }, text),
     });
     functions.whenReplaced(() => {
@@ -148,7 +161,7 @@ export class Jobs {
     const { jobs, loaded } = this.#options.functions;
     const { schedule } = loaded;
     const planned = await this.#store.list<Pick<Job, 'id' | 'schedule'> & { readonly times: string | null }>(
-      `query @read(consistency: LINEARIZABLE) { jobs: ${jobs.all}(first: 1000, where: { schedule: { gt: "" } }) { nodes { id schedule times } } }`,
+      `query @read(consistency: LINEARIZABLE) { jobs: ${jobs.all}(first: 1000, where: { schedule: { gte: "${keyedNames.after}" } }) { nodes { id schedule times } } }`,
     );
     const known = new Map(planned.map((job) => [job.schedule ?? '', job]));
     for (const [name, times] of Object.entries(schedule)) {
@@ -198,7 +211,7 @@ export class Jobs {
     const call = page === null ? { function: job.function, input: job.input, key: jobRunKey(job) } : callForPage(page);
     const { key } = call;
     const receipts = { answers: { ...receiptsIn(job.receipts) }, areAll: job.receipts !== tooMany };
-    this.#running.set(key, { client, receipts });
+    this.#running.set(key, { id, client, receipts });
     const outcome = await this.#runner.run({ ...call, client }, job.error).finally(() => this.#running.delete(key));
     // The schedule may have been replaced during the run.
     const times = this.#timesOf(job);
@@ -230,6 +243,28 @@ export class Jobs {
       // The gateway thread that had the operation has ended.
       return { data: null, error: { message: String(error) } };
     }
+  }
+
+  /** Answers a call that only a stored job may make, and only while it runs. */
+  async #answer<Value>(key: string, act: (own: RunningJob) => Promise<Value>): Promise<Answered<Value>> {
+    const own = this.#running.get(key);
+    if (own === undefined) return { error: { code: 'FORBIDDEN', message: 'only a running job can call this' } };
+    try {
+      return { value: await act(own) };
+    } catch (error) {
+      if (!(error instanceof GraphError)) return { error: { code: 'INTERNAL_SERVER_ERROR', message: String(error) } };
+      return { error: { code: error.code, message: error.message, details: refusalDetails(error.details) } };
+    }
+  }
+
+  /** The new job counts for the same client, so a chain of jobs keeps taking turns with those of others. */
+  async #changeJob(own: RunningJob, { change, idempotencyKey }: Parameters<JobCalls['changeJob']>[1]): Promise<null> {
+    const added = new Map<string, MutationAnswer>();
+    const sender = { client: operator.owner, sender: own.client, requestId: randomUUID(), traceparent: null };
+    const request = { ...sender, command: commandOfJob(own.id, change), idempotencyKey };
+    await mutateOnce(request, this.#options.service.mutate, { known: own.receipts.answers, added });
+    addReceipts(own.receipts, Object.fromEntries(added));
+    return null;
   }
 
   /** Its mutations could take effect a second time. */

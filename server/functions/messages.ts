@@ -94,6 +94,7 @@ export type GraphRequest =
   | (ListName & { readonly kind: 'edge'; readonly to: string })
   | { readonly kind: 'computed'; readonly id: string; readonly name: string; readonly isBefore: boolean }
   | { readonly kind: 'text'; readonly reference: TextReference }
+  | (JobChange & { readonly kind: 'job' })
   /** `input`: as JSON. */
   | { readonly kind: 'mutate'; readonly name: string; readonly input: string };
 
@@ -125,6 +126,7 @@ export interface Answers {
   readonly edge: Properties | null;
   readonly computed: Properties[string];
   readonly text: string;
+  readonly job: null;
   readonly mutate: SentEntity | null;
 }
 
@@ -133,6 +135,12 @@ export interface AskedJob {
   /** As JSON. */
   readonly input: string;
   readonly at: string;
+}
+
+/** Deletes the job with this `name`, if there is one, and creates `job` under that name. Null: the job has no key, or is only cancelled. */
+export interface JobChange {
+  readonly name: string | null;
+  readonly job: AskedJob | null;
 }
 
 /** A function has read a property that holds files. The leader does not answer this. */

@@ -122,6 +122,7 @@ function argumentsOf(request: GraphRequest): readonly string[] | null {
     case 'trial':
     case 'computed':
     case 'text':
+    case 'job':
     case 'mutate':
       return null;
   }

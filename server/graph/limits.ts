@@ -47,6 +47,9 @@ export const timeMsMax = 253_402_300_799_999;
 /** Characters; longer idempotency keys are BAD_INPUT. */
 export const idempotencyKeyCharactersMax = 200;
 
+/** The longest key of a job, in UTF-16 code units. With the name of its function, it must fit a unique key. */
+export const jobKeyCharactersMax = 200;
+
 /** How many edges a connection returns without `first`, and at most. */
 export const listLengthDefault = 20;
 export const listLengthMax = 1_000;

@@ -75,6 +75,15 @@ export function decodeGlobalId(text: string, name?: string): { readonly type: En
   return { type, id: id as EntityId };
 }
 
+/** Null if the text is no id. */
+export function globalIdOrNull(text: string): ReturnType<typeof decodeGlobalId> | null {
+  try {
+    return decodeGlobalId(text);
+  } catch {
+    return null;
+  }
+}
+
 const cursorPattern = /^(0|-?[1-9][0-9]{0,14}):([1-9][0-9]{0,15})$/;
 
 /** A position in a list, as clients see it: base64url of `time:to`. It stays valid after the edge it was made from is removed. */

@@ -6,10 +6,12 @@ import type { CurrentFunctions } from '#server/functions/current-functions.ts';
 import type { Jobs } from '#server/functions/jobs.ts';
 import type { AsyncFunctions } from '#server/gateway/context/async-functions.ts';
 import type { Log } from '#server/observability/logger.ts';
+import type { NodeSchema } from './node-schema.ts';
 
 interface AsyncOptions {
   readonly config: Config;
   readonly functions: CurrentFunctions | null;
+  readonly schema: Pick<NodeSchema, 'declarations'>;
   readonly service: InstafaceNode;
   readonly log: Log;
   readonly say?: (line: string) => void;
@@ -20,7 +22,7 @@ type Opened = { add(close: () => unknown): void };
 
 /** Runs the async functions of the app. A gateway calls them with `forGateway`. Their operations wait until `executeWith` has that gateway. */
 export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) {
-  const { config, functions, log, say, service } = options;
+  const { config, functions, log, say, schema, service } = options;
   let jobs: Jobs | null = null;
   const run: Jobs['runUnstored'] = async (call) => jobs?.runUnstored(call) ?? { kind: 'interrupted' };
   const deliveries = new Deliveries({ names: () => functions?.loaded.jobs ?? [], run, say, log });
@@ -30,8 +32,12 @@ export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) 
   const executeWith = async (execute: ExecuteOperation): Promise<void> => {
     gateway.resolve(execute);
     if (functions === null || !config.doesJobs) return;
-    const { Jobs } = await import('#server/functions/jobs.ts');
-    jobs = new Jobs({ functions, service, execute, timings: config.timings, log });
+    const [{ Jobs }, { fileParts }] = await Promise.all([
+      import('#server/functions/jobs.ts'),
+      import('#server/modules/files/file-parts.ts'),
+    ]);
+    const readFile = fileParts({ config, declarations: schema.declarations, log, service });
+    jobs = new Jobs({ functions, service, execute, readFile, timings: config.timings, log });
     opened.add(() => jobs?.close());
   };
   return {
