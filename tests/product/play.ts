@@ -22,6 +22,7 @@ import { keySteps } from './steps/keys.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { liveFunctionSteps } from './steps/live-functions.ts';
 import { lostFileSteps } from './steps/lost-files.ts';
+import { keyedJobSteps } from './steps/keyed-jobs.ts';
 import { myDataSteps } from './steps/my-data.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
 import { operationSteps } from './steps/operations.ts';
@@ -75,6 +76,7 @@ const closingSteps = {
   ...signInLinkSteps,
   ...liveFunctionSteps,
   ...carelessSteps,
+  ...keyedJobSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -197,6 +199,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...onlyAtEnd,
     ...lostFileSteps,
     ...carelessSteps,
+    ...keyedJobSteps,
     ...liveFunctionSteps,
     ...undeclaredPropertySteps,
     ...keySteps,

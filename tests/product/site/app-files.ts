@@ -79,6 +79,7 @@ extend type Mutation {
   describe(query: String!, id: ID!, fields: [String!]!, calls: JSON!, asOperator: Boolean!): Boolean @visitors
   answer(calls: JSON!, questions: JSON!): Boolean @visitors
   orderJobs(jobs: JSON!): Boolean
+  changeJobs(changes: JSON!, refuses: Boolean!): Boolean
 }`;
 
 /** The types that the model does not know stay open. */

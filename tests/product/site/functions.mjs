@@ -1,5 +1,6 @@
 // The functions of every random app. Their inputs say what they do.
-import { appendFileSync, readFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 
 /** Long texts fit neither into a message nor into the input of a job. There, a run of one character is written as in the report of a failure. */
 const shortened = (text) => text.replace(/(.)\1{999,}/g, (run, character) => `‹${run.length} ${character}›`);
@@ -150,6 +151,37 @@ export async function job({ name, request, trouble }, client) {
   if (readFileSync(file, 'utf8').split(`"${name}"`).length > 2) return;
   if (trouble === 'throws') throw new Error('the first attempt fails');
   if (trouble === 'exits') process.exit(1);
+}
+
+/** These two never come due. */
+export async function remind() {}
+export async function expire() {}
+
+/** `by` is `graph` or `client`. A change without a year cancels. */
+const changeJob = (by, { name, key, year }) =>
+  year
+    ? by.later({ remind, expire }[name], year, { key, at: new Date(`${year}`) })
+    : by.cancel({ remind, expire }[name], key);
+
+export function changeJobs({ changes, refuses }, graph) {
+  for (const change of changes) changeJob(graph, change);
+  if (refuses) throw new Error('nothing changes');
+}
+
+/** Makes the changes, and queues a job that notes the hash of a file. Its first attempt fails after that. */
+export async function changeJobsAndRead({ changes, query, name }, client) {
+  for (const change of changes) await changeJob(client, change);
+  await client.later(noteHash, { query, name });
+  const mark = new URL(`${name}.tried`, import.meta.url);
+  if (existsSync(mark)) return;
+  appendFileSync(mark, '');
+  throw new Error('the first attempt fails');
+}
+
+export async function noteHash({ query, name }, client) {
+  const file = await client.readFile((await client.execute(query)).it.attachment);
+  const line = JSON.stringify([client.key, hash('sha256', await file.bytes())]);
+  appendFileSync(new URL(`${name}.hashes`, import.meta.url), `${line}\n`);
 }
 
 export async function sendAccountLink({ purpose, email, code }) {
