@@ -1,6 +1,6 @@
 // Goal: the jobs of the manual work as written. Method: they join the app of the guide on functions, and mail to a service of the test.
 import { expect, test } from 'vitest';
-import type { Machine } from './machine.ts';
+import { stepMsMax, type Machine } from './machine.ts';
 import { newMarket, startService } from './market.ts';
 import { describePage } from './page.ts';
 
@@ -8,6 +8,28 @@ type Job = Readonly<{ id: string; function: string; at: string; failures: number
 
 /** A rule that hides listings from people, but not from a job. */
 const hidden = 'extend type Listing @deny(read: ["everybody"], where: { cents: { eq: 0 } })';
+
+const operator = { token: 'a-token-of-the-operator' };
+const leaderQuery = '{ cluster { leader { id } } }';
+
+/** By their numbers. */
+const badRows: Readonly<Record<number, string>> = {
+  1: 'Debt,-1',
+  250: 'Gift,',
+  1_000: 'Word,ten',
+  1_250: 'Half,0.5',
+  1_251: 'Too,many,columns',
+  2_000: '"Open,1',
+};
+
+/** It kills the leader once, in the middle of the second job. */
+const killer = `import { existsSync, writeFileSync } from 'node:fs';
+export const RefusedRow: Functions['RefusedRow'] = (refused) => {
+  const mark = new URL('killed', import.meta.url);
+  if (refused?.row !== 1250 || existsSync(mark)) return;
+  writeFileSync(mark, '');
+  process.kill(process.pid, 'SIGKILL');
+};`;
 
 describePage('docs/jobs.md', (page) => {
   test('mails are retried, offers expire, and a digest follows the rules', async () => {
@@ -41,8 +63,15 @@ describePage('docs/jobs.md', (page) => {
     await expect.poll(() => jobsOf('expireOffer')).toEqual([]);
     expect(await ask(`{ offer(id: "${accepted}") { state } }`)).toEqual({ offer: { state: 'ACCEPTED' } });
 
-    await offer(listing, owner);
-    await ask(page.take('deleteJob'), { id: (await jobsOf('expireOffer'))[0]?.id });
+    const [buyer, stranger] = [await signUp(machine, 'cleo'), await signUp(machine, 'dan')];
+    const id = await offer(listing, buyer.id);
+    const [first] = await jobsOf('expireOffer');
+    await machine.data(`mutation { extendOffer(id: "${id}") }`, {}, buyer);
+    const moved = await jobsOf('expireOffer');
+    expect(moved.map(({ at }) => at > (first?.at ?? at))).toEqual([true]);
+    expect((await machine.ask(`mutation { withdrawOffer(id: "${id}") }`, {}, stranger)).errors).toHaveLength(1);
+    expect(await jobsOf('expireOffer')).toEqual(moved);
+    await machine.data(`mutation { withdrawOffer(id: "${id}") }`, {}, buyer);
     expect(await jobsOf('expireOffer')).toEqual([]);
 
     // The oldest search is on the second page.
@@ -57,15 +86,87 @@ describePage('docs/jobs.md', (page) => {
     await expect.poll(digests).toMatchObject([{ text: 'New today: Red bike' }]);
     await expect.poll(() => jobsOf('mailDigest')).toEqual([]);
   });
+
+  test('a file of 2,000 rows is imported once, although its leader is killed', async () => {
+    const machine = await newMarket({ hasJobs: true, moreFunctions: killer });
+    page.notRun('The machine has no network, so it gets a copy of the package.', 'npm install csv-parse');
+    await startMarket(machine, 3);
+    const [ada, bob] = [await signUp(machine, 'ada'), await signUp(machine, 'bob')];
+    const { cluster } = await machine.data<{ cluster: { leader: { id: string } } }>(leaderQuery, {}, operator);
+    const atFollower = { ...ada, url: `http://127.0.0.1:${cluster.leader.id === 'n1' ? 4001 : 4000}` };
+    const rows = Array.from(
+      { length: 2_000 },
+      (_, nth) => badRows[nth + 1] ?? `"Bike ${nth + 1}, ""grün""\n",${nth + 1}`,
+    );
+    machine.write('bikes.csv', `\uFEFFtitle,cents\r\n${rows.join('\r\n')}\r\n`);
+    const upload = `curl -sS '${atFollower.url}/files?private&name=bikes.csv' --data-binary @bikes.csv`;
+    const sent = await machine.run(`${upload} -H 'content-type: text/csv' -H 'authorization: Bearer ${ada.token}'`);
+    const { file } = JSON.parse(sent).data;
+    const id = await machine.create('Import', { file, owner: ada.id }, atFollower);
+    const progress = page.take('refused(orderBy');
+    const live = machine.follow(progress.replace('ID!) {', 'ID!) @live {'), { id }, atFollower);
+    await live.prints('"isComplete":true');
+
+    expect(machine.read('killed')).toBe('');
+    const shown = [...live.stdout.matchAll(/"done":(\d+)/g)].map(([, done]) => Number(done));
+    expect(shown).toEqual(shown.toSorted((one, other) => one - other));
+    expect(shown.some((done) => done > 0 && done < 2_000)).toBe(true);
+    const reasons = [/^cents must be at least 0/, /whole/, /whole/, /whole/, /Record Length/, /Quote Not Closed/];
+    const nodes = Object.keys(badRows).map((row, nth) => ({
+      row: Number(row),
+      reason: expect.stringMatching(reasons[nth] ?? ''),
+    }));
+    expect(await machine.data(progress, { id }, atFollower)).toEqual({
+      import: { done: 2_000, isComplete: true, refused: { nodes } },
+    });
+    expect(await machine.data(progress, { id }, { ...atFollower, ...bob })).toEqual({ import: null });
+    const good = rows.flatMap((_, nth) =>
+      nth + 1 in badRows ? [] : [{ title: `Bike ${nth + 1}, "grün"\n`, cents: nth + 1 }],
+    );
+    expect(await listingsAt(machine, atFollower)).toEqual(good);
+
+    // A former leader's attempt may still be running beside that of the new one.
+    const twice = { function: 'importRows', at: new Date().toISOString() };
+    const again = await machine.create('Import', { file, owner: ada.id }, atFollower);
+    const asOperator = { ...atFollower, ...operator };
+    for (const end of [1_000, 2_000]) await machine.create('Job', { ...twice, input: { id: again, end } }, asOperator);
+    const waiting = () =>
+      machine.data('{ jobs(where: { function: { eq: "importRows" } }) { totalCount } }', {}, asOperator);
+    await expect.poll(waiting, { timeout: stepMsMax, interval: 500 }).toEqual({ jobs: { totalCount: 0 } });
+    expect(await machine.data(progress, { id: again }, atFollower)).toEqual({
+      import: { done: 2_000, isComplete: true, refused: { nodes } },
+    });
+    expect(await listingsAt(machine, atFollower)).toEqual(good.flatMap((listing) => [listing, listing]));
+  });
 });
 
-/** Starts a node, and acts as its operator. */
-async function startMarket(machine: Machine) {
-  const operator = { token: 'a-token-of-the-operator' };
+async function signUp(machine: Machine, name: string) {
+  const mutation = `mutation { signUp(input: { handle: "${name}" }, password: "a first password") { token person { id } } }`;
+  const { token, person } = (await machine.data<{ signUp: { token: string; person: { id: string } } }>(mutation))
+    .signUp;
+  return { token, id: person.id };
+}
+
+async function listingsAt(machine: Machine, options: { readonly url: string }) {
+  type Listings = { nodes: object[]; pageInfo: { hasNextPage: boolean; endCursor: string } };
+  const query = `query ($after: String) {
+    listings(first: 1000, after: $after, orderBy: { cents: ASC }) { nodes { title cents } pageInfo { hasNextPage endCursor } }
+  }`;
+  const all: object[] = [];
+  for (let after: string | null = null; ;) {
+    const { listings }: { listings: Listings } = await machine.data(query, { after }, options);
+    all.push(...listings.nodes);
+    if (!listings.pageInfo.hasNextPage) return all;
+    after = listings.pageInfo.endCursor;
+  }
+}
+
+/** Starts a cluster, and acts as its operator. */
+async function startMarket(machine: Machine, nodes = 1) {
   machine.write('tokens', `operate ${operator.token}\n`);
   machine.env['INSTAFACE_TOKEN_FILE'] = `${machine.folder}/tokens`;
   machine.env['INSTAFACE_TOKEN'] = operator.token;
-  await machine.up('instaface up --nodes 1 --accounts --no-social');
+  await machine.up(`instaface up --nodes ${nodes} --accounts --no-social`);
   const create = (type: string, input: Record<string, unknown>) => machine.create(type, input, operator);
   return {
     create,

@@ -357,6 +357,7 @@ test.each<[string, string, number]>([
   ['limits', 'properties, and # bytes', stored.propertiesBytesMax],
   ['limits', 'a stored JSON value | #', stored.jsonDepthMax],
   ['limits', 'the name of a property | #', stored.propertyNameCharactersMax],
+  ['limits', 'the key of a job | #', stored.jobKeyCharactersMax],
   ['limits', 'an idempotency key | #', stored.idempotencyKeyCharactersMax],
   ['limits', '`first`, `last` | #', stored.listLengthMax],
   ['limits', 'in a `batch` | #', stored.operationsMax],

@@ -25,20 +25,21 @@ export async function checkApp(machine: Machine): Promise<void> {
   expect(JSON.parse(await machine.run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
 }
 
-/** `more`: further lines of the schema. */
-export async function newMarket({ hasJobs = false, more = '' } = {}): Promise<Machine> {
+/** `more`, `moreFunctions`: further lines of the schema, and of the functions. */
+export async function newMarket({ hasJobs = false, more = '', moreFunctions = '' } = {}): Promise<Machine> {
   const machine = await newMachine();
   const schema = [blocksOf('docs/functions.md', 'graphql', isSchema), more];
   const functions = [blocksOf('docs/functions.md', 'ts')];
   if (hasJobs) {
-    const line = pageAt('docs/jobs.md').take('graph.later(expireOffer');
+    const line = pageAt('docs/jobs.md').take('graph.later(expireOffer, { id: offer.id }');
     const jobs = blocksOf('docs/jobs.md', 'ts', (text) => text !== line.trim());
     schema.push(blocksOf('docs/jobs.md', 'graphql', isSchema));
     functions.push(jobs.replace(/graph\.later\(mailSeller.*\n/, (found) => found + line));
   }
   machine.write('instaface.graphql', schema.join('\n'));
-  machine.write('instaface.functions.mts', functions.join('\n'));
-  await machine.run(`cp -rL ${join(root, 'node_modules', 'jose')} node_modules`);
+  machine.write('instaface.functions.mts', [...functions, moreFunctions].join('\n'));
+  for (const name of ['jose', 'csv-parse'])
+    await machine.run(`cp -rL ${join(root, 'node_modules', name)} node_modules`);
   return machine;
 }
 
