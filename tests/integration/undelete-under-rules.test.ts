@@ -45,6 +45,11 @@ type Memo @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secr
   realm: Realm @association(type: "filedin", inverse: "memos")
   topic: User @association(type: "concerns", inverse: "topicof") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
 }
+type Poll @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } }) @deny(read: ["candidates"]) {
+  name: String
+  realm: Realm @association(type: "heldin", inverse: "polled")
+  candidates: [User!]! @association(type: "nominates", inverse: "nominated")
+}
 type Court @entity { name: String }
 extend type User { barredBy: [Court!]! @association(type: "barredby", inverse: "bars") @access(add: [], remove: []) }
 type Verdict @entity @deny(caller: { barredBy: { some: {} } }, read: ["everybody"]) { name: String }
@@ -81,7 +86,7 @@ async function graphWith(entities: readonly string[], associations: readonly str
   onTestFinished(backup.close);
   const seenBy = async (reader: Pick<typeof graph, 'query'>) => {
     const query = `{ posts { nodes { name } } shops { nodes { name } } memos { nodes { name } } verdicts { nodes { name } }
-      notes { nodes { writer { name } } } papers { nodes { writer { name } } }
+      notes { nodes { writer { name } } } papers { nodes { writer { name } } } polls { nodes { candidates { nodes { name } } } }
       circles { nodes { suspects(first: 1) { nodes { name } } } } }`;
     return JSON.stringify(await reader.query(query)).match(/(?<="name":")\w+/g) ?? [];
   };
@@ -154,6 +159,18 @@ test('what hides an entity comes back with it, also if a person has needed that 
   await remove('memo', 'p0');
   expect(await undelete()).toEqual({ seen: [], leftOut: [], back: ['memo'] });
 });
+
+test.each([[['poll']], [[]]])(
+  'an association with an entity that has stayed comes back after what hides that entity (not chosen: %j)',
+  async (kept) => {
+    const { remove, undelete } = await graphWith(
+      ['User eve', ...people(120), 'Poll poll', 'Realm secret'],
+      ['poll heldin secret', 'poll nominates p0'],
+    );
+    await remove('p0', 'secret');
+    expect(await undelete(...kept)).toEqual({ seen: [], leftOut: [], back: ['p0'] });
+  },
+);
 
 test.each([[[]], [['other']]])('a person who has stayed is banned again first (left deleted: %j)', async (left) => {
   const { remove, undelete } = await graphWith(

@@ -67,14 +67,31 @@ export class BackupNeeds {
 
   /** The chosen entities and those that they may hide, in groups that share a commit. Each group comes after what it needs. */
   inOrder(): readonly (readonly EntityId[])[] {
-    const all = new Set([...this.#chosen, ...this.#hiddenByChosen()].sort((a, b) => a - b));
-    const needsOf = (id: EntityId) =>
-      [...this.ofEntity(id).entities.keys(), ...this.#bansOf(id)].values().filter((other) => all.has(other));
+    const hidden = new Set(this.#hiddenByChosen());
+    const all = new Set([...this.#chosen, ...hidden].sort((a, b) => a - b));
+    const lists: Needs['lists'] = new Map();
+    // An association is as visible as its ends, and an end that has stayed may be exposed for now. So a list, which is
+    // given by its name, comes after the ends that may be hidden.
+    const needsOf = (item: EntityId | string): Iterator<EntityId | string> => {
+      if (typeof item === 'string') {
+        const ends =
+          lists
+            .get(item)?.()
+            .flatMap(({ from, to }) => [from, to]) ?? [];
+        return ends.values().filter((id) => hidden.has(id) && all.has(id));
+      }
+      const needs = this.ofEntity(item);
+      for (const [name, read] of needs.lists) lists.set(name, read);
+      const entities = [...needs.entities.keys(), ...this.#bansOf(item)].filter((id) => all.has(id));
+      return [...entities, ...needs.lists.keys()].values();
+    };
+    const groupsOf = (ids: Iterable<EntityId>) =>
+      Array.from(inDependencyOrder(ids, needsOf), (group) => group.filter((item) => typeof item === 'number'));
     // A ban on a person who has stayed may hide any entity from them, so bans come first.
     const banned = [...all].filter((id) => !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType);
-    const first = [...inDependencyOrder(banned, needsOf)].flat();
+    const first = groupsOf(banned).flat();
     for (const id of first) all.delete(id);
-    return [first, ...inDependencyOrder(all, needsOf)].filter((group) => group.length > 0);
+    return [first, ...groupsOf(all)].filter((group) => group.length > 0);
   }
 
   /** The entities in a list that each deny this one person, as in `bans.person`. What they hide may have stayed, so the person must not be back first. */
