@@ -6,6 +6,7 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { appWith, change, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -51,6 +52,56 @@ test('the export of an app is imported beside the jobs that an empty cluster has
   ).toEqual({
     tools: { totalCount: people, nodes: [{ reviewCount: 2 }] },
   });
+});
+
+const reminders = `export const Event = (event, before, graph) => {
+  if (event === null || before !== null) return;
+  const input = { ids: [event.id], text: 'See\\n' + event.id };
+  graph.later(remind, input, { key: event, at: new Date('2999-01-01') });
+};
+export async function remind() {}`;
+
+test.each([
+  ['no rules', ''],
+  ['rules that order the import', '@deny(read: ["everybody"], where: { parent: { name: { eq: "secret" } } })'],
+  ['a type Job of its own', '{ name: String! @index, parent: Event, job: Job } type Job @entity'],
+])('the waiting jobs of an app with %s name the same entities after an import', async (_, more) => {
+  countOnlyProcessorTime();
+  const types = `type Event @entity ${more} { name: String! @index, parent: Event }`;
+  const start = async () => (await appWith(types, reminders, { memory: true, social: false, port: 0 })).graph;
+  const [first, second] = [await start(), await start()];
+  const create = (name: string) =>
+    change<{ made: { event: { id: string } } }>(
+      first,
+      `{ made: createEvent(input: { name: "${name}" }) { event { id } } }`,
+    );
+  for (const name of ['gone', 'gone'])
+    await change(first, `{ deleteEvent(input: { id: "${(await create(name)).made.event.id}" }) { deletedId } }`);
+  for (const name of ['picnic', 'walk']) await create(name);
+  if (more.includes('type Job'))
+    await change(
+      first,
+      `{ batch(input: { operations: [{ createJob: { name: "cook" } }, { createEvent: { name: "meal", job: "#0" } }] }) { ids } }`,
+    );
+  const file = join(testFolder(), 'graph.jsonl');
+  await exportGraph({ file, urls: [first.url ?? ''], onProgress: () => undefined });
+  await importGraph({ file, urls: [second.url ?? ''], onProgress: () => undefined });
+
+  /** The names of the events that the jobs find. */
+  const namesAt = async (graph: Graph) => {
+    const { declared } = await graph.query<{ declared: { jobType: string } }>('{ declared { jobType } }');
+    type Job = { properties: { schedule: string; input: { ids: [string]; text: string } } };
+    const query = `{ entities(type: "${declared.jobType}") { nodes { properties } } }`;
+    const { entities } = await graph.query<{ entities: { nodes: readonly Job[] } }>(query);
+    const names = entities.nodes.map(async ({ properties: { schedule, input } }) => {
+      const [id] = input.ids;
+      expect([schedule, input.text]).toEqual([`#remind ${id}`, `See\n${id}`]);
+      return (await graph.query<{ event: { name: string } | null }>(`{ event(id: "${id}") { name } }`)).event?.name;
+    });
+    return Promise.all(names);
+  };
+  expect((await namesAt(first)).slice(-4)).toEqual(['walk', 'picnic', undefined, undefined]);
+  expect(await namesAt(second)).toEqual(await namesAt(first));
 });
 
 test('a graph without jobs keeps them, and they are done after a start with jobs', async () => {

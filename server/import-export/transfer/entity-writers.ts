@@ -15,8 +15,9 @@ import type { DiskMap } from './disk-map.ts';
 import { keyWithoutSpaces, newKeyOf, type EntityNames, type Name } from './entity-names.ts';
 import { nameOfLine } from '#server/import-export/formats/graph-record.ts';
 import { adviceOnConflict } from './export-fit.ts';
+import { withNewIds } from '#server/modules/import-marks/new-ids.ts';
 import { chunks, lookUpsPerRequest } from '#server/import-export/seed/look-up.ts';
-import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, SentRecord } from './import-records.ts';
 import type { RescuedFiles } from '#server/modules/files/rescued-files.ts';
 import { sendInlineFiles } from './send-files.ts';
 
@@ -281,6 +282,7 @@ export class CopiedEntities extends EntityWriter {
   readonly #files: RescuedFiles;
   /** What the notes of this import say at its beginning. */
   readonly #begun: Begun;
+  readonly #jobType: string | null;
 
   /** Checks that the file fits the cluster. Null if it has been called, or an interrupted import goes on. */
   #checkFit: (() => Promise<void>) | null;
@@ -293,6 +295,7 @@ export class CopiedEntities extends EntityWriter {
       readonly begun: Begun;
       readonly files: RescuedFiles;
       readonly checkFit: () => Promise<void>;
+      readonly jobType: string | null;
     },
   ) {
     super();
@@ -302,20 +305,38 @@ export class CopiedEntities extends EntityWriter {
     this.#notes = notes;
     this.#files = of.files;
     this.#begun = begun;
+    this.#jobType = of.jobType;
   }
 
   async write(records: readonly SentRecord[]): Promise<FindEnds> {
-    const lines = records.flatMap((record) =>
-      record.kind === 'edge' || this.isWritten(record)
-        ? []
-        : [{ line: record.line, text: record.text, record, operation: this.operationOf(record) }],
-    );
+    await this.#create(records.flatMap((record) => (record.kind === 'edge' || this.isWritten(record) ? [] : record)));
+    return ({ from, to }) => ({ from: this.#idOf(from), to: this.#idOf(to) });
+  }
+
+  /** Jobs come last. Only then are all new ids known, and a job that is due finds the whole graph. */
+  override async finish({ records }: CheckedGraph): Promise<void> {
+    if (this.#jobType === null) return;
+    const isWaiting = ({ type, name }: EntityRecord) => type === this.#jobType && this.#idOf(name) === undefined;
+    for await (const some of records()) {
+      const jobs = some.flatMap((record) => (record?.kind === 'node' && isWaiting(record) ? record : []));
+      await this.#create(
+        jobs.map((job) => ({ ...job, properties: withNewIds(job.properties, (id) => this.#idOf(id)) })),
+      );
+    }
+  }
+
+  async #create(records: readonly EntityRecord[]): Promise<void> {
+    const lines = records.map((record) => ({
+      line: record.line,
+      text: record.text,
+      record,
+      operation: this.operationOf(record),
+    }));
     const keyOf = (sent: readonly LineOperation[]): string =>
       `import:${this.#begun.digest}:${sent[0]?.line}-${sent.at(-1)?.line}`;
     const [client] = this.#sending.target.clients;
     // One by one: entities get their ids, and so their order, in the order of the commits.
     for (const batch of batchesOf(lines, this.#sending.target)) await this.#send(client, batch, { keyOf });
-    return ({ from, to }) => ({ from: this.#idOf(from), to: this.#idOf(to) });
   }
 
   keyOf({ name }: EntityRecord): string {
@@ -326,8 +347,9 @@ export class CopiedEntities extends EntityWriter {
     return { from, to };
   }
 
-  isWritten({ name }: EntityRecord): boolean {
-    return this.#idOf(name) !== undefined;
+  /** Jobs count as written, since they wait for `finish`. */
+  isWritten({ name, type }: EntityRecord): boolean {
+    return type === this.#jobType || this.#idOf(name) !== undefined;
   }
 
   async find(records: readonly SentRecord[]): Promise<ReadonlyMap<string, string>> {

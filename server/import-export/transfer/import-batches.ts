@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
-import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
 import { askForDeclaredTypes, maySetCreatedAt } from '#server/import-export/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/import-export/seed/send-lines.ts';
@@ -139,6 +139,8 @@ export abstract class EntityWriter {
   abstract operationOf(entity: EntityRecord, id: string | undefined): object | null;
   /** Sends entities together with associations, all or none. */
   abstract commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer>;
+  /** Writes the entities that have to wait for all other records. */
+  async finish(_graph: CheckedGraph): Promise<void> {}
 }
 
 /** Runs `work` over the batches, one at a time for each client. After a failure, the other clients send the rest before it is thrown. */

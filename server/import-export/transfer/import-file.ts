@@ -1,4 +1,5 @@
-import { connect, GraphError } from '#server/client/client.ts';
+import { builtInName } from '#server/declarations/later-files.ts';
+import { connect, GraphError, type Client } from '#server/client/client.ts';
 import { FormatError } from '#server/import-export/formats/format-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { CheckedGraph, DryRun } from './import-records.ts';
@@ -69,7 +70,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     if (kinds !== null) await findKeyless(graph, { client, kinds, known });
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, { client, file: options.file, known });
-    const sender = new GraphSender(graph, of, known);
+    const sender = new GraphSender(graph, of, known, await jobTypeIn(graph, client));
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
       throw error;
@@ -89,6 +90,16 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     known.close();
     graph.close();
   }
+}
+
+/** The type of the jobs in the file. Null if it has none. An app may have a type `Job` of its own. */
+async function jobTypeIn({ ofExport }: CheckedGraph, client: Client): Promise<string | null> {
+  const types = [...(ofExport?.entityTypes ?? [])].filter((type) => builtInName(type) === 'Job');
+  if (types.length === 0) return null;
+  const { declared } = await client.query<{ readonly declared: { readonly jobType: string | null } }>(
+    'query JobType { declared { jobType } }',
+  );
+  return types.find((type) => type === declared.jobType) ?? null;
 }
 
 function summaryOf(

@@ -63,7 +63,7 @@ export class GraphSender {
   /** Associations in batches that were imported before. */
   replayed = 0;
 
-  constructor(graph: CheckedGraph, of: GraphImport, names: EntityNames) {
+  constructor(graph: CheckedGraph, of: GraphImport, names: EntityNames, jobType: string | null) {
     const { source, options, target, notes, kinds } = of;
     this.#graph = graph;
     this.#of = of;
@@ -90,7 +90,7 @@ export class GraphSender {
     });
     this.entities =
       kinds === null
-        ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, files: this.#files, checkFit })
+        ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, files: this.#files, checkFit, jobType })
         : new NamedEntities(kinds, this.#sending, names);
   }
 
@@ -110,6 +110,7 @@ export class GraphSender {
       // After a failure, too, the batches in flight are awaited and the progress is noted.
       await this.#noted;
     }
+    await this.entities.finish(this.#graph);
   }
 
   async #sendAll(): Promise<void> {
