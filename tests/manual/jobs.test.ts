@@ -16,6 +16,7 @@ const leaderQuery = '{ cluster { leader { id } } }';
 const badRows: Readonly<Record<number, string>> = {
   1: 'Debt,-1',
   250: 'Gift,',
+  300: '"Heroes" by Bowie,none',
   1_000: 'Word,ten',
   1_250: 'Half,0.5',
   1_251: 'Too,many,columns',
@@ -29,6 +30,12 @@ export const RefusedRow: Functions['RefusedRow'] = (refused) => {
   if (refused?.row !== 1250 || existsSync(mark)) return;
   writeFileSync(mark, '');
   process.kill(process.pid, 'SIGKILL');
+};`;
+
+/** Each listing takes 15 ms, so that 16 of them exceed the time of a commit. */
+const slow = `export const Person: Functions['Person'] = (person, before) => {
+  const added = (person?.listings.count ?? 0) - (before?.listings.count ?? 0);
+  for (const endMs = performance.now() + 15 * added; performance.now() < endMs; );
 };`;
 
 describePage('docs/jobs.md', (page) => {
@@ -98,10 +105,7 @@ describePage('docs/jobs.md', (page) => {
       { length: 2_000 },
       (_, nth) => badRows[nth + 1] ?? `"Bike ${nth + 1}, ""grün""\n",${nth + 1}`,
     );
-    machine.write('bikes.csv', `\uFEFFtitle,cents\r\n${rows.join('\r\n')}\r\n`);
-    const upload = `curl -sS '${atFollower.url}/files?private&name=bikes.csv' --data-binary @bikes.csv`;
-    const sent = await machine.run(`${upload} -H 'content-type: text/csv' -H 'authorization: Bearer ${ada.token}'`);
-    const { file } = JSON.parse(sent).data;
+    const file = await upload(machine, `\uFEFFTitle, cents\r\n${rows.join('\n')}\r\n`, atFollower);
     const id = await machine.create('Import', { file, owner: ada.id }, atFollower);
     const progress = page.take('refused(orderBy');
     const live = machine.follow(progress.replace('ID!) {', 'ID!) @live {'), { id }, atFollower);
@@ -111,7 +115,15 @@ describePage('docs/jobs.md', (page) => {
     const shown = [...live.stdout.matchAll(/"done":(\d+)/g)].map(([, done]) => Number(done));
     expect(shown).toEqual(shown.toSorted((one, other) => one - other));
     expect(shown.some((done) => done > 0 && done < 2_000)).toBe(true);
-    const reasons = [/^cents must be at least 0/, /whole/, /whole/, /whole/, /Record Length/, /Quote Not Closed/];
+    const reasons = [
+      /^cents must be at least 0/,
+      /whole/,
+      /whole/,
+      /whole/,
+      /whole/,
+      /Record Length/,
+      /Quote Not Closed/,
+    ];
     const nodes = Object.keys(badRows).map((row, nth) => ({
       row: Number(row),
       reason: expect.stringMatching(reasons[nth] ?? ''),
@@ -138,7 +150,40 @@ describePage('docs/jobs.md', (page) => {
     });
     expect(await listingsAt(machine, atFollower)).toEqual(good.flatMap((listing) => [listing, listing]));
   });
+
+  test('an import halves batches whose triggers are slow, and gives up a file in another encoding', async () => {
+    const more = 'extend type Person { listings: [Listing!]! @association(of: "seller") }';
+    const machine = await newMarket({ hasJobs: true, more, moreFunctions: slow });
+    await startMarket(machine);
+    const ada = { ...(await signUp(machine, 'ada')), url: 'http://127.0.0.1:4000' };
+    const importOf = async (content: string | Buffer) => {
+      const id = await machine.create('Import', { file: await upload(machine, content, ada), owner: ada.id }, ada);
+      const query = `{ import(id: "${id}") { done isComplete refused(first: 2) { totalCount nodes { reason } } } }`;
+      await machine.follow(`query @live ${query}`, {}, ada).prints('"isComplete":true');
+      return (await machine.data(query, {}, ada))['import'];
+    };
+    expect(await importOf(`title,cents\n${'Slow,1\n'.repeat(16)}`)).toMatchObject({
+      done: 16,
+      refused: { totalCount: 0 },
+    });
+    expect(await listingsAt(machine, ada)).toHaveLength(16);
+    expect(await importOf(Buffer.from(`title,cents\n${'Café,1\n'.repeat(1_500)}`, 'latin1'))).toMatchObject({
+      done: 1_001,
+      refused: {
+        nodes: [{ reason: expect.stringContaining('too many bad rows') }, { reason: 'the file is not in UTF-8' }],
+      },
+    });
+  });
 });
+
+async function upload(machine: Machine, content: string | Buffer, { url, token }: Record<'url' | 'token', string>) {
+  machine.write('bikes.csv', content);
+  const curl = `curl -sS '${url}/files?private&name=bikes.csv' --data-binary @bikes.csv -H 'content-type: text/csv'`;
+  const { data }: { data: { file: string } } = JSON.parse(
+    await machine.run(`${curl} -H 'authorization: Bearer ${token}'`),
+  );
+  return data.file;
+}
 
 async function signUp(machine: Machine, name: string) {
   const mutation = `mutation { signUp(input: { handle: "${name}" }, password: "a first password") { token person { id } } }`;
