@@ -215,7 +215,7 @@ describe('declarations', () => {
     ['n: Int @computed(count: "review")', 'Tool has no list of associations "review"'],
     ['n: Int @computed(count: "name")', 'Tool has no list of associations "name"'],
     ['n: Int @computed(count: "reviews.stars")', 'count takes only a list: "reviews"'],
-    ['n: Float @computed(avg: "reviews")', 'avg takes a list and a number: "reviews.NUMBER"'],
+    ['n: Float @computed(avg: "reviews")', 'avg takes a list and one of its properties: "reviews.PROPERTY"'],
     ['n: Float @computed(avg: "reviews.star")', 'neither Review nor the associations of reviews have a property star'],
     ['n: Float @computed(avg: "reviews.text")', 'text is not an Int or a Float'],
     ['n: Float @computed(avg: "users.age")', 'a User can be in any number of such lists'],

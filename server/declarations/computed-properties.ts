@@ -108,7 +108,9 @@ class ComputationReader {
     const { list, node } = this.#listOf(object, name);
     if (path.length !== (kind === 'count' ? 0 : 1))
       throw new NotComputable(
-        kind === 'count' ? `count takes only a list: "${name}"` : `${kind} takes a list and a number: "${name}.NUMBER"`,
+        kind === 'count'
+          ? `count takes only a list: "${name}"`
+          : `${kind} takes a list and one of its properties: "${name}.PROPERTY"`,
       );
     const source = kind === 'count' ? ones : this.#sourceOf(list, { kind, listName: name, name: path.join('') });
     const reading = this.#readingOf(list, source, this.#conditionsOf(directive, node, list));

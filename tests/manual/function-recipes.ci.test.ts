@@ -1,4 +1,4 @@
-// Goal: the recipes for moderation, an inbox, places and limits keep their promises. Method: an embedded graph for each, with its blocks as written.
+// Goal: the recipes with functions keep their promises. Method: an embedded graph for each, with its blocks as written.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
   countOnlyProcessorTime();
   const [types, ...documents] = page.takeAll(chapter, 'graphql');
   const functions = page.take('import type { Functions') + base.functions + page.takeAll(chapter, 'ts').join('');
-  const { folder, graph, person } = await startApp(base.types + types, functions);
+  const { folder, graph, operator, person } = await startApp(base.types + types, functions);
   await typesCommand({ schema: join(folder, 'instaface.graphql'), accounts: '1', social: '0' });
   const compilerOptions = { strict: true, noEmit: true, allowImportingTsExtensions: true, lib: ['es2022'], types: [] };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
@@ -23,7 +23,7 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
     stdout: '',
     status: 0,
   });
-  return { graph, documents, ada: await person('ada'), bob: await person('bob'), cleo: await person('cleo') };
+  return { graph, operator, documents, ada: await person('ada'), bob: await person('bob'), cleo: await person('cleo') };
 }
 
 /** Takes answers until one is as expected. */
@@ -166,4 +166,39 @@ test('neither a batch nor a deletion gives a sixth post, but time does', async (
     updateQuota: { id: quota.id, times: quota.times.with(0, new Date(Date.now() - 3_601_000).toISOString()) },
   });
   expect([await codeOf(post(ada)), await codeOf(post(ada))]).toEqual(['done', 'REFUSED']);
+});
+
+test('a search finds books by the present names of their authors', async () => {
+  const { graph, operator } = await startRecipe('Search by a related name');
+  const [ann, bo] = [
+    await operator.create('Author', { name: 'Ann' }),
+    await operator.create('Author', { name: 'Boris' }),
+  ];
+  await operator.batch(...Array.from({ length: 60 }, () => ({ createBook: { title: 'Tides', authors: [ann] } })));
+  const shared = await operator.create('Book', { title: 'Dunes', authors: [ann] });
+  await operator.update('Book', { id: shared, authors: { connect: [bo] } });
+  const found = async (text: string) =>
+    (
+      await graph
+        .as(null)
+        .query<{ all: { totalCount: number } }>(`{ all: searchBooks(text: "${text}") { totalCount } }`)
+    ).all.totalCount;
+  expect([await found('ann'), await found('dunes boris')]).toEqual([61, 1]);
+  await operator.update('Author', { id: ann, name: 'Ursula' });
+  await expect.poll(() => found('ursula')).toBe(61);
+  await operator.delete('Author', bo);
+  expect([await found('ann'), await found('boris')]).toEqual([0, 0]);
+});
+
+test('each person gets their own books and pages by month', async () => {
+  const { operator, ada, bob } = await startRecipe('Totals by month');
+  const novel = await operator.create('Novel', { pages: 100 });
+  for (const day of ['2025-12-31', '2026-01-05', '2026-01-20', '2026-02-01', null])
+    for (const each of [ada, bob])
+      await each.create('Reading', { novel, reader: each.id, finishedAt: day && `${day}T12:00:00Z` });
+  const groups = [
+    { keys: { month: '2026-01' }, count: 2, sum: { pages: 200 } },
+    { keys: { month: '2026-02' }, count: 1, sum: { pages: 100 } },
+  ];
+  expect(await ada.query(page.take('readingsAggregate'))).toEqual({ readingsAggregate: { groups } });
 });

@@ -64,6 +64,14 @@ describePage('docs/recipes.md', (page) => {
     expect(await ada.texts('feed')).toEqual(['after', 'before']);
   });
 
+  test('handles are stored in lower case, and are unique in any case', async () => {
+    const { machine } = await startRecipe(page, undefined, 'toLowerCase()');
+    const cleo = await signUp(machine, 'Cleo');
+    expect(await cleo.send('{ me { handle } }')).toEqual({ me: { handle: 'cleo' } });
+    await expect(signUp(machine, 'CLEO')).rejects.toThrow('CONFLICT');
+    await machine.data('mutation { signIn(name: "cleo", password: "a long enough phrase") { token } }');
+  });
+
   // `tests/integration/groups.test.ts` tries each right of this recipe.
   test('a person founds a group, in which only members post', async () => {
     const { ada, bob } = await startRecipe(page, 'type Membership');
@@ -107,6 +115,8 @@ describePage('docs/recipes.md', (page) => {
       'Moderation: reports, hiding and an audit log',
       'Chat inbox with unread counts',
       'Nearby places by geo distance',
+      'Search by a related name',
+      'Totals by month',
       'Rate limit for an action',
     ]) {
       expect(readFileSync(join(root, 'tests/manual/function-recipes.ci.test.ts'), 'utf8')).toContain(chapter);
