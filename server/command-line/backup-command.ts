@@ -67,8 +67,9 @@ export async function backUpIfDue(
   const present = dailyBackupsIn(folder);
   if (present.some(({ clusterPrefix, atMs }) => cluster.startsWith(clusterPrefix) && Math.abs(nowMs - atMs) < everyMs))
     return null;
-  // The store keeps removed pictures as long as the archive. A copy of all pictures for each day would fill the disk.
-  const made = await backupCommand({ ...flags, file: join(folder, 'next.db'), overwrite: true, pictures: false });
+  // The store keeps removed pictures as long as the archive. A copy of all pictures for each day may fill the disk.
+  const pictures = flags.pictures ?? false;
+  const made = await backupCommand({ ...flags, file: join(folder, 'next.db'), overwrite: true, pictures });
   if (made.attention !== null) {
     // The database may just have been lost, and an empty graph must not become the newest backup.
     rmSync(made.file);

@@ -18,6 +18,13 @@ const deploymentFiles = [
   'docker-compose.yml',
   'defaults.env',
   'nginx.conf',
+  'small-server/Caddyfile',
+  'small-server/deploy.sh',
+  'small-server/install.sh',
+  'small-server/instaface-backup.service',
+  'small-server/instaface.service',
+  'small-server/instaface.sh',
+  'small-server/node.env',
   '.dockerignore',
   '.gitignore',
 ];
@@ -36,11 +43,14 @@ export function initCommand(folder: string): string {
   const made = { ...(!hasApp && sampleTypes()), ...newSecrets() };
   const keepsTsconfig = !hasApp && existsSync(join(folder, 'tsconfig.json'));
   mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
+  mkdirSync(join(folder, 'small-server'), { recursive: true });
   return [
     ...[...templates, ...Object.entries(made)].map(([name, text]) => writeNew(folder, name, text)),
     ...extendManifest(folder, manifest, hasApp),
     '',
-    ...(hasApp ? ['This folder has an app. Check its switches in the Dockerfile and in the script `start`.'] : []),
+    ...(hasApp
+      ? ['This folder has an app. Check its switches in the Dockerfile, in node.env and in the script `start`.']
+      : []),
     ...(keepsTsconfig ? [`For typed queries, your tsconfig.json must include ${queryTypesFile}.`] : []),
     ...warningsOf(folder, manifest),
     'Next: `npm install`. Then `npm test`, `npm start`, or `docker compose up --build`.',
@@ -88,7 +98,7 @@ function newSecrets(): Readonly<Record<string, string>> {
     'secrets/.gitignore': '*\n',
     [secretFiles.development]: '# For `npm start`: the secrets of your functions, as NAME=value on each line.\n',
     [secretFiles.containers]:
-      '# For containers: the secrets of your functions, and further settings of the nodes, as NAME=value on each line.\n',
+      '# For the deployed app: the secrets of your functions, and further settings of the nodes, as NAME=value on each line.\n',
     'secrets/cluster-secret': secret(),
     'secrets/database-password': secret(),
     'secrets/mysql-root-password': secret(),

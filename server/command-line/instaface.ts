@@ -399,13 +399,11 @@ function addBackupCommands(): void {
   withDatabase(program.command('backup'))
     .argument('<file>', 'the file to write; - for standard output')
     .description('back up the database of a cluster into one file, while everything runs')
-    .option(
-      '--daily',
-      'keep running: write a backup without large pictures into this folder every day, and remove old ones',
-    )
+    .option('--daily', 'keep running: write a backup into this folder every day, and remove old ones')
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
     .addOption(pictureStoreOption())
-    .option('--no-pictures', 'leave out the files of large pictures')
+    .option('--pictures', 'include files and large pictures (the default without --daily)')
+    .option('--no-pictures', 'leave them out (the default with --daily)')
     .action(async (file: string, options) => {
       const { backUpDaily, backUpOnce } = await import('./backup-command.ts');
       exitAtSignals();

@@ -8,7 +8,8 @@ const cellLengthMax = 140;
 const guideWordsMax = 12_500;
 
 /** The pages for those who build an app. All others are for operators and contributors, or for looking up. */
-const guides = 'types rules queries clients accounts files functions jobs recipes testing console deploying'.split(' ');
+const guides =
+  'types rules queries clients accounts files functions jobs recipes testing console deploying small-server'.split(' ');
 const firstPages = ['README.md', ...['tutorial', 'from-sql', 'missing', ...guides].map((name) => `docs/${name}.md`)];
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');

@@ -11,8 +11,8 @@ export interface S3Program {
   readonly program: string;
 }
 
-const [accessKey, secretKey, bucket] = ['of-the-test', 'secret-of-the-test', 'photos'] as const;
-const portFlags = ['s3', 'master', 'volume', 'filer'].flatMap((part) => [`-${part}.port`, `-${part}.port.grpc`]);
+export const [accessKey, secretKey, bucket] = ['of-the-test', 'secret-of-the-test', 'photos'] as const;
+export const portFlags = ['s3', 'master', 'volume', 'filer'].flatMap((part) => [`-${part}.port`, `-${part}.port.grpc`]);
 
 /** Finds SeaweedFS, in the form of a service for `describeWithService`. */
 export function findS3Server(): S3Program | MissingService {
@@ -21,25 +21,37 @@ export function findS3Server(): S3Program | MissingService {
   return { kind: 's3', name: 'SeaweedFS', program };
 }
 
+export const s3Identities = JSON.stringify({
+  identities: [{ name: 'test', credentials: [{ accessKey, secretKey }], actions: ['Admin', 'Read', 'Write'] }],
+});
+
+/** The folder must have `s3Identities` in `s3.json`. The first port, at `host`, is for clients. */
+export function s3Command(
+  program: string,
+  { folder, ports, host }: { readonly folder: string; readonly ports: readonly number[]; readonly host: string },
+): readonly string[] {
+  return [
+    program,
+    ...'-logtostderr server -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false'.split(' '),
+    ...'-master.raftHashicorp -master.electionTimeout=1s -master.volumeSizeLimitMB=64'.split(' '),
+    ...'-volume.max=32 -volume.minFreeSpace=0 -s3 -s3.port.iceberg=0'.split(' '),
+    `-s3.ip.bind=${host}`,
+    `-dir=${folder}`,
+    `-s3.config=${join(folder, 's3.json')}`,
+    ...['s3', 'filer'].map((part) => `-${part}.localSocket=${join(folder, `${part}.sock`)}`),
+    ...portFlags.map((flag, nth) => `${flag}=${ports[nth]}`),
+  ];
+}
+
 /** Starts a server on loopback, with one bucket. `env`: the settings of a node that uses it. */
 export async function startS3Server({ program }: S3Program) {
   const ports = await freePorts(portFlags.length);
   const endpoint = `http://127.0.0.1:${ports[0]}`;
   const server = new ServiceProcess({
-    command: (folder) => [
-      program,
-      ...'-logtostderr server -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false'.split(' '),
-      ...'-master.raftHashicorp -master.electionTimeout=1s -master.volumeSizeLimitMB=64'.split(' '),
-      ...'-volume.max=32 -volume.minFreeSpace=0 -s3 -s3.ip.bind=127.0.0.1 -s3.port.iceberg=0'.split(' '),
-      `-dir=${folder}`,
-      `-s3.config=${join(folder, 's3.json')}`,
-      ...['s3', 'filer'].map((part) => `-${part}.localSocket=${join(folder, `${part}.sock`)}`),
-      ...portFlags.map((flag, nth) => `${flag}=${ports[nth]}`),
-    ],
+    command: (folder) => s3Command(program, { folder, ports, host: '127.0.0.1' }),
     answers: () => takesObjects(endpoint),
   });
-  const identity = { name: 'test', credentials: [{ accessKey, secretKey }], actions: ['Admin', 'Read', 'Write'] };
-  writeFileSync(join(server.folder, 's3.json'), JSON.stringify({ identities: [identity] }));
+  writeFileSync(join(server.folder, 's3.json'), s3Identities);
   // An orderly end takes many seconds. Without one, the sockets of the server stay behind.
   const stop = async (): Promise<void> => {
     await server.kill();
