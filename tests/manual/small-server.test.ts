@@ -23,7 +23,7 @@ const siteAddress = '10.0.0.8';
 const backups = '/var/lib/instaface/backups';
 const secret = 'an $example # secret';
 /** At full length, they are more than the cache holds. */
-const fillingNotes = scaled(10_000);
+const fillingNotes = scaled(20_000);
 /** A server with 1 GB has about 960 MiB. The rest is for the system. */
 const memoryMiBMax = 800;
 
@@ -74,7 +74,7 @@ const fill = `let left = ${fillingNotes};
   const fields = Array.from({ length: 25 }, (_, nth) => \`n\${nth}: createNote(input: { text: "filling", body: $body, author: $author }) { __typename }\`);
   await Promise.all(Array.from({ length: 8 }, async () => {
     while ((left -= fields.length) >= 0)
-      await graph.mutate(\`mutation ($body: String, $author: ID!) { \${fields} }\`, { body: String(left).padEnd(10_000, '.'), author: graph.session.person.id });
+      await graph.mutate(\`mutation ($body: String, $author: ID!) { \${fields} }\`, { body: String(left).padEnd(8_000, '.'), author: graph.session.person.id });
   }));
   for (let after = null, more = true; more; ) {
     const { notes } = await graph.query('query ($after: String) { notes(first: 100, after: $after) { nodes { body } pageInfo { endCursor hasNextPage } } }', { after });
