@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
+import sharp from 'sharp';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { photo } from '#server/modules/files/testing/photos.ts';
@@ -81,6 +82,16 @@ const fill = `let left = ${fillingNotes};
     ({ endCursor: after, hasNextPage: more } = notes.pageInfo);
   }`;
 
+/** A sign-in, a job and a large photo each need memory of their own. */
+const demandingSteps = `await connect(['${site}']).signIn('ada', password);
+  await graph.mutate('mutation { noteSecretLater }');
+  for await (const { notes } of graph.live(found('example'))) if (notes.nodes.length === 2) break;
+  const cover = await graph.sendPicture(new File([readFileSync('/run/large-photo')], 'photo'));
+  const input = { text: 'large', author: graph.session.person.id, cover };
+  await graph.mutate('mutation ($input: CreateNoteInput!) { createNote(input: $input) { __typename } }', { input });
+  const [{ coverDetails }] = (await graph.query(found('large'))).notes.nodes;
+  assert.equal((await fetch('${site}/' + coverDetails.url)).status, 200);`;
+
 const asAda = (machine: Machine, steps: string): Promise<string> =>
   machine.run('node --input-type=module', `${client}\n${steps}\nprocess.exit();`);
 
@@ -132,9 +143,7 @@ describePage('docs/small-server.md', (page) => {
       await machine.run(restore);
       expect(await countNotes(machine, 'late')).toBe(0);
 
-      await asAda(machine, fill);
-      await nextDay(server);
-      expect(await measure(server, `after ${fillingNotes} notes and their backup`)).toBeLessThan(memoryMiBMax);
+      await fitsInMemory(machine, server, update);
 
       await server.remove();
       server = await newSite(machine);
@@ -174,7 +183,9 @@ async function newApp(localCertificate: string): Promise<Machine> {
   await machine.run('cat >> instaface.functions.mts', functions);
   await machine.run('cat >> secrets/app.env', `WEBHOOK_SECRET='${secret}'\nINSTAFACE_SIGN_UPS_PER_HOUR_MAX=1\n`);
   machine.write('photo', await photo('cover'));
-  await machine.run(`mv photo /run
+  const large = sharp({ create: { width: 4_000, height: 3_000, channels: 3, background: 'teal' } });
+  machine.write('large-photo', await large.withMetadata({ orientation: 6 }).jpeg().toBuffer());
+  await machine.run(`mv photo large-photo /run
     npm pkg set scripts.build='mkdir -p web/dist && cp page.html web/dist/index.html'
     printf 'first page' > page.html
     sed -i 's|^INSTAFACE_PAGES=|&web/dist|' small-server/node.env`);
@@ -196,6 +207,11 @@ async function trust(machine: Machine, server: Server): Promise<void> {
 }
 
 async function isSafe(machine: Machine, server: Server): Promise<void> {
+  const unfinished = machine.start(
+    'openssl s_client -quiet -connect app.example.org:443 || true',
+    'GET / HTTP/1.1\r\n',
+  );
+  await unfinished.prints('verify return');
   const listening = await server.run("ss -Hltn | awk '{ print $4 }' | sort");
   expect(listening.trim().split('\n').toSorted()).toEqual([
     '*:443',
@@ -237,6 +253,11 @@ async function isSafe(machine: Machine, server: Server): Promise<void> {
   );
   expect(await server.run('systemd-analyze verify /etc/systemd/system/instaface*.service 2>&1')).toBe('');
   expect(await server.run('journalctl --unit instaface')).toContain('"operationsPerSecondMax":1000');
+
+  // Caddy itself refuses long headers, and ends a request whose headers never end.
+  const long = await machine.run(`curl -si --http1.1 -H 'x-long: ${'x'.repeat(30_000)}' ${site}/`);
+  expect([long.split(' ')[1], /strict-transport-security/i.test(long)]).toEqual(['431', false]);
+  await unfinished.succeeds();
 }
 
 async function restarts(machine: Machine, server: Server): Promise<void> {
@@ -300,6 +321,32 @@ async function nextDay(server: Server): Promise<void> {
   await until(server, `ls ${backups}/*Z-*.db`);
   await server.run(`cd ${backups} && for file in *Z-*.db; do mv $file 2000\${file#????}; done`);
   await until(server, `ls ${backups}/*Z-*.db | grep -v /2000-`);
+}
+
+async function fitsInMemory(machine: Machine, server: Server, update: string): Promise<void> {
+  const during = async (what: string, work: () => Promise<unknown>): Promise<void> => {
+    // PSS counts the pages that processes share only once.
+    const samples = machine.start(
+      `ssh root@${siteAddress} bash`,
+      `rm -f /run/measured
+      until [ -e /run/measured ]; do
+        pgrep --uid instaface,caddy | sed 's|.*|/proc/&/smaps_rollup|' | xargs cat | awk '$1 == "Pss:" { sum += $2 } END { print sum }'
+        sleep 0.1
+      done`,
+    );
+    await samples.prints(/^\d+$/m);
+    await work();
+    await server.run('touch /run/measured');
+    const peak = Math.round(Math.max(...(await samples.succeeds()).split('\n').map(Number)) / 1_024);
+    console.log(`${what}, all processes: at most ${peak} MiB`);
+    expect.soft(peak, what).toBeLessThan(memoryMiBMax);
+  };
+  await during('with a small graph', () => asAda(machine, keptThings));
+  await during(`while ${fillingNotes} notes are written and read`, () => asAda(machine, fill));
+  await during('during their backup', () => nextDay(server));
+  expect(await measure(server, `after ${fillingNotes} notes and their backup`)).toBeLessThan(memoryMiBMax);
+  await during('during a sign-in, a job and a large photo', () => asAda(machine, demandingSteps));
+  await during('during an update', () => machine.run(update));
 }
 
 /** Prints the resident memory of each service, and returns the sum of the peaks of all their processes, in MiB. */
