@@ -282,6 +282,7 @@ async function updates(machine: Machine, server: Server, update: string): Promis
   await refuses('instaface.graphql', "sed -i 's/author/writer/g'", 'contradicts what is stored');
   await refuses('secrets/app.env', 'echo INSTAFACE_LOG_LEVEL=loud >>', /INSTAFACE_LOG_LEVEL.*loud/);
   expect(await nodePid()).toBe(before);
+  expect(await server.run('systemctl is-active instaface-backup')).toBe('active\n');
 
   await machine.run(`echo 'extend type Person { city: String }' >> instaface.graphql
     printf 'second page' > page.html

@@ -7,5 +7,6 @@ umask 077
 # The check of a new version needs a token that the running one knows.
 tokens=/opt/instaface/app/secrets/tokens
 [ ! -e $tokens ] || export INSTAFACE_TOKEN=$(awk '$1 == "operate" { print $2; exit }' $tokens)
+# This starts a second process, which also has the settings that Node reads only at its start, such as NODE_EXTRA_CA_CERTS.
 exec node_modules/.bin/node --env-file={small-server/node.env,secrets/app.env,/etc/instaface.env} \
   node_modules/instaface/server/instaface.mjs "$@"

@@ -17,6 +17,9 @@ is_ready() { curl --fail --silent --max-time 5 --output /dev/null "$url/health/r
 has() { systemctl is-enabled --quiet "$1" 2>/dev/null; }
 
 if is_ready; then
+  # The checks need the memory of the backup.
+  trap 'if systemctl is-active --quiet instaface; then systemctl start instaface-backup; fi' EXIT
+  systemctl stop instaface-backup
   next/small-server/instaface.sh check --url "$url"
   next/small-server/instaface.sh doctor
 else
