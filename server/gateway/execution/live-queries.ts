@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Kind, OperationTypeNode, getArgumentValues, type ExecutionResult, type GraphQLSchema } from 'graphql';
+import { FairPool } from '#consensus/collections/fair-pool.ts';
 import { growingPauseMs } from '#consensus/collections/retry.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
@@ -11,7 +12,6 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inBackground, inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { JsonText, dataJson } from './answer-parts.ts';
-import { ClientTurns } from './client-turns.ts';
 import { badRequest } from './client-errors.ts';
 import { LiveSharing, type Holders } from './live-sharing.ts';
 import { directiveValues, type LiveProgress, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
@@ -44,9 +44,9 @@ const shortAnswerLength = 16_384;
 const callingMax = { ofNode: 32, ofClient: 2 } as const;
 
 /** The turns of live queries with async fields. One commit may wake thousands, which would take all the room for calls. */
-export function callTurnsOf(threads: number): ClientTurns {
+export function callTurnsOf(threads: number): FairPool {
   const { ofNode, ofClient } = callingMax;
-  return new ClientTurns({ all: Math.max(2 * ofClient, Math.floor(ofNode / threads)), ofClient });
+  return new FairPool({ all: Math.max(2 * ofClient, Math.floor(ofNode / threads)), ofClient });
 }
 
 interface LiveQueryOptions extends LiveOptions {
@@ -55,7 +55,7 @@ interface LiveQueryOptions extends LiveOptions {
   readonly execute: (request: OperationRequest) => MaybePromise<ExecutionResult>;
   readonly request: OperationRequest;
   readonly holders: Holders;
-  readonly callTurns: ClientTurns;
+  readonly callTurns: FairPool;
   /** The live queries with async fields. Each adds and removes itself. */
   readonly withCalls: Set<{ runAgain(): void }>;
 }
@@ -134,14 +134,15 @@ class LiveQuery implements LiveProgress {
       return this.#read === null ? make() : inBackground(client, make);
     };
     if (operation.asyncFields.size === 0) return answer();
-    return this.#options.callTurns.run(client, signal, async () => {
+    const answerWithCalls = async () => {
       const calls = new CallReads();
       try {
         return await answer(calls);
       } finally {
         calls.close();
       }
-    });
+    };
+    return this.#options.callTurns.run(client, answerWithCalls, signal);
   }
 
   /** Aborts at that time, or with the stream. It is kept for all answers of one period, since the node keeps the dependencies of a signal between its waits. */

@@ -1,4 +1,5 @@
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
+import type { FairPool } from '#consensus/collections/fair-pool.ts';
 import { cacheParts, inFlightBytesOfThread } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -18,7 +19,6 @@ import { CompiledDocument } from '../documents/compiled-document.ts';
 import { ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 import { ResultStream, takenWith, type Results } from './result-stream.ts';
 import { callTurnsOf, liveOptionsOf, liveStream } from './live-queries.ts';
-import type { ClientTurns } from './client-turns.ts';
 import { badRequest, requestError } from './client-errors.ts';
 import { answerInParts } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
@@ -69,7 +69,7 @@ export class OperationEngine {
   readonly #streams = new Set<ResultStream<ExecutionResult>>();
   readonly #liveHolders = new Map<ResponseCacheKey, number>();
   readonly #liveWithCalls = new Set<{ runAgain(): void }>();
-  readonly #callTurns: ClientTurns;
+  readonly #callTurns: FairPool;
   readonly #subscribed: OpenLimit;
   #clusterId: string | null = null;
 

@@ -1,6 +1,6 @@
+import { FairPool } from '#consensus/collections/fair-pool.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { endedWith } from '../execution/result-stream.ts';
-import { ClientTurns } from '../execution/client-turns.ts';
 import { AnswerMemory } from './answer-memory.ts';
 import { memoryWaitMsMax, noMemory, type Reservation } from './memory-budget.ts';
 
@@ -19,7 +19,7 @@ interface Attempts<Result> {
  * wait for each other. Those of one client are repeated one at a time: together they would run out again.
  */
 export class MemoryRetries {
-  readonly #turns = new ClientTurns({ all: Infinity, ofClient: 1 });
+  readonly #turns = new FairPool({ all: Infinity, ofClient: 1 });
 
   /** Resolves to null if the memory has not come in time. */
   async run<Result>({ reservation, wantedBytes, signal, attempt }: Attempts<Result>): Promise<Result | null> {
@@ -38,7 +38,7 @@ export class MemoryRetries {
     };
     reservation.setQueued(true);
     try {
-      return await this.#turns.run(reservation.client, ended.signal, () => repeat(wantedBytes));
+      return await this.#turns.run(reservation.client, () => repeat(wantedBytes), ended.signal);
     } finally {
       reservation.setQueued(false);
       clearTimeout(timer);

@@ -1,5 +1,5 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import { FairQueue, hasFairShareLeft } from '#consensus/collections/fair-queue.ts';
+import { FairPool } from '#consensus/collections/fair-pool.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { argon2id, type Argon2Input } from './argon2.ts';
 
@@ -13,12 +13,10 @@ const charactersMax = 256;
 /** No spelling of a password has more UTF-16 units: a character decomposes into at most four, of at most two units each. */
 const unitsMax = 8 * charactersMax;
 /** Each hash takes its memory and a thread, usually of Node's pool, which also reads the disk. */
-const atOnceMax = 2;
-/** One client gets half of these places at most. */
-const waitingMax = 128;
-
-let running = 0;
-const waiting = new FairQueue<() => void>();
+const hashes = new FairPool({
+  all: 2,
+  waiting: { max: 128, refusal: () => new GraphError('OVERLOADED', 'too many people sign in at this node: try again') },
+});
 
 /** Who waits for a hash. Clients take turns by their IP addresses. */
 interface Client {
@@ -76,22 +74,12 @@ function unpaddedBase64(bytes: Buffer): string {
   return bytes.toString('base64').replaceAll('=', '');
 }
 
-async function hashed(
+function hashed(
   { address }: Client,
   password: string,
   options: Omit<Argon2Input, 'message' | 'tagLength'>,
 ): Promise<Buffer> {
-  if (running < atOnceMax) running += 1;
-  else if (hasFairShareLeft({ max: waitingMax, used: waiting.size, own: waiting.sizeOf(address) }))
-    await new Promise<void>((resolve) => waiting.add(address, resolve));
-  else throw new GraphError('OVERLOADED', 'too many people sign in at this node: try again');
-  try {
-    // Composed, so that it is the same on every keyboard.
-    return await argon2id({ ...options, message: Buffer.from(password.normalize('NFC')), tagLength });
-  } finally {
-    // The next one takes this slot, so that no newcomer can take it as well.
-    const next = waiting.take();
-    if (next === undefined) running -= 1;
-    else next();
-  }
+  // Composed, so that it is the same on every keyboard.
+  const message = Buffer.from(password.normalize('NFC'));
+  return hashes.run(address, () => argon2id({ ...options, message, tagLength }));
 }

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { extname, join } from 'node:path';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Decoded, DecoderAnswer, DecoderTask } from './decoder-process.ts';
-import { WorkQueue } from './store/work-queue.ts';
+import { serialPool } from './pools.ts';
 
 const program = join(import.meta.dirname, `decoder-process${extname(import.meta.filename)}`);
 const taskMsMax = 60_000;
@@ -16,7 +16,7 @@ const onePixelGif = 'R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
  * the node, and would occupy the threads that write the log.
  */
 class Decoder {
-  readonly #queue = new WorkQueue();
+  readonly #queue = serialPool();
   #child: ChildProcess | null = null;
   #startedMs = 0;
   #timer: NodeJS.Timeout | undefined;

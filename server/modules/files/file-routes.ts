@@ -17,7 +17,7 @@ import { storageOf } from './file-storage.ts';
 import { FileUploads, type Upload } from './file-uploads.ts';
 import { grantIn } from './signed-urls.ts';
 import { isPlainFileKey, isPrivateKey, fileKey, takenDown, type FileLabel, type FileContent } from './stored-files.ts';
-import { TransferSlots } from './transfer-slots.ts';
+import { transferPool } from './pools.ts';
 
 /** A download from the store holds a file or a socket while its client reads. */
 const downloadsMax = { all: 2_048, ofClient: 256 };
@@ -65,7 +65,7 @@ export class FileRoutes implements ModuleService {
   ];
   readonly #files: FileServer;
   readonly #uploads: FileUploads;
-  readonly #downloads = new TransferSlots(downloadsMax);
+  readonly #downloads = transferPool(downloadsMax);
   readonly #actors: Actors;
   readonly #ofPerson: RateLimit;
   /** What a URL without a size gives. Null: the original, which may have the camera's location. */
@@ -103,7 +103,7 @@ export class FileRoutes implements ModuleService {
     if (hasEntityTag(exchange.request, headers.etag)) return reply(exchange, { status: 304, headers });
     const label = storedLabel(content);
     const ofFile = label && fileHeaders(label, query.has('download'));
-    return this.#downloads.hold(client, async () =>
+    return this.#downloads.run(client, async () =>
       replyAndClose(exchange, await this.#files.open(content, size, client), { ...headers, ...ofFile }),
     );
   }

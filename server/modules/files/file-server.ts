@@ -14,7 +14,7 @@ import { isGranted, type SignedGrant } from './signed-urls.ts';
 import type { DiskSpace } from './store/disk-space.ts';
 import type { ByteRange, ObjectStore, StoredObject } from './store/object-store.ts';
 import type { ScratchFolder } from './store/scratch-folder.ts';
-import { WorkQueue } from './store/work-queue.ts';
+import { serialPool } from './pools.ts';
 import {
   contentOf,
   fileMissing,
@@ -59,7 +59,7 @@ export interface ServedFile {
 /** Finds the bytes of files, and makes the copies of pictures. The methods reject with GraphError. */
 export class FileServer {
   readonly #storage: FileStorage;
-  readonly #downloads = new WorkQueue();
+  readonly #downloads = serialPool();
   /** Those who ask for the same size at the same time share the work. */
   readonly #resized = new LRUCache<string, Buffer, () => Promise<Buffer>>({
     maxSize: resizedBytesMax,

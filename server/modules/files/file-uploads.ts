@@ -21,7 +21,7 @@ import {
   sizedName,
   type FileLabel,
 } from './stored-files.ts';
-import { TransferSlots } from './transfer-slots.ts';
+import { transferPool } from './pools.ts';
 import { payerKey } from './unused-bytes.ts';
 import { UploadRoom, type CheckRoom, type RoomHost } from './upload-room.ts';
 
@@ -73,9 +73,9 @@ type Chunks = AsyncIterator<Uint8Array>;
 export class FileUploads {
   readonly #storage: UploadHost;
   readonly #room: UploadRoom;
-  readonly #all = new TransferSlots(uploadsMax);
-  readonly #small = new TransferSlots(smallUploadsMax);
-  readonly #large = new TransferSlots(largeUploadsMax);
+  readonly #all = transferPool(uploadsMax);
+  readonly #small = transferPool(smallUploadsMax);
+  readonly #large = transferPool(largeUploadsMax);
 
   constructor(storage: UploadHost) {
     this.#storage = storage;
@@ -95,7 +95,7 @@ export class FileUploads {
       checkedMediaType(head);
       upload.checkSize(head.length);
       if (head.length > pictureBytesMax) return this.#addLarge(head, chunks, upload);
-      return this.#small.hold(upload.client, () => this.#addSmall(head, upload));
+      return this.#small.run(upload.client, () => this.#addSmall(head, upload));
     }).then(filePath);
   }
 
@@ -113,7 +113,7 @@ export class FileUploads {
     checkSize(bytes);
     const isForStore = file !== null || bytes > pictureBytesMax;
     if (isForStore && this.#storage.scratch === null) throw missingStore(upload);
-    return this.#all.hold(client, () =>
+    return this.#all.run(client, () =>
       this.#room.during(payerOf(upload), async (checkRoom) => {
         await checkRoom({ local: bytes, store: isForStore ? bytes : 0 });
         return add({ ...upload, checkRoom, checkSize });
@@ -157,7 +157,7 @@ export class FileUploads {
   #withScratchFile(upload: Upload, add: (path: string) => Promise<string>): Promise<string> {
     const { scratch } = this.#storage;
     if (scratch === null) throw missingStore(upload);
-    return this.#large.hold(upload.client, () => scratch.withFile(add));
+    return this.#large.run(upload.client, () => scratch.withFile(add));
   }
 
   /** The graph learns of an object before it is written, so that it can remove what an interrupted upload has left. */

@@ -20,7 +20,7 @@ import { identitiesOf } from '../accounts/identities.ts';
 import { listsAlong } from '../accounts/lists-along.ts';
 import { FileServer } from '../files/file-server.ts';
 import { storageOf } from '../files/file-storage.ts';
-import { TransferSlots } from '../files/transfer-slots.ts';
+import { transferPool } from '../files/pools.ts';
 import { fileLines } from './file-lines.ts';
 import type { DataLine } from './lines.ts';
 import { omissionsOf, PersonWalk, type ReadAsPerson } from './person-walk.ts';
@@ -51,7 +51,7 @@ export class MyDataRoute {
   readonly #rules: RulesInForce;
   readonly #rate: RateLimit;
   readonly #files: FileServer;
-  readonly #slots = new TransferSlots(atOnceMax);
+  readonly #slots = transferPool(atOnceMax);
 
   constructor(host: ModuleHost) {
     this.#host = host;
@@ -87,7 +87,7 @@ export class MyDataRoute {
         entitiesMax,
         linesOfFile: (key) => fileLines(key, reading),
       });
-      await this.#slots.hold(String(person), () => {
+      await this.#slots.run(String(person), () => {
         this.#count(person);
         response.writeHead(200, headers).write(jsonLine(firstLine));
         return send(exchange, walk.lines(), ended.signal);

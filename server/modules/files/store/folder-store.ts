@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { syncFolder } from '#consensus/storage/disk.ts';
 import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredObject } from './object-store.ts';
 import { withScratchFile } from './scratch-folder.ts';
-import { WorkQueue } from './work-queue.ts';
+import { serialPool } from '../pools.ts';
 
 const unfinishedFolder = '.unfinished';
 /** A large file is synced in parts of this size, so that neither other files nor the log wait for all of it. */
@@ -13,7 +13,7 @@ const unsyncedBytesMax = 4 * 2 ** 20;
 export class FolderStore implements ObjectStore {
   readonly #folder: string;
   /** Node has few threads for files, and the log needs one of them. */
-  readonly #syncs = new WorkQueue();
+  readonly #syncs = serialPool();
 
   constructor(folder: string) {
     this.#folder = folder;

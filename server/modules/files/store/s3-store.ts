@@ -12,7 +12,7 @@ import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredOb
 
 type Bucket = Extract<PictureStoreLocation, { kind: 's3' }>;
 
-/** A download holds its socket while its client reads, so no request may wait for one. `TransferSlots` bounds them. */
+/** A download holds its socket while its client reads, so no request may wait for one. A `transferPool` bounds them. */
 const agent = { maxSockets: Infinity };
 /** A request may take any time while bytes move: `socketTimeout` counts from the last one. */
 const timeouts = { connectionTimeout: 10_000, socketTimeout: 30_000 };
