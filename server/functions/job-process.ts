@@ -6,7 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { format, inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { createBirpc } from 'birpc';
+import { callsOver } from '#consensus/collections/process-calls.ts';
 import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
 import { BusyTime } from './busy-time.ts';
 import { resultAsJson } from './given-values.ts';
@@ -57,11 +57,6 @@ export interface JobProcessCalls {
   ping(): Promise<void>;
 }
 
-/** Packages send messages of their own to the parent of a process. These are the ones of the jobs. */
-export interface JobMessage {
-  readonly ofJobs?: unknown;
-}
-
 interface Run {
   readonly name: string;
   /** Fails the job. Returns false if it has ended before. */
@@ -74,17 +69,7 @@ const exit = process.exit.bind(process);
 /** The job that has begun the code which is running, also through timers and promises. */
 const runs = new AsyncLocalStorage<Run>();
 
-const leader = createBirpc<LeaderCalls & JobCalls, JobProcessCalls>(
-  { load, run, ping: () => loaded },
-  {
-    // The callback takes the error if the leader has gone.
-    post: (ofJobs: unknown) => process.send?.({ ofJobs } satisfies JobMessage, () => undefined),
-    on: (listener) => process.on('message', ({ ofJobs }: JobMessage) => listener(ofJobs)),
-    // An operation has a deadline of its own.
-    timeout: -1,
-    eventNames: ['log'],
-  },
-);
+const leader = callsOver<LeaderCalls & JobCalls, JobProcessCalls>(process, { load, run, ping: () => loaded }, ['log']);
 
 function load(code: FunctionsCode): Promise<void> {
   sentCode.resolve(code);

@@ -1,13 +1,14 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createBirpc, type BirpcReturn } from 'birpc';
+import type { BirpcReturn } from 'birpc';
 import { LRUCache } from 'lru-cache';
 import { noClient } from '#consensus/collections/fair-queue.ts';
 import { afterRunning } from '#consensus/collections/pauses.ts';
+import { callsOver } from '#consensus/collections/process-calls.ts';
 import { inheritedOptions } from './inherited-options.ts';
 import type { JobCalls, JobError } from './job-client.ts';
-import type { JobCall, JobEnd, JobMessage, JobProcessCalls, LeaderCalls } from './job-process.ts';
+import type { JobCall, JobEnd, JobProcessCalls, LeaderCalls } from './job-process.ts';
 import type { FunctionsCode } from './messages.ts';
 
 export interface JobRunnerOptions extends LeaderCalls {
@@ -193,20 +194,11 @@ class JobProcess {
     });
     this.#child = child;
     this.#options = options;
-    this.#calls = createBirpc<JobProcessCalls, LeaderCalls>(
-      {
-        ...options.jobCalls,
-        execute: (...given) => options.execute(...given),
-        log: (...given) => options.log(...given),
-      },
-      {
-        // The callback takes the error if the process has ended.
-        post: (ofJobs: unknown) => child.send({ ofJobs } satisfies JobMessage, () => undefined),
-        on: (listener) =>
-          child.on('message', (sent: JobMessage | null) => sent?.ofJobs !== undefined && listener(sent.ofJobs)),
-        timeout: -1,
-      },
-    );
+    this.#calls = callsOver<JobProcessCalls, LeaderCalls>(child, {
+      ...options.jobCalls,
+      execute: (...given) => options.execute(...given),
+      log: (...given) => options.log(...given),
+    });
     this.#loaded = this.#calls.load(options.code()).catch(() => undefined);
     this.ended = new Promise((resolve) => {
       const end = (reason: string): void => {

@@ -33,7 +33,7 @@ const files = ['server/import-export/text', 'server/import-export/formats', 'ser
 
 export const layers: Readonly<Record<string, Layer>> = {
   // General data structures, timers and retries, which do not depend on their use.
-  'consensus/collections': { imports: [], packages: [] },
+  'consensus/collections': { imports: [], packages: ['birpc'] },
   'consensus/core': { imports: [], packages: [] },
   'consensus/storage': { imports: ['consensus/core'], packages: ['node:'] },
   'consensus/transport': { imports: ['consensus/collections', 'consensus/core'], packages: ['node:', 'msgpackr'] },
@@ -66,7 +66,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   'server/store': {
     imports: ['consensus/collections', 'server/graph', 'server/graph/posts', 'server/observability'],
-    packages: ['node:', 'kysely', 'lru-cache', 'mysql2', 'pino'],
+    packages: ['node:', 'birpc', 'kysely', 'lru-cache', 'mysql2', 'pino'],
   },
   'server/cache': { imports: ['consensus/collections', 'server/graph'], packages: ['lru-cache'] },
   'server/cluster': {
@@ -104,6 +104,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [...engine, 'server/client'],
     packages: [
       'node:',
+      'birpc',
       'graphql',
       'jose',
       'lru-cache',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { healthAt, type Health } from '#server/client/node-health.ts';
 import { readNumber, variableOf, type SettingName } from '#server/config/number-settings.ts';
 import { readExitReport, type ExitReport } from '#server/node/process/exit-report.ts';
-import { askToReplace, type CodeErrors } from '#server/node/process/replace-functions.ts';
+import { replacementsAt, type CodeErrors, type ReplaceFunctions } from '#server/node/process/replace-functions.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 import { allowStep, standbyVariable } from '#server/node/process/standby.ts';
 import { readTerminalLine } from '#server/node/process/terminal-line.ts';
@@ -80,6 +80,7 @@ export class NodeProcess {
   readonly folder: string;
   #child: ChildProcess | null = null;
   #standby: ChildProcess | null = null;
+  #replace: ReplaceFunctions = async () => null;
 
   constructor(options: NodeProcessOptions) {
     this.options = options;
@@ -113,6 +114,7 @@ export class NodeProcess {
     if (isWaiting) allowStep(child, 'start');
     this.#standby = null;
     this.#child = child;
+    this.#replace = replacementsAt(child);
     let exitReport: ExitReport | null = null;
     child.on('message', (message) => {
       exitReport = readExitReport(message) ?? exitReport;
@@ -169,7 +171,7 @@ export class NodeProcess {
   }
 
   async replaceFunctions(code: FunctionsCode): Promise<CodeErrors> {
-    return this.#child && askToReplace(this.#child, code);
+    return this.#child && this.#replace(code);
   }
 
   signal(signal: NodeJS.Signals): void {

@@ -1,6 +1,7 @@
 /** The process that decodes pictures. See `decoder.ts`. */
 import { readFile } from 'node:fs/promises';
 import type { Metadata, Sharp } from 'sharp';
+import { callsOver } from '#consensus/collections/process-calls.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
 import { picturePixelsMax, scaledTo, type CopySize, type Dimensions, type PictureSize } from './picture-sizes.ts';
 import { stripMetadata, withOrientation, withPngColours } from './strip-metadata.ts';
@@ -17,7 +18,11 @@ export interface Decoded {
   readonly copy: Buffer;
 }
 
-export type DecoderAnswer = Decoded | { readonly code: ErrorCode; readonly message: string };
+type DecoderAnswer = Decoded | { readonly code: ErrorCode; readonly message: string };
+
+export interface DecoderCalls {
+  decode(task: DecoderTask): Promise<DecoderAnswer>;
+}
 
 /** To turn a picture, all its pixels must be in memory. A larger JPEG file leaves that to its viewer. */
 const turnedPixelsMax = 16_000_000;
@@ -99,6 +104,4 @@ async function encodeAgain(image: Sharp, original: Buffer, { format, space }: Me
   return (format === 'gif' ? image.gif({ effort: 1 }) : image.webp({ quality: 90, effort: 2 })).toBuffer();
 }
 
-process.on('message', (task: DecoderTask) => {
-  void answerTo(task).then((answer) => process.send?.(answer));
-});
+callsOver<object, DecoderCalls>(process, { decode: answerTo });

@@ -1,7 +1,9 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { extname, join } from 'node:path';
+import type { BirpcReturn } from 'birpc';
+import { callsOver } from '#consensus/collections/process-calls.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Decoded, DecoderAnswer, DecoderTask } from './decoder-process.ts';
+import type { Decoded, DecoderCalls, DecoderTask } from './decoder-process.ts';
 import { serialPool } from './pools.ts';
 
 const program = join(import.meta.dirname, `decoder-process${extname(import.meta.filename)}`);
@@ -10,6 +12,13 @@ const idleMsMax = 30_000;
 /** A process that fails is replaced at this age, since only a new one finds a package that was installed meanwhile. */
 const failingMsMax = 10_000;
 const onePixelGif = 'R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
+const failed = { code: 'PICTURES_UNAVAILABLE', message: 'decoding the picture has failed or taken too long' } as const;
+
+interface Started {
+  readonly child: ChildProcess;
+  readonly calls: BirpcReturn<DecoderCalls>;
+  readonly atMs: number;
+}
 
 /**
  * Decodes one picture at a time in a child process, which runs only while it is needed. In the process of the node, native code that crashes on a file would end
@@ -17,35 +26,28 @@ const onePixelGif = 'R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
  */
 class Decoder {
   readonly #queue = serialPool();
-  #child: ChildProcess | null = null;
-  #startedMs = 0;
+  #started: Started | null = null;
   #timer: NodeJS.Timeout | undefined;
-  #onAnswer: ((answer: DecoderAnswer) => void) | null = null;
 
   /** Clients take turns. Rejects with GraphError. */
   decode(client: string, task: DecoderTask): Promise<Decoded> {
     return this.#queue.run(client, async () => {
-      const child = (this.#child ??= this.#start());
-      this.#endAfter(child, taskMsMax);
-      const answer = await new Promise<DecoderAnswer>((resolve) => {
-        this.#onAnswer = resolve;
-        if (child.connected) child.send(task);
-      });
-      this.#onAnswer = null;
-      this.#endAfter(child, idleMsMax).unref();
+      const started = (this.#started ??= this.#start());
+      this.#endAfter(started, taskMsMax);
+      const answer = await started.calls.decode(task).catch(() => failed);
+      this.#endAfter(started, idleMsMax).unref();
       if (!('code' in answer)) return answer;
-      if (answer.code === 'PICTURES_UNAVAILABLE' && performance.now() - this.#startedMs > failingMsMax) this.stop();
+      if (answer.code === 'PICTURES_UNAVAILABLE' && performance.now() - started.atMs > failingMsMax) this.stop();
       throw new GraphError(answer.code, answer.message);
     });
   }
 
   /** Ends the process. The next task starts a new one. */
   stop(): void {
-    if (this.#child !== null) this.#end(this.#child);
+    if (this.#started !== null) this.#end(this.#started);
   }
 
-  #start(): ChildProcess {
-    this.#startedMs = performance.now();
+  #start(): Started {
     // It gets none of the node's secrets. It ends with the node, since then its channel closes.
     const child = spawn(process.execPath, [program], {
       // Under Yarn's Plug'n'Play, Node finds sharp only with these options.
@@ -54,25 +56,23 @@ class Decoder {
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       windowsHide: true,
     });
-    child.on('message', (answer: DecoderAnswer) => {
-      if (child === this.#child) this.#onAnswer?.(answer);
-    });
-    for (const event of ['error', 'exit']) child.on(event, () => this.#end(child));
+    const started = { child, calls: callsOver<DecoderCalls>(child, {}), atMs: performance.now() };
+    for (const event of ['error', 'exit']) child.on(event, () => this.#end(started));
     child.unref();
     child.channel?.unref();
-    return child;
+    return started;
   }
 
-  #endAfter(child: ChildProcess, ms: number): NodeJS.Timeout {
+  #endAfter(started: Started, ms: number): NodeJS.Timeout {
     clearTimeout(this.#timer);
-    return (this.#timer = setTimeout(() => this.#end(child), ms));
+    return (this.#timer = setTimeout(() => this.#end(started), ms));
   }
 
-  #end(child: ChildProcess): void {
-    if (child !== this.#child) return;
-    this.#child = null;
-    child.kill('SIGKILL');
-    this.#onAnswer?.({ code: 'PICTURES_UNAVAILABLE', message: 'decoding the picture has failed or taken too long' });
+  #end(started: Started): void {
+    if (started !== this.#started) return;
+    this.#started = null;
+    started.child.kill('SIGKILL');
+    started.calls.$close();
   }
 }
 

@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { StatementTooLarge } from '#server/graph/store-port.ts';
-import { MemoryEngine, SqliteEngine, SqliteThread, timeFor } from './sqlite-engine.ts';
+import { MemoryEngine, SqliteEngine } from './sqlite-engine.ts';
+import { SqliteThread, timeFor } from './sqlite-thread.ts';
 
 it('gives a transaction more time if it has many rows', () => {
   const first = { sql: '', parameters: [] };
   const timeOf = (count: number): number => {
     const rows = [{ head: '', row: '', joiner: '', tail: '', width: 2, rowsMax: 1, values: Array(2 * count).fill(0) }];
-    return timeFor({ kind: 'write', transaction: { first, rows, last: [] } }, 5_000);
+    return timeFor({ first, rows, last: [] }, 5_000);
   };
   expect(timeOf(100)).toBe(5_000);
   expect(timeOf(500_000)).toBeGreaterThanOrEqual(100_000);
@@ -22,7 +23,7 @@ it('answers after it was prepared, closed, and prepared again', async () => {
   for (let times = 0; times < 2; times += 1) {
     thread.prepare();
     expect(existsSync(file)).toBe(times > 0);
-    const { rows } = await thread.call({ kind: 'execute', sql: 'select 1 as one', parameters: [] });
+    const { rows } = await thread.execute('select 1 as one', []);
     expect(rows).toEqual([{ one: 1 }]);
     await thread.close();
   }
@@ -50,7 +51,7 @@ it('tells a statement that is too large from other failures', async () => {
   onTestFinished(async () => void (await Promise.all([memory.close(), thread.close()])));
   for (const send of [
     (sql: string) => memory.read([[{ sql, parameters: [] }]]),
-    (sql: string) => thread.call({ kind: 'execute', sql, parameters: [] }),
+    (sql: string) => thread.execute(sql, []),
   ]) {
     await expect(send(`select ?${' or ?'.repeat(1_100)}`)).rejects.toBeInstanceOf(StatementTooLarge);
     await expect(send(`select 1 in (?${',?'.repeat(40_000)})`)).rejects.toBeInstanceOf(StatementTooLarge);

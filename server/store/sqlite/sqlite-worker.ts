@@ -3,46 +3,49 @@
  * lock is held while SQLite works, and never while a message travels.
  */
 import { parentPort } from 'node:worker_threads';
+import { createBirpc } from 'birpc';
+import type { JoinedSelects, SqlValue, WriteTransaction } from '../engine.ts';
 import { SqliteConnection } from './sqlite-connection.ts';
-import type { WorkerAnswer, WorkerFailure, WorkerRequest, WorkerResults } from './sqlite-engine.ts';
+
+export type SqliteCalls = typeof calls;
+
+/** An error as it is sent. A copy of an `Error` would lose its code. */
+export interface SqliteFailure {
+  readonly message: string;
+  /** SQLite's primary result code; 0 if the error does not come from SQLite. */
+  readonly resultCode: number;
+}
 
 /** The low byte of an extended result code is the primary one. */
 const resultCodeMask = 0xff;
 
 let connection: SqliteConnection | null = null;
 
-function answer(request: WorkerRequest): WorkerResults[keyof WorkerResults] {
-  if (request.kind === 'open') {
-    connection = new SqliteConnection(request);
-    return null;
-  }
-  if (connection === null) throw new Error(`the file is not open: ${request.kind}`);
-  switch (request.kind) {
-    case 'execute':
-      return connection.execute(request.sql, request.parameters);
-    case 'write':
-      return connection.write(request.transaction);
-    case 'read':
-      return connection.read(request.reads);
-    case 'close':
-      connection.close();
-      connection = null;
-      return null;
-  }
+const calls = {
+  open: (options: ConstructorParameters<typeof SqliteConnection>[0]) => void (connection = new SqliteConnection(options)),
+  execute: (sql: string, parameters: readonly SqlValue[]) => opened().execute(sql, parameters),
+  write: (transaction: WriteTransaction) => opened().write(transaction),
+  read: (reads: readonly JoinedSelects[]) => [...opened().read(reads)],
+  close: (): void => {
+    opened().close();
+    connection = null;
+  },
+};
+
+function opened(): SqliteConnection {
+  if (connection === null) throw new Error('the file is not open');
+  return connection;
 }
 
-function failureOf(error: unknown): WorkerFailure {
+function failureOf(error: unknown): SqliteFailure {
   const resultCode = error instanceof Error && 'errcode' in error ? Number(error.errcode) & resultCodeMask : 0;
   return { message: error instanceof Error ? error.message : String(error), resultCode };
 }
 
 const port = parentPort;
 if (port === null) throw new Error('this module runs as a worker thread');
-port.on('message', ({ id, request }: { id: number; request: WorkerRequest }) => {
-  const reply = (message: WorkerAnswer): void => port.postMessage(message);
-  try {
-    reply({ id, result: answer(request) });
-  } catch (error) {
-    reply({ id, failure: failureOf(error) });
-  }
+createBirpc(calls, {
+  post: (message) => port.postMessage(message),
+  on: (listener) => port.on('message', listener),
+  serialize: (message: { readonly e?: unknown }) => ('e' in message ? { ...message, e: failureOf(message.e) } : message),
 });
