@@ -10,11 +10,11 @@ import type {
   Conditions,
   IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
-import { isScattered, type IndexOperator } from '#server/graph/query/operators.ts';
+import { isScattered, isWholeTextOperator } from '#server/graph/query/operators.ts';
 import { soughtBeginnings } from '#server/graph/query/has-words.ts';
+import { sqlOfOperators } from './operator-sql.ts';
 import type { Flavour } from './tables.ts';
 import { beginsWith, wordRows } from './word-rows.ts';
-import { lettersEnd } from '#server/graph/query/sorted-text.ts';
 
 export type Expression = RawBuilder<unknown>;
 
@@ -43,7 +43,7 @@ export interface ValueCriterion {
 
 export type AssociatedCriterion = Omit<AssociatedCondition, 'where'> & { readonly criteria: Criteria };
 
-/** A list of up to so many entries is searched even if there is a reverse lookup. */
+/** A list of at most this length is searched even if there is a reverse lookup. */
 const shortList = bound(16, { small: 1 });
 /** The most rows in one step of a reverse lookup. */
 const reverseRowsMax = bound(10_000, { small: 4 });
@@ -133,7 +133,8 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
     case 'value': {
       const conditions = [...listMembership(criterion, list, sql`o`), sql`o.id = ${id}`, ...rowOf(criterion, sql`o`)];
       const isMet = isAny(sql`${tableOf(criterion)} as o`, conditions);
-      return isRange(criterion) ? isMet : sql`(${isMet} or ${isInPieces(criterion, entity)})`;
+      const inPieces = isInPieces(criterion, entity);
+      return inPieces === null ? isMet : sql`(${isMet} or ${inPieces})`;
     }
     case 'listed':
     case 'time':
@@ -279,9 +280,10 @@ export function piecesKey(order: string): string {
   return `+${order}`;
 }
 
-/** Whether a long text contains what the criterion asks for. It may begin in one piece and end in the next. */
-function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Expression {
-  const [sought = ''] = criterion.conditions[0]?.values ?? [];
+/** Whether a piece of a long text meets the criterion. Null if its operator needs only the beginning of a text. */
+function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Expression | null {
+  const [condition] = criterion.conditions;
+  if (condition === undefined || !isWholeTextOperator(condition.operator)) return null;
   const table = tableOf(criterion);
   const isPiece = (row: Expression): readonly Expression[] => [
     ...listMembership(criterion, list, row),
@@ -289,8 +291,9 @@ function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Express
     sql`${row}.property = ${piecesKey(criterion.property)}`,
   ];
   const next = sql`(select min(n.value) from ${table} as n where ${sql.join(isPiece(sql`n`), sql` and `)} and n.value > o.value)`;
-  const both = sql`concat(substr(o.value, 4), coalesce(substr(${next}, 4), ''))`;
-  return isAny(sql`${table} as o`, [...isPiece(sql`o`), sql`instr(${both}, ${sought}) > 0`]);
+  const letters = { piece: sql`substr(o.value, 4)`, next: sql`substr(${next}, 4)` };
+  const isMet = sqlOfOperators[condition.operator].ofPiece(letters, condition.values);
+  return isAny(sql`${table} as o`, [...isPiece(sql`o`), isMet]);
 }
 
 /** `end`: the association must lead to this entity. */
@@ -368,25 +371,6 @@ export function edgeOf(
 
 /** The conditions by which a row of the property's table has the right value. */
 export function rowOf({ property, conditions }: ValueCriterion, row: Expression): readonly Expression[] {
-  return [sql`${row}.property = ${property}`, ...conditions.map((condition) => inRange(sql`${row}.value`, condition))];
-}
-
-const comparing =
-  (operator: Expression) =>
-  (value: Expression, [limit = '']: readonly string[]) =>
-    sql`${value} ${operator} ${limit}`;
-
-const sqlOfOperators: Readonly<Record<IndexOperator, (value: Expression, given: readonly string[]) => Expression>> = {
-  '=': (value, given) => sql`${value} in (${sql.join(given)})`,
-  '<': comparing(sql`<`),
-  '<=': comparing(sql`<=`),
-  '>': comparing(sql`>`),
-  '>=': comparing(sql`>=`),
-  // Only the letters of a stored value are searched. Its first character marks it as present, and the rest after `lettersEnd` has another encoding.
-  contains: (value, [part = '']) =>
-    sql`instr(substr(${value}, 2), ${part}) between 1 and instr(concat(${value}, ${lettersEnd}), ${lettersEnd}) - 1`,
-};
-
-function inRange(value: Expression, { operator, values }: IndexCondition): Expression {
-  return sqlOfOperators[operator](value, values);
+  const tests = conditions.map(({ operator, values }) => sqlOfOperators[operator].ofValue(sql`${row}.value`, values));
+  return [sql`${row}.property = ${property}`, ...tests];
 }

@@ -18,7 +18,7 @@ interface Operator {
   readonly needsWholeText: boolean;
 }
 
-export const operators: Readonly<Record<IndexOperator, Operator>> = {
+export const operators = {
   '=': { holds: (value, given) => given.includes(value), matches: { kind: 'values' }, needsWholeText: false },
   '<': comparison({ isLower: false, isInclusive: false }),
   '<=': comparison({ isLower: false, isInclusive: true }),
@@ -29,7 +29,16 @@ export const operators: Readonly<Record<IndexOperator, Operator>> = {
     matches: { kind: 'scattered' },
     needsWholeText: true,
   },
-};
+} as const satisfies Record<IndexOperator, Operator>;
+
+export type WholeTextOperator = {
+  [Name in IndexOperator]: (typeof operators)[Name]['needsWholeText'] extends true ? Name : never;
+}[IndexOperator];
+
+/** `name`: that of any operator of a filter. One that needs the whole text has the same name in this table. */
+export function isWholeTextOperator(name: string): name is WholeTextOperator {
+  return indexOperators.some((each) => each === name && operators[each].needsWholeText);
+}
 
 /** Whether no range of an index holds the matches of a condition. */
 export function isScattered({ operator }: { readonly operator: IndexOperator }): boolean {

@@ -3,12 +3,13 @@ import { notComputedYet } from '../computed/progress.ts';
 import { typesIn } from '../declarations.ts';
 import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDeclaration } from '../declarations.ts';
 import type { JsonValue } from '../entity.ts';
-import { GraphError } from '../errors.ts';
+import { assert, GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import { isClient } from '../rules/client-conditions.ts';
 import { directions, type SortDirection } from './directions.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
+import { isWholeTextOperator } from './operators.ts';
 import {
   absentValue,
   entityTimes,
@@ -81,7 +82,7 @@ const ordersMax = 4;
 /** No entity has this value in an index. */
 const noValue = '';
 
-const comparisons = { lt: '<', lte: '<=', gt: '>', gte: '>=' } as const;
+const comparisons = new Map(Object.entries({ lt: '<', lte: '<=', gt: '>', gte: '>=' } as const));
 
 /** `entity`: undefined where a list holds entities of several types. */
 export function listProperties(
@@ -223,9 +224,9 @@ class WhereReader {
           ...indexOf(found, form),
         }));
       const form = this.#formOf(property);
-      // The index of the values cannot answer `contains`.
+      // Only the index of the order leads to a whole text.
       const conditions = conditionsOn(
-        operator === 'contains' && form.textOrder === undefined ? sortForm(property) : form,
+        isWholeTextOperator(operator) && form.textOrder === undefined ? sortForm(property) : form,
       );
       if (!this.#isRule || form.textOrder === undefined) return conditions;
       return conditionsOn(formerTextForm(property)).map((former, nth) => ({ ...former, ...conditions[nth], former }));
@@ -350,8 +351,10 @@ function rangesOf(
   const given = required(property, operator, value);
   if (operator === 'startsWith' && typeof given === 'string') return beginsWith(propertyName(property), given, form);
   const isPresent: Range = { operator: '>', values: [absentValue] };
-  if (operator === 'contains' && typeof given === 'string')
+  if (isWholeTextOperator(operator) && typeof given === 'string')
     return [isPresent, { operator, values: [partOf(propertyName(property), operator, given, form)] }];
+  const comparison = comparisons.get(operator);
+  assert(comparison !== undefined, `the operator ${operator} has conditions on an index`);
   // Entities without a value sort before all others, but no comparison holds for them.
   const withValue: readonly Range[] = operator.startsWith('l') ? [isPresent] : [];
   if (typeof given === 'string' && form.textOrder !== undefined) {
@@ -359,7 +362,6 @@ function rangesOf(
     const isAfter = operator === 'lte' || operator === 'gt';
     return [{ operator: operator.startsWith('l') ? '<' : '>=', values: [(isAfter ? to : from) ?? ''] }, ...withValue];
   }
-  const comparison = comparisons[operator as keyof typeof comparisons];
   return [{ operator: comparison, values: [comparable(property, form, given)] }, ...withValue];
 }
 
