@@ -107,7 +107,9 @@ const publicFiles = [
   'server/embedded/start.ts',
   ...[
     'client',
+    'client-options',
     'connection',
+    'documents',
     'download',
     'graph-client',
     'live-list',

@@ -33,7 +33,8 @@ test('the reference names every export, option and member of the client', () => 
   const names = [
     ...exported,
     ...named('graph.', 'server/client/client.ts', 'Client'),
-    ...named('', 'server/client/client.ts', 'ClientOptions', 'Operation'),
+    ...named('', 'server/client/client-options.ts', 'ClientOptions'),
+    ...named('', 'server/client/documents.ts', 'Operation'),
     ...named('error.', 'server/client/operations.ts', 'GraphError'),
     ...named('', 'server/client/uploads.ts', 'FileOptions'),
     ...named('', 'server/client/live-list.ts', 'LiveListOptions', 'LiveList'),
