@@ -1,7 +1,7 @@
 // Goal: a function asks for rights, finds entities by combinations, and filters lists, all with its changes so far.
 // Method: the mutation `run` evaluates the expression that it is given.
-import { expect, test, vi } from 'vitest';
-import { appWith, change, inTime } from './testing/app-with-functions.ts';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { appWith, change, setFunctionTimeLimit } from './testing/app-with-functions.ts';
 
 const schema = `
 type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
@@ -55,7 +55,7 @@ async function chessClub(head = 'extend schema @strict', env: Record<string, str
     (client: Pick<typeof graph, 'mutate'>) =>
     async (code: string): Promise<unknown> =>
       JSON.parse(
-        (await inTime(() => change<{ run: string }>(client, '($code: String!) { run(code: $code) }', { code }))).run,
+        (await change<{ run: string }>(client, '($code: String!) { run(code: $code) }', { code })).run,
       );
   const [operator, as] = [runner(graph), (name: string | null) => runner(graph.as(name))];
   await operator(`['ada', 'bob', 'eve'].map((handle) => graph.createPerson({ handle }))`);
@@ -73,6 +73,8 @@ const rights = (of: string): string => `[
   operator.may('updateClub', { id: club, members: { connect: [eve] } }${of}),
   operator.may('updateClub', { id: club, members: { disconnect: [bob] } }${of}),
 ].map(Number).join('')`;
+
+beforeEach(() => setFunctionTimeLimit());
 
 test.each(['extend schema @strict', ''])('may tells the rights of the caller and of others: %s', async (head) => {
   const { as, eve, operator } = await chessClub(head);

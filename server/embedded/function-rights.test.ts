@@ -2,10 +2,10 @@
 // Method: the mutation `run` evaluates the expression that it is given.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { typesCommand } from '#server/command-line/check-command.ts';
 import { Mailbox } from '#server/functions/mailbox.ts';
-import { appWith, change, codeOf, inTime } from './testing/app-with-functions.ts';
+import { appWith, change, codeOf, setFunctionTimeLimit } from './testing/app-with-functions.ts';
 
 const schema = `
 type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
@@ -55,7 +55,7 @@ async function chessClub(head = 'extend schema @strict') {
     (client: Pick<typeof graph, 'mutate'>) =>
     async (code: string): Promise<unknown> =>
       JSON.parse(
-        (await inTime(() => change<{ run: string }>(client, '($code: String!) { run(code: $code) }', { code }))).run,
+        (await change<{ run: string }>(client, '($code: String!) { run(code: $code) }', { code })).run,
       );
   const [operator, as] = [runner(graph), (name: string | null) => runner(graph.as(name))];
   await operator(`['ada', 'bob', 'eve'].map((handle) => graph.createPerson({ handle, email: handle + '@' }))`);
@@ -70,6 +70,8 @@ async function chessClub(head = 'extend schema @strict') {
   };
   return { operator, as, ada: as('ada'), bob: as('bob'), eve: as('eve'), secret, addNotes, folder };
 }
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('what the caller may not read does not exist', async () => {
   const { ada, bob, eve, as, operator, secret, folder } = await chessClub();

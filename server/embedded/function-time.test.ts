@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { appWith, change, countOnlyProcessorTime, codeOf, inTime } from './testing/app-with-functions.ts';
+import { appWith, change, countOnlyProcessorTime, codeOf, setFunctionTimeLimit } from './testing/app-with-functions.ts';
 
 const options = { memory: true, social: false, logLevel: 'error' } as const;
 /** It counts CPU time, so it means the same on a busy machine. Other threads add to that time, so it also waits for the clock. */
@@ -115,6 +115,7 @@ type Line @entity { price: Int! order: Order! @association(type: "lineof", inver
 const batch = '($input: BatchInput!) { batch(input: $input) { ids } }';
 
 test('the function of a type has time to read a computed property of each entity in a large batch', async () => {
+  setFunctionTimeLimit();
   const { graph } = await appWith(
     orders,
     `export const Order = (order) => { if (order.total > 500) throw new Error('too much'); };`,
@@ -125,7 +126,7 @@ test('the function of a type has time to read a computed property of each entity
       { createOrder: {} },
       { createLine: { price: nth === 299 ? lastPrice : 1, order: `#${2 * nth}` } },
     ]).flat();
-    return codeOf(inTime(() => change(graph, batch, { input: { operations } })));
+    return codeOf(change(graph, batch, { input: { operations } }));
   };
   expect([await codeWith(501), await codeWith(1)]).toEqual(['REFUSED', 'done']);
 });

@@ -1,7 +1,7 @@
 // Goal: what functions give to the graph and return is either taken as it is meant, or refused before anything changes. Method: small apps in this
 // process. tests/fuzz/function-calls.ts does the same with random values.
-import { expect, test } from 'vitest';
-import { appWith, change, codeOf, inTime, newFolder } from './testing/app-with-functions.ts';
+import { beforeEach, expect, test } from 'vitest';
+import { appWith, change, codeOf, setFunctionTimeLimit, newFolder } from './testing/app-with-functions.ts';
 
 const tools = `
 type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
@@ -27,9 +27,11 @@ async function appThatRuns() {
   await change(app.graph, '{ createTool(input: { name: "saw", price: 5 }) { __typename } }');
   return {
     ...app,
-    run: (code: string) => inTime(() => change(app.graph, '($code: String!) { run(code: $code) }', { code })),
+    run: (code: string) => change(app.graph, '($code: String!) { run(code: $code) }', { code }),
   };
 }
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('a wrong value is refused with its name, and changes nothing', async () => {
   const { graph, run } = await appThatRuns();
@@ -116,7 +118,7 @@ test('a function reads a long list that is not in memory, with its own changes',
   await change(graph, '($input: BatchInput!) { batch(input: $input) { ids } }', { input: { operations } });
   await graph.stop();
   const { graph: again } = await appWith(schema, functions, options);
-  const { thin } = await inTime(() => change<{ thin: readonly { id: string }[] }>(again, '{ thin { id } }'));
+  const { thin } = await change<{ thin: readonly { id: string }[] }>(again, '{ thin { id } }');
   expect(await again.query('{ tool(name: "saw") { parts(first: 300) { totalCount nodes { id } } } }')).toEqual({
     tool: { parts: { totalCount: 227, nodes: thin } },
   });

@@ -1,6 +1,6 @@
 // Goal: `declared` tells a page what it needs to show an app, within the rules and within bounds.
-import { expect, test } from 'vitest';
-import { appWith, change, codeOf, inTime } from './testing/app-with-functions.ts';
+import { beforeEach, expect, test } from 'vitest';
+import { appWith, change, codeOf, setFunctionTimeLimit } from './testing/app-with-functions.ts';
 
 const schema = `
   extend type User @subject
@@ -19,6 +19,8 @@ const functions = `export function say({ lines }) {
   if (lines === 0) throw new TypeError('no lines');
   return null;
 }`;
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('a preview counts each dependent once, hides what the rules hide, and stops at its bound', async () => {
   const { graph } = await appWith(schema, functions);
@@ -71,10 +73,10 @@ test('everybody learns the mutations, and only operators the last lines of their
   const query = '{ declared { functionLog { function isProblem text } } }';
   const log = async () =>
     (await graph.query<{ declared: { functionLog: { text: string }[] } }>(query)).declared.functionLog;
-  await inTime(() => change(graph, '{ say(lines: 210) { id } }'));
+  await change(graph, '{ say(lines: 210) { id } }');
   for (let asked = 0; asked < 3; asked++) expect(await log()).toHaveLength(200);
   expect((await log())[0]?.text).toMatch(/^210.{997}$/);
-  await codeOf(inTime(() => change(graph, '{ say(lines: 0) { id } }')));
+  await codeOf(change(graph, '{ say(lines: 0) { id } }'));
   expect((await log())[0]).toEqual({ function: 'say', isProblem: true, text: expect.stringContaining('no lines') });
   expect(await codeOf(graph.as('ada').query(query))).toBe('FORBIDDEN');
 });

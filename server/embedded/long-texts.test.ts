@@ -1,7 +1,7 @@
 // Goal: a long text behaves like any property, although it is stored apart from its entity. Keys may have spaces.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { allEntities } from '#server/import-export/transfer/graph-pages.ts';
@@ -9,7 +9,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { withDatabase } from '#server/node/comparison/stored-graph.ts';
 import type { Graph } from './start.ts';
-import { appWith, change, codeOf, inTime, newFolder } from './testing/app-with-functions.ts';
+import { appWith, change, codeOf, setFunctionTimeLimit, newFolder } from './testing/app-with-functions.ts';
 
 const long = 'String @constraint(maxLength: 262144)';
 const schema = `type Post @entity { title: String @index, body: ${long} }`;
@@ -27,6 +27,8 @@ const update = (graph: Writer, input: object, fields = 'body') =>
   change(graph, `($input: UpdatePostInput!) { updatePost(input: $input) { post { ${fields} } } }`, { input });
 const read = (graph: Pick<Graph, 'query'>, id: string, fields = 'body') =>
   graph.query(`{ post(id: "${id}") { ${fields} } }`);
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('a long text is written, read, followed and replaced, within its limit', async () => {
   const { graph } = await appWith(schema, {});
@@ -107,12 +109,12 @@ test('functions take, write and read long texts, each as it was when they got th
     `${schema} extend type Mutation { append(id: ID!, more: String!): Post! }`,
     functions,
   );
-  const id = await inTime(() => create(graph, { body: japanese }));
+  const id = await create(graph, { body: japanese });
   const append = '($id: ID!, $more: String!) { append(id: $id, more: $more) { title } }';
-  expect(await inTime(() => change(graph, append, { id, more: 'x'.repeat(100_000) }))).toEqual({
+  expect(await change(graph, append, { id, more: 'x'.repeat(100_000) })).toEqual({
     append: { title: '6000,106000,206000' },
   });
-  await expect(inTime(() => update(graph, { id, body: null }))).rejects.toThrow('it had 206000');
+  await expect(update(graph, { id, body: null })).rejects.toThrow('it had 206000');
 });
 
 test('an export reads more texts than one answer may hold', async () => {

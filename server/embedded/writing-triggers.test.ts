@@ -1,7 +1,7 @@
 // Goal: what a trigger writes is a part of the commit, is checked like any change, and runs further triggers.
-import { describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Graph } from './start.ts';
-import { appWith, change, codeOf, inTime, newFolder } from './testing/app-with-functions.ts';
+import { appWith, change, codeOf, setFunctionTimeLimit, newFolder } from './testing/app-with-functions.ts';
 
 const schema = `
 extend schema @strict
@@ -69,7 +69,7 @@ type Client = Pick<Graph, 'mutate'>;
 async function batch(graph: Client, operations: readonly object[], options = {}): Promise<string[]> {
   const document = '($input: BatchInput!) { batch(input: $input) { ids } }';
   const input = { operations, ...options };
-  return (await inTime(() => change<{ batch: { ids: string[] } }>(graph, document, { input }))).batch.ids;
+  return (await change<{ batch: { ids: string[] } }>(graph, document, { input })).batch.ids;
 }
 
 async function started(options: Parameters<typeof appWith>[2] = { memory: true }) {
@@ -89,6 +89,8 @@ async function valuesOf(graph: Graph, list: string, field: string): Promise<stri
 }
 
 const script = (graph: Client, name: string, code: string) => batch(graph, [{ createScript: { name, code } }]);
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('a trigger changes its own entity and others, and the answer, ifVersion and live queries go by the result', async () => {
   const { graph, ada, project } = await started();
@@ -216,7 +218,7 @@ describe.each([5, 260])('a deletion of %i tasks', (count) => {
   test('has the changes of its triggers once, or is refused as a whole', async () => {
     const { graph, ada, task, texts } = await withTasks();
     const leave = () =>
-      inTime(() => change(graph, '($ada: ID!) { deletePerson(input: { id: $ada }) { deletedId } }', { ada }));
+      change(graph, '($ada: ID!) { deletePerson(input: { id: $ada }) { deletedId } }', { ada });
     await batch(graph, [{ updateTask: { id: task, title: 'precious' } }]);
     expect(await codeOf(leave())).toBe('REFUSED');
     expect(await valuesOf(graph, 'notices', 'text')).toEqual([]);
@@ -236,7 +238,7 @@ describe.each([5, 260])('a deletion of %i tasks', (count) => {
       operator.updateScript({ id: now, log: codeOf(() => operator.updateTask({ id: '${task}', done: 1 })) });
     }`;
     const create = '($code: String!) { createScript(input: { name: "a", code: $code }) { script { log } } }';
-    expect(await inTime(() => change(graph, create, { code }))).toEqual({
+    expect(await change(graph, create, { code })).toEqual({
       createScript: { script: { log: 'NOT_FOUND' } },
     });
     expect(await valuesOf(graph, 'tasks', 'title')).toEqual(['own']);

@@ -1,6 +1,6 @@
 // Goal: no change gives the right to make it, by whichever route it comes, and changes that found each other in some order still work.
-import { expect, test } from 'vitest';
-import { appWith, change, codeOf, inTime } from '#server/embedded/testing/app-with-functions.ts';
+import { beforeEach, expect, test } from 'vitest';
+import { appWith, change, codeOf, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
 import { startWithRules } from './graph-with-rules.ts';
 
 interface Rules {
@@ -36,6 +36,8 @@ async function startProject(rules: Rules = {}) {
   const [project] = await started.write({ createProject: { owner: ada } });
   return { ...started, ada, eve, project, own: { project, person: eve } };
 }
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('a stranger cannot appoint themselves, but the owner and the editors appoint people', async () => {
   const { graph, tryAs, ada, project, own } = await startProject();
@@ -194,7 +196,7 @@ test('a function founds a project in several calls, but gets into no other one',
     '{ batch(input: { operations: [{ createPerson: { name: "eve" } }, { createProject: {} }] }) { ids } }',
   );
   const [eve, project] = batch.ids;
-  const join = (more: string) => codeOf(inTime(() => change(graph.as('eve'), `{ join(person: "${eve}" ${more}) }`)));
+  const join = (more: string) => codeOf(change(graph.as('eve'), `{ join(person: "${eve}" ${more}) }`));
   expect(await join(`project: "${project}"`)).toBe('FORBIDDEN');
   expect(await join(`moveTo: "${project}"`)).toBe('FORBIDDEN');
   expect(await join('')).toBe('done');

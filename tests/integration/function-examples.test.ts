@@ -1,6 +1,6 @@
 // Goal: the examples of rights and filtered lists in the manual do what it says. Method: each is the body of a mutation.
-import { expect, test } from 'vitest';
-import { appWith, change, inTime } from '#server/embedded/testing/app-with-functions.ts';
+import { beforeEach, expect, test } from 'vitest';
+import { appWith, change, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
 import { examplesOf } from '#tests/manual/examples.ts';
 
 function exampleOf({ chapter, language }: Readonly<Record<'chapter' | 'language', string>>, part: string): string {
@@ -20,6 +20,8 @@ type Event @entity { capacity: Int! rsvps: [Rsvp!]! @association(type: "rsvps", 
 type Rsvp @entity { state: State! @index }
 extend type Mutation { file: Boolean @visitors fill: [String!]! }`;
 
+beforeEach(() => setFunctionTimeLimit());
+
 test('a function asks for a right, and fills seats from a waiting list', { timeout: 60_000 }, async () => {
   const place = { chapter: 'Inside a commit', language: 'ts' };
   const functions = `
@@ -38,11 +40,11 @@ test('a function asks for a right, and fills seats from a waiting list', { timeo
   const { graph } = await appWith(schema, functions, { memory: true, social: false });
   for (const handle of ['ada', 'bob'])
     await change(graph, `{ createPerson(input: { handle: "${handle}" }) { __typename } }`);
-  expect(await inTime(() => change(graph.as('ada'), '{ file }'))).toEqual({ file: true });
+  expect(await change(graph.as('ada'), '{ file }')).toEqual({ file: true });
   expect(await graph.query('{ mentions { totalCount } }')).toEqual({ mentions: { totalCount: 1 } });
   expect(await graph.query('{ projects { nodes { isActive } } }')).toEqual({
     projects: { nodes: [{ isActive: true }] },
   });
-  await expect(inTime(() => change(graph.as('bob'), '{ file }'))).rejects.toThrow('only the team files issues');
-  expect(await inTime(() => change(graph, '{ fill }'))).toEqual({ fill: ['GOING', 'GOING', 'WAITING'] });
+  await expect(change(graph.as('bob'), '{ file }')).rejects.toThrow('only the team files issues');
+  expect(await change(graph, '{ fill }')).toEqual({ fill: ['GOING', 'GOING', 'WAITING'] });
 });

@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { typesCommand } from '#server/command-line/check-command.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { appWith, change, codeOf, inTime } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, codeOf, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
 import { startWithRules } from './graph-with-rules.ts';
 
 const types = (ofPost = '@access(create: ["author and may(member, group)"])') => `
@@ -40,6 +40,8 @@ const founding = [
   { createGroup: {} },
   ...['ADMIN', 'MEMBER', 'BANNED'].map((rank, nth) => membership('#4', `#${nth}`, rank)),
 ];
+
+beforeEach(() => setFunctionTimeLimit());
 
 test('«and» needs both, lets people take back, and cannot be met by the change itself', async () => {
   const { write, tryAs } = await startWithRules(types());
@@ -171,7 +173,7 @@ test('a function asks for a named right, and only graph.operator does so at a hi
   const [, bob, cyd, , id] = ids;
   const text = '($right: String!, $id: ID!, $person: ID) { ask(right: $right, id: $id, person: $person) }';
   const ask = async (name: string, right: string, more = {}) =>
-    (await inTime(() => change<{ ask: boolean[] }>(graph.as(name), text, { right, id, ...more }))).ask;
+    (await change<{ ask: boolean[] }>(graph.as(name), text, { right, id, ...more })).ask;
   expect(await ask('ada', 'admin')).toEqual([true, true]);
   expect(await ask('bob', 'admin')).toEqual([false, false]);
   expect(await ask('cyd', 'banned')).toEqual([false, true]);

@@ -1,7 +1,7 @@
 /** Small apps with functions, each in a temporary folder and in the process of the test. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished, vi } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { TimeLimit } from '#server/functions/time-limit.ts';
 import type { Graph, StartOptions } from '../start.ts';
@@ -62,16 +62,10 @@ export function countOnlyProcessorTime(): void {
   onTestFinished(() => void (TimeLimit.prototype.untilMs = untilMs));
 }
 
-/** Repeats a mutation whose functions need so much of their time that the other threads of the process may take the rest. */
-export async function inTime<Data>(mutate: () => Promise<Data>): Promise<Data> {
-  countOnlyProcessorTime();
-  const attempt = () =>
-    mutate().then(
-      (data) => () => data,
-      (error: Error) => {
-        if (error.message.includes('ran for more than')) throw error;
-        return () => Promise.reject(error);
-      },
-    );
-  return (await vi.waitFor(attempt, { timeout: 40_000, interval: 500 }))();
+/** Sets the time that the functions of one command have, until the test ends. The default is for tests that are not about time. */
+export function setFunctionTimeLimit(ms = 20_000): void {
+  TimeLimit.prototype.untilMs = function (this: TimeLimit) {
+    return performance.now() < this.beganMs + ms ? this.beganMs + ms : null;
+  };
+  onTestFinished(() => void (TimeLimit.prototype.untilMs = untilMs));
 }
