@@ -10,9 +10,9 @@ import {
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
-import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
-import { compareInDirection } from '#server/graph/query/directions.ts';
+import { compareSorted } from '#server/graph/query/directions.ts';
 import { isScattered } from '#server/graph/query/operators.ts';
 import {
   edgeTime,
@@ -244,19 +244,6 @@ function sortedBeyond(
   return (start === null ? rows : rows.filter((row) => sign * compareSorted(plan.orders, row, start) > 0))
     .sort((one, other) => sign * compareSorted(plan.orders, one, other))
     .map(({ entity, edge }) => new SortedEdge(plan, entity, edge));
-}
-
-function valueAt({ value }: IndexCursor, nth: number): string {
-  return typeof value === 'string' ? value : (value?.[nth] ?? '');
-}
-
-/** Entities with the same values are sorted by id, in the direction of the last order. */
-function compareSorted(orders: readonly IndexOrder[], left: IndexCursor, right: IndexCursor): number {
-  for (const [nth, direction] of orders.entries()) {
-    const order = compareInDirection(direction, valueAt(left, nth), valueAt(right, nth));
-    if (order !== 0) return order;
-  }
-  return hasAscendingIds({ order: orders }) ? left.id - right.id : right.id - left.id;
 }
 
 function inListOrder({ value, id }: IndexCursor): ListPosition {

@@ -7,8 +7,8 @@ import { RemainingGraph, remainingView } from '../deletion/remaining-graph.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import { comparePositions } from '../opaque-text.ts';
-import { compareInDirection } from '../query/directions.ts';
-import { hasAscendingIds, type Conditions, type IndexedList, type IndexOrder } from '../query/indexed-query.ts';
+import { compareSorted } from '../query/directions.ts';
+import { type Conditions, type IndexedList, type IndexOrder } from '../query/indexed-query.ts';
 import { listOrder } from '../query/property-indexes.ts';
 import { indexedValue } from '../query/scan.ts';
 import { thresholds } from '../query/thresholds.ts';
@@ -46,7 +46,7 @@ interface Sight {
 
 /** How many entries of a list one read may check. That takes a small part of a function's time. */
 const checkedMax = 2_000;
-/** If hidden entries leave too few, so many more are checked at least. Each further read may need the database. */
+/** If hidden entries leave too few, this many more are checked at least. Each further read may need the database. */
 const furtherMin = bound(32, { small: 1 });
 
 const budget: Budget = {
@@ -158,7 +158,6 @@ export class SelectedList {
     return matches;
   }
 
-  /** Entities with the same values are sorted by id, in the direction of the last order. */
   #sorted(edges: readonly Association[]): readonly EntityId[] {
     const [graph, orders] = [this.#graph, this.#orders];
     if (orders.length === 0) return edges.toSorted(comparePositions).map(({ to }) => to);
@@ -167,19 +166,11 @@ export class SelectedList {
       if (!entity) return [];
       return {
         id: edge.to,
-        values: orders.map((order) => indexedValue(graph.declarations, { entity, edge }, order, graph)),
+        value: orders.map((order) => indexedValue(graph.declarations, { entity, edge }, order, graph) ?? ''),
       };
     }).flat();
     graph.needAll();
-    const sign = hasAscendingIds({ order: orders }) ? 1 : -1;
-    rows.sort((left, right) => {
-      for (const [nth, direction] of orders.entries()) {
-        const order = compareInDirection(direction, left.values[nth] ?? '', right.values[nth] ?? '');
-        if (order !== 0) return order;
-      }
-      return sign * (left.id - right.id);
-    });
-    return rows.map(({ id }) => id);
+    return rows.sort((left, right) => compareSorted(orders, left, right)).map(({ id }) => id);
   }
 }
 
