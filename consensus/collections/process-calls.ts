@@ -24,7 +24,8 @@ export function callsOver<Theirs extends object, Own extends object = object>(
     // The callback takes the error if the other process has ended.
     post: (instafaceCall: unknown) => void channel.send?.({ instafaceCall }, () => undefined),
     // If this returned a value, the first call would wait for it, and miss a `$close` meanwhile.
-    on: (listener) => void channel.on('message', (sent) => sent?.instafaceCall !== undefined && listener(sent.instafaceCall)),
+    on: (listener) =>
+      void channel.on('message', (sent) => sent?.instafaceCall !== undefined && listener(sent.instafaceCall)),
     eventNames: [...events],
     timeout: -1,
   });

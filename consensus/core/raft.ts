@@ -348,7 +348,7 @@ export function assertInvariants(before: Checkpoint, after: Checkpoint): void {
   if (after.appliedIndex < before.appliedIndex) changed('the applied index decreased');
   if (after.markIndex < before.markIndex) changed('the snapshot index decreased');
   if (after.acknowledgedSequence < before.acknowledgedSequence) changed('the acknowledged sequence decreased');
-  // Orders that always hold.
+  // Invariant: mark <= applied <= committed <= last.
   if (after.markIndex > after.appliedIndex) changed('compacted beyond the applied index');
   if (after.appliedIndex > after.commitIndex) changed('applied beyond the commit index');
   if (after.commitIndex > after.lastIndex) changed('committed beyond the end of the log');

@@ -7,7 +7,7 @@ import { marks } from './record-table.ts';
 import { ValuePool } from './value-pool.ts';
 
 /**
- * A complete list of up to so many edges gets no record for its count. Most lists are that short, so this saves two fifths of the records. A longer one
+ * A complete list of up to this many edges gets no record for its count. Most lists are that short, so this saves two fifths of the records. A longer one
  * needs its count in case it outgrows its prefix.
  */
 export const uncountedEdgesMax = bound(16, { small: 2 });

@@ -1,9 +1,9 @@
 import { bound } from '#server/graph/bound.ts';
 import { mix } from '#server/graph/mix.ts';
 
-/** A list of up to so many edges is always scanned. */
+/** A list of up to this many edges is always scanned. */
 const scannedEdgesMax = bound(128, { small: 2 });
-/** Building a table costs about as much as so many scans of its list. */
+/** Building a table costs about as much as this many scans of its list. */
 export const scansPerBuild = bound(8, { small: 1 });
 const slotsPerEdge = 1.5;
 /** The objects of a finder and of its table. */

@@ -22,7 +22,7 @@ const tagsMax = idsPerEntryMax;
 const singlesGrowth = 1.2;
 /** With its share of what growth leaves unused. */
 const singleBytes = 26;
-/** A list with up to so many edges is copied when it changes, so that it takes no spare memory. A longer one grows in place. */
+/** A list with up to this many edges is copied when it changes, so that it takes no spare memory. A longer one grows in place. */
 const exactEdgesMax = 64;
 
 /** The most edges that are held of one list. When there are more, the oldest ones are dropped, several at a time. */

@@ -8,7 +8,7 @@ import type { PageReader, PageWriter } from './record-page.ts';
 import { interned } from '#server/graph/interned.ts';
 import { ValuePool } from './value-pool.ts';
 
-/** How many entities that are read often are held as objects as well: a power of two, one for about so many bytes of the cache. */
+/** How many entities that are read often are held as objects as well: a power of two, one for about this many bytes of the cache. */
 const objects = { min: 16_384, max: 65_536, cacheBytesEach: 8_192 };
 /** The same for those that were added or read last. Most are displaced while they are young, which costs the garbage collector nothing. */
 const recentObjects = 1_024;

@@ -158,7 +158,7 @@ export class RecordTable {
     return record;
   }
 
-  /** Makes room for so many records at once, which takes a fraction of the time that growing does. */
+  /** Makes room for this many records at once, which takes a fraction of the time that growing does. */
   reserve(records: number): void {
     if (records < reservedGrowthMin * this.#states.length) return;
     this.#grow(records);

@@ -10,7 +10,7 @@ const recordsMax = recordNumbers * 0.9;
 
 /** Until the cache is full for the first time, expendable records make space for all others, down to this share of all bytes. */
 const expendableShare = 1 / 16;
-/** For each record that dies, so many are looked at. So at most one in this many is dead while nothing is evicted. */
+/** For each record that dies, this many are looked at. So at most one in this many is dead while nothing is evicted. */
 const sweptPerDeath = 8;
 
 const lengthAtFirst = 64;
@@ -251,7 +251,7 @@ class RecordQueue {
     [this.#ring, this.#head] = [sorted, 0];
   }
 
-  /** The record after which so many others were pushed. */
+  /** The record after which this many others were pushed. */
   beforeLast(others: number): number {
     return this.#ring[(this.#head + this.size - 1 - others) % this.#ring.length] ?? 0;
   }

@@ -91,7 +91,7 @@ const forbidden = 4403;
 /** Browsers say when the network is back; Node does not. */
 const hasEvents = typeof addEventListener === 'function';
 
-/** The pause after so many failures. It varies, so that the clients of a failed node do not all return at once. */
+/** The pause after this many failures. It varies, so that the clients of a failed node do not all return at once. */
 export function pauseAfter(failures: number, { min, max }: { readonly min: number; readonly max: number }): number {
   return Math.min(min * 2 ** (failures - 1), max) * (0.75 + Math.random() / 4);
 }

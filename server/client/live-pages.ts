@@ -47,7 +47,7 @@ interface Page<Data> extends GraphResult<Data> {
 
 /** The largest `first` that nodes accept. */
 const firstMax = 1_000;
-/** A list uses at most so many pages, and a few more to find its end. A connection may have 100 operations by default. */
+/** A list uses at most this many pages, and a few more to find its end. A connection may have 100 operations by default. */
 const pagesMax = 40;
 const emptyPagesMax = 10;
 const noPage: ListPage<never> = { edges: [], pageInfo: { hasNextPage: false } };

@@ -4,7 +4,7 @@ import type { Upload, UploadProgress } from './post-file.ts';
 
 /** Browsers open six connections to a node. The other two are left for queries, and for `watchTransfer`. */
 const uploadsAtOnceMax = 4;
-/** A node counts as gone after so many timeouts without an answer. On a line that is full, answers come late. */
+/** A node counts as gone after this many timeouts without an answer. On a line that is full, answers come late. */
 const silentTimeoutsMax = 3;
 /** The pace below which an upload ends although its node answers: 1 kB/s with the default timeout. */
 const bytesPerTimeoutMin = 10_000;

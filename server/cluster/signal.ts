@@ -5,7 +5,7 @@ import type { Clock } from './clock.ts';
 
 /** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must get its time slice. */
 export const wakesPerTickMax = 64;
-/** Removing so many topics takes a few milliseconds. Then the next callers wait for a later macrotask. */
+/** Removing this many topics takes a few milliseconds. Then the next callers wait for a later macrotask. */
 export const topicsPerTickMax = 32_768;
 
 /** The most topics that are noted for all callers together. A caller whose topics do not fit into its client's share is woken like one that waits for anything. */

@@ -21,7 +21,7 @@ interface Row {
   readonly widest?: string;
 }
 
-/** Describes the access rules of a schema as tables for a terminal with so many columns. Empty if there are no rules. */
+/** Describes the access rules of a schema as tables for a terminal with this many columns. Empty if there are no rules. */
 export function describeRules(
   { declarations, functionFields }: Pick<SchemaDeclarations, 'declarations' | 'functionFields'>,
   columns: number,

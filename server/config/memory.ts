@@ -52,7 +52,7 @@ function gatewayThreadsFor({ cores, memoryBytes }: MachineShare, cacheBytes: num
   return cores < 4 ? 0 : Math.floor(Math.min(limitSettings.gatewayThreads.fallback, cores - 2, inMemory));
 }
 
-/** The default size of each cache of a node that must have so many threads. */
+/** The default size of each cache of a node that must have this many threads. */
 export function cacheBytesFor(
   { memoryBytes, gatewayThreads }: Pick<Config['limits'], 'memoryBytes' | 'gatewayThreads'>,
   heapBytes: number,

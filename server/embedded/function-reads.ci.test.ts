@@ -54,9 +54,7 @@ async function chessClub(head = 'extend schema @strict', env: Record<string, str
   const runner =
     (client: Pick<typeof graph, 'mutate'>) =>
     async (code: string): Promise<unknown> =>
-      JSON.parse(
-        (await change<{ run: string }>(client, '($code: String!) { run(code: $code) }', { code })).run,
-      );
+      JSON.parse((await change<{ run: string }>(client, '($code: String!) { run(code: $code) }', { code })).run);
   const [operator, as] = [runner(graph), (name: string | null) => runner(graph.as(name))];
   await operator(`['ada', 'bob', 'eve'].map((handle) => graph.createPerson({ handle }))`);
   await operator(`graph.createClub({ slug: 'chess', owner: ada, members: [ada, bob] })`);

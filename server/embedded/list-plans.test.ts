@@ -2,7 +2,7 @@
 // process, asked by an operator who views as a person.
 import { expect, test } from 'vitest';
 import { sources } from '#server/cache/indexes/index-read.ts';
-import type { PlanOfList } from '#server/gateway/context/list-plans.ts';
+import type { PlanOfList } from '#server/gateway/context/explain-lists.ts';
 import { appWith, change } from './testing/app-with-functions.ts';
 
 const schema = `

@@ -217,8 +217,7 @@ describe.each([5, 260])('a deletion of %i tasks', (count) => {
 
   test('has the changes of its triggers once, or is refused as a whole', async () => {
     const { graph, ada, task, texts } = await withTasks();
-    const leave = () =>
-      change(graph, '($ada: ID!) { deletePerson(input: { id: $ada }) { deletedId } }', { ada });
+    const leave = () => change(graph, '($ada: ID!) { deletePerson(input: { id: $ada }) { deletedId } }', { ada });
     await batch(graph, [{ updateTask: { id: task, title: 'precious' } }]);
     expect(await codeOf(leave())).toBe('REFUSED');
     expect(await valuesOf(graph, 'notices', 'text')).toEqual([]);

@@ -53,7 +53,7 @@ const missingMax = 10_000;
 const rememberedFunctionsMax = 1_000;
 const threadFile = new URL(`function-thread${extname(import.meta.url)}`, import.meta.url);
 
-/** A deletion with so many triggers defers them after its first late run. Each repetition would block the leader again. */
+/** A deletion with this many triggers defers them after its first late run. Each repetition would block the leader again. */
 const manyTriggers = 50;
 
 export interface FunctionsOptions {

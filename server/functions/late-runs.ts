@@ -3,7 +3,7 @@ const runsMax = 6;
 const fullRunsMax = 3;
 /** If a sender has been late so often within `latelyMs`, its runs are not repeated. */
 const oftenMin = 12;
-/** From so many late senders on, they rest together. Otherwise they could take all of the leader's time in turns. */
+/** From this many late senders on, they rest together. Otherwise they could take all of the leader's time in turns. */
 const crowdMin = 3;
 /** A sender rests this many times as long as its late run has held up the others. */
 const restFactor = 2;

@@ -8,10 +8,10 @@ import { LRUCache } from 'lru-cache';
 import * as is from '#consensus/collections/checks.ts';
 import { effectsPerCommandMax } from '#server/graph/limits.ts';
 
-/** After so many readings in one run, the clock goes on. Otherwise a loop that waits for it would never end. */
+/** After this many readings in one run, the clock goes on. Otherwise a loop that waits for it would never end. */
 const steadyReadingsMax = 100;
 /**
- * So many runs in a chain get new random values for one entity. A later one gets those of the run before, if that has
+ * This many runs in a chain get new random values for one entity. A later one gets those of the run before, if that has
  * only updated its own entity.
  */
 const drawingRunsMax = 3;

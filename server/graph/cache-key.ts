@@ -156,7 +156,7 @@ export type StoreResult =
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'rows'; readonly rows: readonly TableRow[] }
   | { readonly kind: 'groups'; readonly groups: readonly Group[] }
-  /** None was found among so many entities, and there are more: no index narrows them down. */
+  /** None was found among this many entities, and there are more: no index narrows them down. */
   | { readonly kind: 'too-many'; readonly checked: number }
   /** The database has no complete index of this property yet. */
   | { readonly kind: 'index-missing'; readonly property: string };

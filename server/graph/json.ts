@@ -122,7 +122,7 @@ export function jsonBytes(value: JsonValue): number {
   return Buffer.byteLength(JSON.stringify(value));
 }
 
-/** Whether a value certainly takes at most so many bytes as JSON. For small values this takes less time than writing them. */
+/** Whether a value certainly takes at most this many bytes as JSON. For small values this takes less time than writing them. */
 export function isSmallJson(value: JsonValue, bytesMax: number): boolean {
   return bytesMost(value, bytesMax) <= bytesMax;
 }

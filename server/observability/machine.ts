@@ -5,7 +5,7 @@ export interface MachineShare {
   readonly memoryBytes: number;
 }
 
-/** What this process may use as one of so many nodes on the machine. The limits of its container are its own, and are not divided. */
+/** What this process may use as one of this many nodes on the machine. The limits of its container are its own, and are not divided. */
 export function machineShare(nodes = 1, cores = { all: cpus().length, quota: availableParallelism() }): MachineShare {
   // 0: unknown. Without a limit, it is more than the machine has.
   const memoryBytes = Math.min(process.constrainedMemory() || Infinity, Math.floor(totalmem() / nodes));

@@ -10,7 +10,7 @@ import type { Engine } from './engine.ts';
 
 export type ListKey = Extract<CacheKey, { kind: 'list' }>;
 
-/** Reading so many edges in vain takes about as long as planning a branch. */
+/** Reading this many edges in vain takes about as long as planning a branch. */
 export const spareEdgesMax = bound(12, { small: 1 });
 /** One longer list among short ones should not make the whole read fail. */
 const spareEdgesOfRead = bound(256, { small: 0 });

@@ -12,9 +12,9 @@ import { postingBytesMax } from './posting-lists.ts';
 const indexesMax = bound(24, { small: 3 });
 /** One index may take this share of the memory of all. */
 const largestShare = 3 / 4;
-/** A query of the database costs about as much as building so many rows. */
+/** A query of the database costs about as much as building this many rows. */
 const rowsPerMiss = 200;
-/** An index that was too large is tried again so many times later than another one. */
+/** An index that was too large is tried again this many times later than another one. */
 const tooLargeFactor = 100;
 const costsMax = 10_000;
 

@@ -15,7 +15,7 @@ export type SlotTest = (slot: number) => boolean;
 /** So many slots are tested, and so many different values decided, in one step. */
 const perStep = { slots: 256, values: 16 };
 
-/** So many entities of a type are checked one by one before its table is worth it. Infinity if it gets no table. */
+/** This many entities of a type are checked one by one before its table is worth it. Infinity if it gets no table. */
 export function checksPerTable({ graph, limits }: IndexRead, type: string): number {
   const count = graph.isWhole(type) ? graph.countOfType(type) : Infinity;
   return count > limits.tableRows ? Infinity : Math.max(limits.shortList, count / perStep.slots);

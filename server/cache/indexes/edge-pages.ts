@@ -7,11 +7,11 @@ import { edgesShape, keyOfTime } from './index-shapes.ts';
 import { defineIndex, idOf } from './ordered-index.ts';
 import { rangeOfPrefix } from './sort-keys.ts';
 
-/** If a prefix does not reach the page, so many times as much is read. */
+/** If a prefix does not reach the page, this many times as much is read. */
 const growth = 4;
 /** The shortest prefix that is loaded for a later page. */
 const loadedMin = 32;
-/** Reading so many edges through an index is one step. */
+/** Reading this many edges through an index is one step. */
 const edgesPerStep = 4;
 
 /** If it returns undefined, `read` says what is missing, or why the database must answer. */

@@ -15,13 +15,13 @@ import { charactersPerStep, stepsFor, stepsForTexts } from '#server/graph/query/
 
 /** The most work for one entry. Indexes that it changes beyond that are dropped, since the consensus waits meanwhile. */
 const stepsMax = bound(20_000, { small: 200 });
-/** Beyond so many steps, long texts stay unread until a search needs them. */
+/** Beyond this many steps, long texts stay unread until a search needs them. */
 const textStepsMax = bound(1_500, { small: 30 });
-/** Searching so many rows for an id is one step. */
+/** Searching this many rows for an id is one step. */
 const searchedRowsPerStep = 200;
 /** A larger index is dropped instead of being searched. */
 const searchedRowsMax = 20_000;
-/** A head is loaded again when it has become so many times longer or shorter. */
+/** A head is loaded again when it has become this many times longer or shorter. */
 const headFactor = 4;
 
 type ValueOf = (key: CacheKey) => CacheValue | undefined;

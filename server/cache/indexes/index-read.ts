@@ -17,7 +17,7 @@ import { stepsFor } from '#server/graph/query/steps.ts';
 /** The most work for one plan of a query. It cannot pause. */
 const stepsMax = bound(4_000, { small: 40 });
 
-/** Unpacking so many edges of a list is one step. */
+/** Unpacking this many edges of a list is one step. */
 const edgesPerStep = 8;
 
 /** Where the candidates of a list come from, as operators read it. */
@@ -119,7 +119,7 @@ export class IndexRead implements ScannedGraph {
   }
 
   /**
-   * Does work that this attempt can do without, in at most so many steps. Returns null if they are not enough. The
+   * Does work that this attempt can do without, in at most this many steps. Returns null if they are not enough. The
    * answer depends on what the work has read only if it has a result.
    */
   trying<Result>(steps: number, work: (read: IndexRead) => Result | null): Result | null {
@@ -146,7 +146,7 @@ export class IndexRead implements ScannedGraph {
     return this.affords(0);
   }
 
-  /** Gives up at once if so many more steps would be too many. */
+  /** Gives up at once if this many more steps would be too many. */
   affords(steps: number): boolean {
     if (this.steps + steps > this.#stepsMax) this.giveUp(reasons.tooMany);
     return this.reason === null;
@@ -169,7 +169,7 @@ export class IndexRead implements ScannedGraph {
     return this.index({ ...definition, shape });
   }
 
-  /** The length of a list, if the cache has it. The answer does not depend on it, so it may only choose the way. */
+  /** The length of a list, if the cache has it. It is not recorded as a dependency, so use it only to choose a plan. */
   cachedCount({ from, association }: IndexedList): number | undefined {
     return this.graph.view.count(from, association);
   }

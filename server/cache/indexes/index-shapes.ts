@@ -48,7 +48,7 @@ export interface IndexShape {
   readonly recipe: ShapeRecipe;
   /** There may be several (`joinTypes`). */
   readonly type: string;
-  /** Queries name so many of the first values exactly. The rows that have the same ones are a _group_. */
+  /** Queries name this many of the first values exactly. The rows that have the same ones are a _group_. */
   readonly groupedBy: number;
   /** Rows hold ids multiplied by this, so that all indexes are read forwards. */
   readonly sign: 1 | -1;

@@ -17,7 +17,7 @@ export interface Plan {
   readonly within: IndexedList | null;
 }
 
-/** Reading so many candidates is one step. */
+/** Reading this many candidates is one step. */
 const candidatesPerStep = 8;
 
 /** The first matches, in the order of the query. */

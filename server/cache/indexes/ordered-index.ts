@@ -30,9 +30,9 @@ const totalChunk = -3;
 const slotsChunk = -4;
 /** That of the first column. Those of the others count down from it. */
 const columnChunk = -5;
-/** Dropped indexes are remembered until the next entry. They share so many dependencies, which bounds that memory. */
+/** Dropped indexes are remembered until the next entry. They share this many dependencies, which bounds that memory. */
 const dropDependencies = 2 ** 16;
-/** A row of a word touches each of its beginnings up to so many bytes. */
+/** A row of a word touches each of its beginnings up to this many bytes. */
 const beginningBytesMax = 6;
 
 export function defineIndex(shape: IndexShape, scope: IndexScope): IndexDefinition {

@@ -60,7 +60,7 @@ export function planOf(read: IndexRead, list: WantedList, attempt: Attempt): Pla
   return noPlan;
 }
 
-/** Follows conditions backwards, through at most so many entities at each step. */
+/** Follows conditions backwards, through at most this many entities at each step. */
 export function startsOf(read: IndexRead, lengthMax: number): Starts {
   return new Starts(read, lengthMax, (list, start) => firstMatches(read, planFrom(read, list, start), list.length));
 }

@@ -26,9 +26,9 @@ interface Kept<Members> {
 /** `lengthMax`: see `startsOf`. `sizeMax`: the most candidates. `stepsMax`: the most work for the reverse lookup. */
 type Bounds = Readonly<Record<'lengthMax' | 'sizeMax' | 'stepsMax', number>>;
 
-/** The page may be full soon. So before any check has failed, the reverse lookup gets only one step for so many matches. */
+/** The page may be full soon. So before any check has failed, the reverse lookup gets only one step for this many matches. */
 const matchesPerStep = 8;
-/** Checking an entity costs as much as gathering so many candidates. */
+/** Checking an entity costs as much as gathering this many candidates. */
 const candidatesPerCheck = 32;
 
 /** A `Member` is an entity as the index knows it: an id or a document. */
@@ -45,7 +45,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
   #test: ((member: Member) => boolean) | undefined;
   /** How many more entities have failed the conditions than have met them. */
   #failures = 0;
-  /** At most so many entities with the words are still to be checked. If they are few, they are the smallest source. */
+  /** At most this many entities with the words are still to be checked. If they are few, they are the smallest source. */
   #matches = Infinity;
 
   constructor(read: IndexRead, query: { readonly type: string; readonly where?: Conditions }, kept: Kept<Members>) {
@@ -55,7 +55,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     this.#kept = kept;
   }
 
-  /** Finds the candidates if a condition leads back to few lists. `matches`: at most so many entities have the words. */
+  /** Finds the candidates if a condition leads back to few lists. `matches`: at most this many entities have the words. */
   narrow(matches = Infinity): void {
     this.#matches = matches;
     const { few, marked } = this.read.limits;
@@ -63,7 +63,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     if (!this.hasNarrowed) this.#narrowBy(this.#where, { lengthMax: few, sizeMax: marked, stepsMax });
   }
 
-  /** At most so many entities will be checked. */
+  /** At most this many entities will be checked. */
   expect(matches: number): void {
     this.#matches = Math.min(this.#matches, matches);
   }

@@ -35,9 +35,9 @@ export interface SourceContext {
   readonly ranges: () => SortedRanges;
 }
 
-/** Passing over so many rows that a table excludes is one step. */
+/** Passing over this many rows that a table excludes is one step. */
 const skippedPerStep = 12;
-/** If the head of a list has too few matches, so many times as much is read. */
+/** If the head of a list has too few matches, this many times as much is read. */
 const growth = 4;
 
 /** A few entities, each of which is read. `edge`: by which it is in the list of the query. It yields those that meet `where`. */

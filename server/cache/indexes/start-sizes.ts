@@ -3,7 +3,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
 import type { IndexRead } from './index-read.ts';
 
-/** Reading so many counts or edges is one step. */
+/** Reading this many counts or edges is one step. */
 const readPerStep = 8;
 
 interface Reach {
@@ -14,7 +14,7 @@ interface Reach {
 /** The most entities from which one step goes back, and the most that the last step reaches. */
 type Bounds = Readonly<Record<'lengthMax' | 'sizeMax', number>>;
 
-/** At most so many entities meet the conditions. Infinity if that is beyond the bounds, or not known. */
+/** At most this many entities meet the conditions. Infinity if that is beyond the bounds, or not known. */
 export function estimatedSize(read: IndexRead, where: Conditions, bounds: Bounds): number {
   return smallestReach(read, where, bounds)?.size ?? Infinity;
 }

@@ -11,7 +11,7 @@ import { idOf, type OrderedIndex } from './ordered-index.ts';
 import { rangeOfPrefix, wordKey, wordOfKey } from './sort-keys.ts';
 import type { Range, Row } from './sorted-rows.ts';
 
-/** Reading so many rows is one step. */
+/** Reading this many rows is one step. */
 export const rowsPerStep = 8;
 
 type Ids = ReadonlySet<EntityId>;
@@ -46,7 +46,7 @@ export class WordRows {
     this.#index = index;
   }
 
-  /** The answer does not depend on it, so it may only choose the way. */
+  /** The result is not recorded as a dependency, so use it only to choose a plan. */
   estimate(range: Range): number {
     return this.#index.count(range, () => undefined);
   }

@@ -145,7 +145,7 @@ export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clo
 const roundsMax = 20;
 /** The same with functions of the app. They may ask for ever more of a list. */
 const functionRoundsMax = 200;
-/** The check of a large deletion lets go of its values after so many entities and lists. */
+/** The check of a large deletion lets go of its values after this many entities and lists. */
 const pinnedChecksMax = 1_000;
 
 /** Loads what evaluating a command will read, and what the table knows of its idempotency key. */
@@ -235,7 +235,7 @@ export class CommandPreparation {
   }
 }
 
-/** As many as the largest request has. Changing entities with so many values takes some 100 ms. */
+/** As many as the largest request has. Changing entities with this many values takes some 100 ms. */
 const targetSignsMax = 250_000;
 /** No entity has more. */
 const signsOfOneMax = propertiesBytesMax;

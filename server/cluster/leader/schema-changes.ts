@@ -40,7 +40,7 @@ const reportsMsMax = 2_000;
 /** The least time between two checks of all entities of a type, if the second is needed only because a few of them changed. */
 const lookAgainMs = 10_000;
 /**
- * A leader that has just started is ready after at most so many pages of computed properties. So a small graph has them from the start, and a large one
+ * A leader that has just started is ready after at most this many pages of computed properties. So a small graph has them from the start, and a large one
  * is served meanwhile.
  */
 const awaitedPagesMax = 20;

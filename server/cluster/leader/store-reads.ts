@@ -29,7 +29,7 @@ const answerMsMax = 1_000;
 /** The longest that a read waits for more callers. */
 const gatherMsMax = 20;
 
-/** Background work gives way to so many reads in a row. It must go on, since it ends the misses. */
+/** Background work gives way to this many reads in a row. It must go on, since it ends the misses. */
 const overtakingMax = 3;
 
 /** How many queries of one client a read takes along. All callers of a read wait for all of its queries. */

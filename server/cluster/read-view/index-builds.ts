@@ -22,11 +22,11 @@ export interface IndexBuildsOptions extends Pick<NodeCore, 'cache' | 'clock' | '
   readonly log: Pick<NodeCore['log'], 'warn'>;
 }
 
-/** What one build gathers before it adds the rows: a share of the cache's bytes, beside the cache, and so many keys. */
+/** What one build gathers before it adds the rows: a share of the cache's bytes, beside the cache, and this many keys. */
 const gathered = { share: 1 / 80, keysMax: bound(65_536, { small: 3 }), keyBytes: 200, rowBytes: 12 };
 /** The most rows that are added together. */
 const runLengthMax = bound(1_024, { small: 2 });
-/** Adding so many rows together is one step. */
+/** Adding this many rows together is one step. */
 const rowsPerStep = 8;
 const entitiesPerFill = 250;
 const textBytesPerFill = 256 * 1024;

@@ -8,7 +8,7 @@ type ListKey = Extract<CacheKey, { kind: 'list' }>;
 /** More edges than a page has. */
 const longPrefix = bound(128, { small: 4 });
 const firstTryLength = bound(32, { small: 2 });
-/** A miss costs about as much as loading so many edges more. */
+/** A miss costs about as much as loading this many edges more. */
 const edgesPerMiss = 64;
 const listsMax = 10_000;
 

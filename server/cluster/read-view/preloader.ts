@@ -46,7 +46,7 @@ type ListRow = Pick<TableRow, 'id' | 'type'>;
 
 /** The share of the cache that is preloaded at most. The rest is left for what is written and read meanwhile. */
 export const filledShare = 0.9;
-/** A page has a row for so many bytes of the cache, so that it does not fill a small one. */
+/** A page has a row for this many bytes of the cache, so that it does not fill a small one. */
 const cacheBytesPerRow = 4_096;
 const pageLength = { min: 2, max: 500 };
 /** Edges take less memory than entities, so their pages are longer. */

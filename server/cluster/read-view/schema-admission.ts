@@ -11,7 +11,7 @@ export interface SchemaAdmissionOptions extends StoredDataOptions, Pick<NodeCore
   readonly readIndex: () => Promise<LogIndex>;
 }
 
-/** After so many failures, nothing waits for the decision any more. */
+/** After this many failures, nothing waits for the decision any more. */
 const awaitedTriesMax = 3;
 
 /**

@@ -18,7 +18,7 @@ import { triggeredBy, type TriggerOf } from './triggers.ts';
 
 /** The most changes that a stranger makes first. */
 export const changesMax = 3;
-/** The bound of the whole search. So many steps take a few seconds. */
+/** The bound of the whole search. This many steps take a few seconds. */
 const searchStepsMax = 3_000_000;
 /** The share of one goal with one number of changes, so that a single hard goal does not hide the others. */
 const shareOfGoal = 1 / 20;

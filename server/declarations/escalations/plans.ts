@@ -50,7 +50,7 @@ interface Remainder {
   readonly checks: readonly { readonly way: Way; readonly demands: readonly Demand[] }[];
 }
 
-/** The plans with exactly so many changes before the goal. */
+/** The plans with exactly this many changes before the goal. */
 export function* plansFor(search: Search, goal: Goal, changes: number): Generator<Plan> {
   const demands = withReading(goal);
   for (const way of allowed(search, { goal, start: goal.start, demands, changes }))

@@ -65,7 +65,7 @@ const ranks = { count: 0, edges: 1, query: 2 } as const;
 
 /** The notes on one read of one list. */
 class ListRead {
-  readonly plans: ListPlans;
+  readonly plans: ExplainedLists;
   readonly ways = new Set<RuleWay>();
   readonly checked = new Set<EntityId>();
   /** By their details. */
@@ -73,7 +73,7 @@ class ListRead {
   steps = 0;
   #rank = 0;
 
-  constructor(plans: ListPlans) {
+  constructor(plans: ExplainedLists) {
     this.plans = plans;
   }
 
@@ -93,7 +93,7 @@ class ListRead {
 
 /** Reads a list, and notes its plan if the request asks for plans. `list`: the field at work, or the one around it, as for `totalCount`. */
 export function planned<Value>(
-  plans: ListPlans | null,
+  plans: ExplainedLists | null,
   read: { readonly wanted: Wanted; readonly list: 'field' | 'parent' },
   look: () => MaybePromise<Value>,
 ): MaybePromise<Value> {
@@ -101,7 +101,7 @@ export function planned<Value>(
 }
 
 /** The plans of the last run of one operation. */
-export class ListPlans {
+export class ExplainedLists {
   readonly #places: ReadonlyMap<FieldNode, FieldPlace>;
   /** Tells which field is being resolved. Null if no run is being noted. */
   #fieldAtWork: (() => FieldNode | undefined) | null = null;

@@ -1,7 +1,7 @@
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import type { ListPlans, ListSource } from './list-plans.ts';
+import type { ExplainedLists, ListSource } from './explain-lists.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import { Reader } from './reader.ts';
 
@@ -18,11 +18,11 @@ const sourcesOfKeys = {
 } as const satisfies Record<string, Record<string, ListSource>>;
 
 /** The reader of a request that asks for plans. It notes the source of each list. It is a separate class, so that other requests pay nothing. */
-export class PlanReader extends Reader {
+export class ExplainReader extends Reader {
   readonly #session: ReadSession | null;
-  readonly #plans: ListPlans;
+  readonly #plans: ExplainedLists;
 
-  constructor(session: ReadSession | null, memory: Reader['memory'], plans: ListPlans) {
+  constructor(session: ReadSession | null, memory: Reader['memory'], plans: ExplainedLists) {
     super(session, memory);
     this.#session = session;
     this.#plans = plans;

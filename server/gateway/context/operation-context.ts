@@ -13,7 +13,7 @@ import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { toStoredNames, withoutUndeclared } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Actor } from '../rules/actors.ts';
-import { PlanGraph } from '../rules/plan-graph.ts';
+import { ExplainGraph } from '../rules/explain-graph.ts';
 import { RecordingGraph } from '../rules/recording-graph.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import type { OnVerdicts } from '../rules/verdicts.ts';
@@ -24,7 +24,7 @@ import type { AsyncFunctions } from './async-functions.ts';
 import type { CallReads } from './call-reads.ts';
 import type { Caller, CallerCheck } from './caller.ts';
 import type { IdsCache, IdsKey } from './ids-cache.ts';
-import type { ListPlans } from './list-plans.ts';
+import type { ExplainedLists } from './explain-lists.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
@@ -88,7 +88,7 @@ interface ContextOptions {
   readonly reader: Reader;
   readonly session: ReadSession | null;
   readonly request: RequestDetails;
-  readonly plans?: ListPlans | null;
+  readonly plans?: ExplainedLists | null;
   readonly idsCache?: IdsCache | undefined;
   /** The idempotency key of a mutation whose input has none. Null: the node makes one. */
   readonly keyOf?: ((responseKey: string | number) => string) | null;
@@ -107,7 +107,7 @@ export class OperationContext {
   /** The graph as the client sees it. Only `readAs` and `followRules` change it. */
   reader: Reader | VisibleGraph;
   /** Collects the plans of lists, if the request asks for them. */
-  readonly plans: ListPlans | null;
+  readonly plans: ExplainedLists | null;
   readonly #options: ContextOptions;
   readonly #settled: Map<string, Settled>;
   /** The fields that were marked with `markPartial`. Null: none. */
@@ -154,7 +154,9 @@ export class OperationContext {
     const { reader, request, service } = this.#options;
     if (actor === undefined || !rightsOf(this.#inForce).hidesAny) return reader;
     const options = { actor, reader, declarations: this.#inForce, history: service };
-    return this.plans === null ? new RecordingGraph(options, request.onVerdicts) : new PlanGraph(options, this.plans);
+    return this.plans === null
+      ? new RecordingGraph(options, request.onVerdicts)
+      : new ExplainGraph(options, this.plans);
   }
 
   /** From now on, the operation reads what this person may read: its client has signed in as them. */

@@ -26,7 +26,7 @@ import { not } from '#server/graph/rules/logic.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from './maybe-promise.ts';
 import type { LongWork } from './long-work.ts';
 
-/** So many doomed entries at the head of a list are skipped one by one. A query finds what follows more. */
+/** This many doomed entries at the head of a list are skipped one by one. A query finds what follows more. */
 const skippedMax = bound(256, { small: 1 });
 /** A query misses doomed entities that are too far below their mark. So it is asked again for this many more, until the page is full. */
 const spareLengths = [0, 256, 10_000];

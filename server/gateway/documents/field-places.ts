@@ -1,5 +1,5 @@
 import { Kind, type DocumentNode, type FieldNode, type SelectionSetNode } from 'graphql';
-import type { FieldPlace } from '../context/list-plans.ts';
+import type { FieldPlace } from '../context/explain-lists.ts';
 
 /** Where each field stands in a document. Its path has the names of the fields that lead to it: from the root, or from the type of its fragment. */
 export function fieldPlacesIn({ definitions }: DocumentNode): ReadonlyMap<FieldNode, FieldPlace> {

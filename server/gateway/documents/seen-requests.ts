@@ -10,7 +10,7 @@ export class SeenRequests {
   readonly #hashes = new Int32Array(hashesMax);
   #mask = hashesMax - 1;
 
-  /** For a cache with space for about so many entries. What comes again only after more others would be evicted before its first hit. */
+  /** For a cache with space for about this many entries. What comes again only after more others would be evicted before its first hit. */
   resize(entries: number): void {
     const mask = 2 ** Math.ceil(Math.log2(Math.min(hashesMax, Math.max(hashesMin, entries)))) - 1;
     if (mask === this.#mask) return;

@@ -39,7 +39,7 @@ const quotedMark = `"${mark}`;
 /** The marks of the first parts of each answer. `JSON.stringify` is slower with texts that were just joined. */
 const firstMarks = Array.from({ length: 256 }, (_, position) => [mark, position].join(''));
 
-/** A part is replaced when so many clients in a row could not use it. So the cache has the one that most people see. */
+/** A part is replaced when this many clients in a row could not use it. So the cache has the one that most people see. */
 const disagreementsMax = 3;
 /** A selection whose parts can never be shared soon stops being recorded. */
 const benefitOf = oncePer((_selection: Complete) => new CacheBenefit(Infinity));

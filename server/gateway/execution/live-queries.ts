@@ -34,7 +34,7 @@ const retryMs = 500;
 const hiddenFailuresMax = 10;
 /** Errors of a function that may end without a commit: another function has crashed its process, or a service is down. */
 const failuresOfCalls: ReadonlySet<unknown> = new Set<ErrorCode>(['FUNCTION_FAILED', 'OUTCOME_UNKNOWN']);
-/** The client gets an error that may be an accident only when so many runs in a row have had one. */
+/** The client gets an error that may be an accident only when this many runs in a row have had one. */
 const accidentsMax = 3;
 const pausesAfterFailedCall = { firstMs: retryMs, maxMs: 30_000 };
 /** If the dependencies of an answer are not watched, any commit wakes the query. It then polls: it looks for changes at most once in this time. */

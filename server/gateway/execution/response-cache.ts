@@ -288,11 +288,11 @@ export class ResponseCache {
   }
 }
 
-/** A hit saves about as much as it costs to cache so many responses. */
+/** The number of responses whose caching one hit pays for. */
 const responsesPerHit = 8;
-/** With so many more outdated responses than its hits have paid for, an operation is seldom cached. */
+/** Once this many responses of an operation have expired beyond what its hits paid for, only a sample is cached. */
 const wastedMax = 64;
-/** One of so many is still cached then, which shows when it pays again. */
+/** That sample is one response in 16. It shows when caching pays again. */
 const sampleEvery = 16;
 
 /**

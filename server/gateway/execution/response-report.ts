@@ -1,6 +1,6 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeRole, NodeService, ReadSession } from '#server/cluster/node-service.ts';
-import type { PlanOfList } from '../context/list-plans.ts';
+import type { PlanOfList } from '../context/explain-lists.ts';
 import type { FieldMiss } from './field-misses.ts';
 
 /** The content of `extensions.instaface` in a response. */

@@ -16,7 +16,7 @@ type Result = MaybePromise<ProgramResult>;
 
 /** An answer is not shared if the JSON of its variables is longer. */
 const variablesLengthMax = 512;
-/** A hit still repeats the decisions, so it saves only as much as it costs to cache so many answers. */
+/** A hit still repeats the decisions, so it saves only as much as it costs to cache this many answers. */
 const answersPerHit = 2;
 
 const sharingOf = oncePer((_operation: CompiledOperation) => ({

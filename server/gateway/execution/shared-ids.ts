@@ -6,7 +6,7 @@ import type { Reader } from '../context/reader.ts';
 import { newSelection } from './operation-program.ts';
 import { CacheBenefit, type ResponseCache } from './response-cache.ts';
 
-/** A hit saves about as much as it costs to cache so many lists. */
+/** A hit saves about as much as it costs to cache this many lists. */
 const listsPerHit = 4;
 
 const sharingOf = oncePer((_association: IdsKey['association']) => ({

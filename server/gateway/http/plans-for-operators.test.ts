@@ -4,7 +4,7 @@ import { createClient } from 'graphql-ws';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { GraphError } from '#server/graph/errors.ts';
-import { plansMax } from '../context/list-plans.ts';
+import { plansMax } from '../context/explain-lists.ts';
 import { serveGateway, type Answered, type ServedGateway } from '../testing/served-gateway.ts';
 import { credentials, servePeople, tokenOf } from '../testing/served-people.ts';
 

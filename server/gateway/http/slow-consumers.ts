@@ -21,7 +21,7 @@ export const downloadBehindMsMax = 30 * 60_000;
 const sweepMs = 1_000;
 
 /** When a consumer that is behind last took something, and how much it had taken by then. */
-interface Halt {
+interface LastProgress {
   readonly sinceMs: number;
   readonly taken: number;
 }
@@ -32,8 +32,8 @@ interface Halt {
  * it needs: after a disconnection it would only ask for the same large answer again.
  */
 export class SlowConsumers {
-  /** Each consumer with its halt, which is null unless it is behind. */
-  readonly #halts = new Map<Consumer, Halt | null>();
+  /** Each consumer with its last progress, which is null unless it is behind. */
+  readonly #progress = new Map<Consumer, LastProgress | null>();
   readonly #nowMs: () => number;
   #timer: NodeJS.Timeout | null = null;
 
@@ -42,28 +42,28 @@ export class SlowConsumers {
   }
 
   watch(consumer: Consumer): void {
-    this.#halts.set(consumer, null);
+    this.#progress.set(consumer, null);
     this.#timer ??= setInterval(() => this.sweep(), sweepMs).unref();
   }
 
   forget(consumer: Consumer): void {
-    this.#halts.delete(consumer);
-    if (this.#halts.size > 0 || this.#timer === null) return;
+    this.#progress.delete(consumer);
+    if (this.#progress.size > 0 || this.#timer === null) return;
     clearInterval(this.#timer);
     this.#timer = null;
   }
 
   sweep(): void {
     const now = this.#nowMs();
-    for (const [consumer, halt] of this.#halts) {
+    for (const [consumer, last] of this.#progress) {
       if (!consumer.isBehind()) {
-        this.#halts.set(consumer, null);
+        this.#progress.set(consumer, null);
         continue;
       }
       const taken = consumer.taken();
-      if (halt === null || taken !== halt.taken) {
-        this.#halts.set(consumer, { sinceMs: now, taken });
-      } else if (now - halt.sinceMs >= (consumer.patienceMs ?? behindMsMax)) {
+      if (last === null || taken !== last.taken) {
+        this.#progress.set(consumer, { sinceMs: now, taken });
+      } else if (now - last.sinceMs >= (consumer.patienceMs ?? behindMsMax)) {
         this.forget(consumer);
         consumer.cutOff();
       }

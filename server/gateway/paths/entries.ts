@@ -31,7 +31,7 @@ export interface List extends Ways {
 
 /** The largest Int of GraphQL. */
 const pathCountMax = 2 ** 31 - 1;
-/** So many entries are handled in one short step. */
+/** This many entries are handled in one short step. */
 const entriesPerStep = 2_048;
 
 export function entryOf({ time, to, from, type }: Position, { path, pathCount, distance }: Ways): Entry {

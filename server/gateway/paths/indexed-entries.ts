@@ -11,7 +11,7 @@ import type { Walk } from './walk.ts';
 interface Wanted {
   /** As they hold in the graph that the client sees. */
   readonly where: Conditions;
-  /** One in so many entries has met them so far. */
+  /** One in this many entries has met them so far. */
   readonly perMatch: number;
   /** Only by properties of the entities. Entries with the same values are newest first. */
   readonly orders: readonly IndexOrder[];
@@ -28,7 +28,7 @@ interface CountedLists {
 export class IndexedEntries {
   readonly #reader: Reader;
   readonly #lists: readonly List[];
-  /** Without an index, so many entries of each list are read to sort them. Null: a page reads only the newest. */
+  /** Without an index, this many entries of each list are read to sort them. Null: a page reads only the newest. */
   readonly #sortedCounts: readonly number[] | null;
   readonly #query: Omit<IndexedQuery, 'within' | 'after' | 'length'>;
   #left = thresholds.pathEntries;

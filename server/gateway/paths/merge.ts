@@ -25,9 +25,9 @@ import {
 } from './entries.ts';
 import { growth, type Ends, type Walk } from './walk.ts';
 
-/** After so many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
+/** After this many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
 const hiddenMax = bound(16, { small: 1 });
-/** With `since`, a list is begun with at most so many edges. A count asks for a thousand entries, but few are usually that recent. */
+/** With `since`, a list is begun with at most this many edges. A count asks for a thousand entries, but few are usually that recent. */
 const recentEdges = bound(8, { small: 1 });
 /** The time of the head of an empty list. */
 const noHead = Number.NEGATIVE_INFINITY;

@@ -22,7 +22,7 @@ import { compareEntries, DistinctEntries, entryAt, entryOf, firstOf, joined, pos
 import type { Entry, List, Position } from './entries.ts';
 import { StepConditions } from './seen-conditions.ts';
 
-/** If more is needed of a list, so many times as much is read. */
+/** If more is needed of a list, this many times as much is read. */
 export const growth = 4;
 /** Of many lists that are all needed, this many edges are read first. Most lists are short, and a fill is limited by the edges that it asks for. */
 const headLength = bound(16, { small: 1 });

@@ -7,7 +7,7 @@ import { Groups, type GroupKey, type Grouping } from '#server/graph/query/groups
 import type { Conditions, Group, GroupOrder, IndexedList } from '#server/graph/query/indexed-query.ts';
 import { absentValue, indexValue, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { associated, propertyNamed, type Filterable } from '#server/graph/query/where.ts';
-import { planned } from '../context/list-plans.ts';
+import { planned } from '../context/explain-lists.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { numberIn } from './connections.ts';

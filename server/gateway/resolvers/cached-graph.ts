@@ -23,7 +23,7 @@ export function inMemory<Value>(value: MaybePromise<Value>): Value {
  */
 export class CachedGraph implements ScannedGraph {
   readonly #context: OperationContext;
-  /** The present loop ends when the run has made so many look-ups. Other work lowers it. */
+  /** The present loop ends when the run has made this many look-ups. Other work lowers it. */
   lookupsMax = 0;
 
   constructor(context: OperationContext) {

@@ -4,7 +4,7 @@ import type { Entity, ListPosition, Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions, decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
-import { planned, type ListPlans } from '../context/list-plans.ts';
+import { planned, type ExplainedLists } from '../context/explain-lists.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors, type GraphReader } from '../context/reader.ts';
@@ -56,13 +56,13 @@ export class Connection<Item extends ListPosition = Edge> {
     return this;
   }
 
-  page(plans: ListPlans | null = null): MaybePromise<Page<Item>> {
+  page(plans: ExplainedLists | null = null): MaybePromise<Page<Item>> {
     const options = this.#options;
     if (plans === null) return (this.#page ??= options.page());
     return (this.#page ??= plans.read(this.#isSearch ? reads.search : reads.page, options.page.bind(options)));
   }
 
-  count(plans: ListPlans | null = null): MaybePromise<number | null> {
+  count(plans: ExplainedLists | null = null): MaybePromise<number | null> {
     const options = this.#options;
     if (options.count === undefined) return null;
     return plans === null ? (this.#count ??= options.count()) : plans.read(reads.count, options.count.bind(options));

@@ -2,18 +2,18 @@ import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { isPlain, wholeList, type AskedList, type Restriction } from '#server/graph/rules/restricted-list.ts';
-import type { ListPlans, RuleWay } from '../context/list-plans.ts';
+import type { ExplainedLists, RuleWay } from '../context/explain-lists.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { ReadAuthorizer, type AuthorizerOptions } from './read-authorizer.ts';
 import type { RuleReader } from './scanned-reader.ts';
 import { VisibleGraph } from './visible-graph.ts';
 
 /** The graph as a person sees it, for an operator who asks for plans. It notes what the rules decide for each list as a whole. */
-export class PlanGraph extends VisibleGraph {
-  readonly #plans: ListPlans;
+export class ExplainGraph extends VisibleGraph {
+  readonly #plans: ExplainedLists;
   readonly #rights: ReadRights;
 
-  constructor(options: AuthorizerOptions, plans: ListPlans) {
+  constructor(options: AuthorizerOptions, plans: ExplainedLists) {
     super({ ...options, plans }, new ReadAuthorizer({ ...options, reader: withoutNotes(options.reader, plans) }));
     this.#plans = plans;
     this.#rights = rightsOf(options.declarations);
@@ -53,7 +53,7 @@ export class PlanGraph extends VisibleGraph {
 }
 
 /** Rules read lists too, such as the memberships of the person. These are no source of the list that they guard. */
-function withoutNotes(reader: RuleReader, plans: ListPlans): RuleReader {
+function withoutNotes(reader: RuleReader, plans: ExplainedLists): RuleReader {
   return {
     list: (...list) => plans.outside(() => reader.list(...list)),
     query: (query) => plans.outside(() => reader.query(query)),

@@ -6,7 +6,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { Place } from '#server/graph/rules/restricted-list.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import type { ListPlans } from '../context/list-plans.ts';
+import type { ExplainedLists } from '../context/explain-lists.ts';
 import { allOf, andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
@@ -27,7 +27,7 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly actor: Actor;
   readonly history: SchemaHistory;
   /** Collects the plans of lists, if the request asks for them. */
-  readonly plans?: ListPlans;
+  readonly plans?: ExplainedLists;
 }
 
 export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;

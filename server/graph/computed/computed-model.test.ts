@@ -14,7 +14,7 @@ import { Refusal } from '../evaluation/refusal.ts';
 import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
 import { comparePositions } from '../opaque-text.ts';
-import { numberValue } from '../query/property-indexes.ts';
+import { sortableNumber } from '../query/property-indexes.ts';
 import { associated } from '../query/where.ts';
 import { not } from '../rules/logic.ts';
 import type { Effect } from '../payload/log-payload.ts';
@@ -32,7 +32,7 @@ const all = { type: 'Tool', where: [], followed: [] };
 const ofStars = { ...all, association: 'reviews', property: stars, isOfAssociation: false, members };
 const ofWeights = { ...all, association: 'parts', property: weight, isOfAssociation: true, members: null };
 const above = (property: string, value: number) =>
-  ({ kind: 'value', property, operator: '>', values: [numberValue(value)] }) as const;
+  ({ kind: 'value', property, operator: '>', values: [sortableNumber(value)] }) as const;
 const answers = { type: 'answers', inverse: 'answeredby', fromType: 'Review', toType: 'Review', single: true };
 const ofFirstWords = { ...ofStars, where: not([associated(answers, answers.inverse, [])]), followed: ['answers'] };
 const max: Computation = { key: '__tally max', kind: 'max', ...ofFirstWords };

@@ -28,7 +28,7 @@ export function followComputed(draft: GraphDraft, view: GraphView): void {
       // It begins when every node runs with it. Until then, a leader without it would not keep the accumulators true.
       declarations.progresses?.has(computation.key) !== false,
   );
-  // What they lack is loaded together, since a command may only load so many times.
+  // What they lack is loaded together, since a command may only load this many times.
   readEach(due, (computation) => {
     if (computation.kind === 'count') followCounts(draft, computation);
     else new SumChanges(computation, { draft, before: new GraphDraft({ view, declarations, index, now }) }).follow();

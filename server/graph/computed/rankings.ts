@@ -9,7 +9,7 @@ import type { Association } from '../entity.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
 import type { TimeMs } from '../identifiers.ts';
 import { timeMsMax, timeMsMin } from '../limits.ts';
-import { numberValue } from '../query/property-indexes.ts';
+import { sortableNumber } from '../query/property-indexes.ts';
 import { emptyAccumulator, type Accumulator } from './accumulator.ts';
 import { rankingOf } from './ranking-types.ts';
 
@@ -44,7 +44,7 @@ const floatHexDigits = 12;
 function placeOf(summation: Summation, value: number): Pick<Association, 'time' | 'properties'> {
   const rising =
     summation.property?.kind === 'Float'
-      ? timeMsMin + Number.parseInt(numberValue(value).slice(1, 1 + floatHexDigits), 16)
+      ? timeMsMin + Number.parseInt(sortableNumber(value).slice(1, 1 + floatHexDigits), 16)
       : Math.max(timeMsMin, Math.min(Math.floor(value), timeMsMax));
   return { time: bestFirst(summation, rising), properties: rising === value ? {} : { value } };
 }

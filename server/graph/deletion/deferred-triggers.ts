@@ -81,7 +81,7 @@ export function nextTriggers(draft: GraphDraft, { done, next }: Backlog): readon
   return readKept(draft, next).items.slice(done) as DeferredTrigger[];
 }
 
-/** Records that so many of `nextTriggers` have run. After the last one, it removes the backlog. */
+/** Records that this many of `nextTriggers` have run. After the last one, it removes the backlog. */
 export function shortenBacklog(draft: GraphDraft, backlog: Backlog, count: number): void {
   const { id } = backlog;
   const { items, next } = readKept(draft, backlog.next);

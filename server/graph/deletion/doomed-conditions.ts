@@ -7,7 +7,7 @@ import type { Condition, Conditions } from '../query/indexed-query.ts';
 import { associated } from '../query/where.ts';
 import { anyOf, nestedConditions, not } from '../rules/logic.ts';
 
-/** A condition cannot be recursive. So it follows cascades only this far, and goes no further once it has so many parts. */
+/** A condition cannot be recursive. So it follows cascades only this far, and goes no further once it has this many parts. */
 const cascadesMax = 8;
 const partsMax = 100;
 

@@ -11,7 +11,7 @@ import type { GraphDraft } from './graph-draft.ts';
 import type { GraphOverlay } from './graph-overlay.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 
-/** The leader serves nobody and sends no heartbeat while it checks a command. So a check may only read so many values and edges. */
+/** The leader serves nobody and sends no heartbeat while it checks a command. So a check may only read this many values and edges. */
 export interface Budget {
   readonly readsMax: number;
   readonly exceeded: (need: string) => Error;

@@ -3,7 +3,7 @@ import type { EntityId } from '../identifiers.ts';
 import { compareInDirection } from './directions.ts';
 import { largestFirst, type Group, type GroupsQuery } from './indexed-query.ts';
 import { compareValues } from './operators.ts';
-import { absentValue, endValue, numberOf, numberValue } from './property-indexes.ts';
+import { absentValue, endValue, numberOf, sortableNumber } from './property-indexes.ts';
 
 export type Grouping = Pick<GroupsQuery, 'by' | 'of' | 'order' | 'length'>;
 export type GroupKey = Grouping['by'][number];
@@ -48,7 +48,7 @@ export class Groups {
     const sign = order.isDescending ? -1 : 1;
     const rows = this.#tallies.map((tally) => {
       const { present, total } = order.sumOf === of ? tally.sum : tally.sorting;
-      return { group: tally.group(), sum: present === 0 ? absentValue : numberValue(total) };
+      return { group: tally.group(), sum: present === 0 ? absentValue : sortableNumber(total) };
     });
     rows.sort(({ group: one, sum }, { group: other, sum: otherSum }) => {
       const byNumber =

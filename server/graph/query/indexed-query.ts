@@ -117,7 +117,7 @@ interface Asked {
   /** Only entities of this list; null: all of the type. */
   readonly within: IndexedList | null;
   readonly where: Conditions;
-  /** So many conditions at the end of `where` are those of rules. The client cannot change them, so counts check them for any number of entities. */
+  /** This many conditions at the end of `where` are those of rules. The client cannot change them, so counts check them for any number of entities. */
   readonly ruleConditions?: number;
 }
 

@@ -207,9 +207,9 @@ export function indexValue({ kind, defaultValue }: PropertyDeclaration, value: J
       return stored === true || (typeof stored === 'number' && stored !== 0) ? trueValue : falseValue;
     case 'Int':
     case 'Float':
-      return numberValue(Number(stored));
+      return sortableNumber(Number(stored));
     case 'DateTime':
-      return numberValue(typeof stored === 'string' ? instantOf(stored) : Number(stored));
+      return sortableNumber(typeof stored === 'string' ? instantOf(stored) : Number(stored));
     default:
       return `${present}${textValue(asText(stored))}`;
   }
@@ -226,7 +226,7 @@ export function valueOfIndexed(kind: PropertyDeclaration['kind'], value: string)
 
 /** The end of a single association as the value of a group, which sorts as the ids do. Null: there is none. */
 export function endValue(id: EntityId | null): string {
-  return id === null ? absentValue : numberValue(id);
+  return id === null ? absentValue : sortableNumber(id);
 }
 
 /** The opposite of `endValue`. */
@@ -243,7 +243,7 @@ export function valuePrefix(text: string): string {
  * The bits of a double, so changed that they sort as unsigned numbers: those of negative numbers are inverted, and the others get the first bit.
  * A value of another type, from before the property was declared, counts as absent.
  */
-export function numberValue(number: number): string {
+export function sortableNumber(number: number): string {
   if (Number.isNaN(number)) return absentValue;
   // There are two zeros, which are equal.
   double.setFloat64(0, number === 0 ? 0 : number);
@@ -261,7 +261,7 @@ const hexDigits = '0123456789abcdef';
 /** The characters of a number's value: `present`, and 16 digits. A text that is made in one piece is compared faster. */
 const numberCodes = Array.from({ length: 17 }, () => present.charCodeAt(0));
 
-/** The number that `numberValue` has turned into this. SQLite calls it for each value of a sum. */
+/** The number that `sortableNumber` has turned into this. SQLite calls it for each value of a sum. */
 export function numberOf(value: string): number {
   const high = Number.parseInt(value.slice(-16, -8), 16);
   const low = Number.parseInt(value.slice(-8), 16);

@@ -60,7 +60,7 @@ const associatedMax = 10_000;
 const beforeDatabaseMax = bound(associatedMax, { small: 2 });
 /** Most lists are short, or have a match near their head. So this many entries are checked before the rest is loaded. */
 const headLength = bound(16, { small: 1 });
-/** If both a list and the reverse lookup are longer than was tried, the next try reads so many times as much. */
+/** If both a list and the reverse lookup are longer than was tried, the next try reads this many times as much. */
 const growth = 8;
 
 type AskedValue = Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>;
@@ -135,9 +135,9 @@ interface Source {
 
 /** What one scan knows about the entries that a condition can match, in any list. */
 interface ReverseLookup {
-  /** They are more than this. */
+  /** A lower bound on the number of matching entries. */
   exceeds: number;
-  /** So many entries of lists were checked instead. */
+  /** The number of list entries that were checked instead. */
   checked: number;
   /** Those that may be in the list of an entity. Null: they are not found yet. */
   entriesOf: ((owner: EntityId) => readonly EntityId[]) | null;

@@ -30,7 +30,7 @@ const firstUnspaced = 0x0e00;
 const gap = new RegExp(`(?<=${unspaced})[\\s·・‧]+(?=${unspaced})`, 'gv');
 /** A letter with its marks; in Korean a syllable, which is folded to the letters of which it consists. */
 const syllable = /[\u1100-\u115f][\u1160-\u11ff]*|\P{M}\p{M}*/gu;
-/** Where a word may begin anywhere, the index holds so many letters from each position on. */
+/** Where a word may begin anywhere, the index holds this many letters from each position on. */
 const syllablesMax = 8;
 
 export interface QueryWord {

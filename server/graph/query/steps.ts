@@ -8,9 +8,9 @@ export interface Meter {
   charge(steps: number): boolean;
 }
 
-/** Splitting so many characters into words is one step. */
+/** Splitting this many characters into words is one step. */
 export const charactersPerStep = 20;
-/** Folding is slow beyond ASCII. It takes a step for so many bytes that UTF-8 needs beside the first of each character. */
+/** Folding is slow beyond ASCII. It takes a step for this many bytes that UTF-8 needs beside the first of each character. */
 const extraBytesPerStep = 8;
 
 /** One of these characters is folded into up to 18. */

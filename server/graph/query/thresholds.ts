@@ -2,40 +2,40 @@ import { bound } from '../bound.ts';
 
 /** The sizes at which the planner chooses another source. Tests replace them, to force each source. */
 export const thresholds = {
-  /** Up to so many entities are read and sorted one by one. A longer list gets indexes. */
+  /** Up to this many entities are read and sorted one by one. A longer list gets indexes. */
   shortList: bound(32, { small: 1 }),
   /** A list starts from the lists that a condition leads back to: at once if they are `few`, and up to `many` if its own order has failed. */
   few: bound(32, { small: 2 }),
   many: bound(1_000, { small: 8 }),
-  /** Within a list, the entities that a condition leads back to are looked up if the list has so many times more. */
+  /** Within a list, the entities that a condition leads back to are looked up if the list has this many times more. */
   listedPerLookup: bound(4, { small: 1 }),
-  /** Otherwise up to so many of them are marked in the table of the list. */
+  /** Otherwise up to this many of them are marked in the table of the list. */
   marked: bound(16_000, { small: 12 }),
   /** A search looks only among that many, too, if they are at most this share of its type. */
   searchedShare: 3 / 4,
-  /** It starts from `few` lists at once, and from `many` when so many more entities have failed its conditions than have met them. */
+  /** It starts from `few` lists at once, and from `many` when this many more entities have failed its conditions than have met them. */
   failedChecks: bound(32, { small: 2 }),
-  /** It splits the texts of its candidates into words, if that is less work than passing over so many rows of the index for each. */
+  /** It splits the texts of its candidates into words, if that is less work than passing over this many rows of the index for each. */
   rowsPerSplit: bound(32, { small: 1 }),
-  /** So many edges are read of a list in its own order, before an index is. */
+  /** This many edges are read of a list in its own order, before an index is. */
   edges: bound(2_000, { small: 6 }),
-  /** Reading and sorting an entity costs as much as passing over so many rows of an index. */
+  /** Reading and sorting an entity costs as much as passing over this many rows of an index. */
   rowsPerSorted: 20,
   /** An equality gets its own index if its type has more than `largeType` entities, and at most `keyedShare` of them meet it. */
   largeType: bound(1_000, { small: 12 }),
   keyedShare: 1 / 16,
-  /** It gets none if the type has so many indexes already. So they do not multiply with the filters. */
+  /** It gets none if the type has this many indexes already. So they do not multiply with the filters. */
   keyedIndexes: bound(12, { small: 2 }),
   /** A larger type gets no table. */
   tableRows: bound(200_000, { small: 24 }),
   /** A longer list gets no index of its entities, since dropping one takes a step for each of them. */
   listRows: 50_000,
-  /** Without a table, the key of an index has up to so many compared properties, and a query reads up to so many of its groups. */
+  /** Without a table, the key of an index has up to this many compared properties, and a query reads up to this many of its groups. */
   keyedProperties: 3,
   keyedGroups: 128,
-  /** Without a whole cache, so many entities are loaded for the head of a type. */
+  /** Without a whole cache, this many entities are loaded for the head of a type. */
   head: bound(500, { small: 6 }),
-  /** A page along a path takes so many entries from indexes. Beyond them, most are hidden or fail other conditions. */
+  /** A page along a path takes this many entries from indexes. Beyond them, most are hidden or fail other conditions. */
   pathEntries: bound(2_000, { small: 40 }),
 };
 
@@ -53,7 +53,7 @@ export const loopThresholds = {
   counted: bound(256, { small: 3 }),
   /** From this length on, what all clients read of each entry is cached between requests. */
   shared: bound(8, { small: 1 }),
-  /** The head of a long list is read while one of so many entries matches. */
+  /** The head of a long list is read while one of this many entries matches. */
   sparseness: 4,
 };
 
@@ -63,18 +63,18 @@ export const ruleThresholds = {
   checked: bound(10_000, { small: 8 }),
   /** In shorter lists, no query looks for the visible entries. */
   longList: bound(1_000, { small: 1 }),
-  /** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
+  /** A list of up to this many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
   namedHead: bound(16, { small: 1 }),
-  /** A list of up to so many entries gets no index for its count. */
+  /** A list of up to this many entries gets no index for its count. */
   unindexedCount: bound(64, { small: 1 }),
-  /** Up to so many, one query counts it. In a longer one, the public entities and the exceptions are counted apart. */
+  /** Up to this many, one query counts it. In a longer one, the public entities and the exceptions are counted apart. */
   unsplitCount: bound(256, { small: 2 }),
-  /** The checks for the counts of one operation may take about so many look-ups. */
+  /** The checks for the counts of one operation may take about this many look-ups. */
   countLookups: 50_000,
-  /** For a page of a query, so many times its length is checked at most. That is enough unless most entities are hidden. */
+  /** For a page of a query, this many times its length is checked at most. That is enough unless most entities are hidden. */
   headFactor: 4,
-  /** An index in memory is cheap to ask again, so it is asked for only so many times as much as is needed. */
+  /** An index in memory is cheap to ask again, so it is asked for only this many times as much as is needed. */
   spareFactor: 1.4,
-  /** If fewer than one in so many entries are visible, reading on is not worth it. */
+  /** If fewer than one in this many entries are visible, reading on is not worth it. */
   sparseness: 10,
 };

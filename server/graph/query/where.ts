@@ -74,7 +74,7 @@ const alternativesMax = 100;
 const conditionsMax = 100;
 /** Reading stops after this many objects. Some of them, such as those in `and`, are no conditions themselves. */
 const objectsMax = 3 * conditionsMax;
-/** Conditions can be about entities that are so many associations away. */
+/** Conditions can be about entities that are this many associations away. */
 const stepsMax = 2;
 /** The same in a rule, with all that it inherits. Each step is a look-up, for which the next one has to wait. */
 export const ruleStepsMax = 12;

@@ -11,12 +11,12 @@ export interface Head<Item> {
 }
 
 interface Source<Item, Pause> {
-  /** At least so many of the first entries, hidden ones too. */
+  /** At least this many of the first entries, hidden ones too. */
   readonly read: (length: number) => Iterable<Pause, Head<Item>>;
   readonly visible: (items: readonly Item[]) => Iterable<Pause, readonly Item[]>;
   /** The most entries that are checked. */
   readonly lengthMax: number;
-  /** Each further read takes at least so many more. */
+  /** Each further read takes at least this many more. */
   readonly furtherMin?: number;
   /** All visible entries at once. Null: that is not possible, or not worth it. */
   readonly allVisible?: () => Iterable<Pause, readonly Item[] | null>;

@@ -41,7 +41,7 @@ export interface StoredData {
     owner: Pick<PropertyInput, 'type' | 'association'>,
     test: (properties: Properties) => boolean,
   ): Promise<boolean>;
-  /** Whether an entity of the type has at least so many of these associations. */
+  /** Whether an entity of the type has at least this many of these associations. */
   hasList(list: { readonly type: EntityType; readonly association: AssociationType }, length: 1 | 2): Promise<boolean>;
 }
 

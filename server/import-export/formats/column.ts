@@ -67,7 +67,7 @@ export interface ColumnForm {
   readonly writing: Writing;
 }
 
-/** Words among numbers stay strings as long as there are at least so many numbers for each. Otherwise the numbers are strings too. */
+/** Words among numbers stay strings as long as there are at least this many numbers for each. Otherwise the numbers are strings too. */
 const numbersPerWordMin = 10;
 
 /** The escapes of `mysql -B` and of PostgreSQL's COPY. */

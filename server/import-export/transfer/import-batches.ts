@@ -73,7 +73,7 @@ export function operationsIn(records: readonly Weighed[]): number {
   return records.length + records.filter(({ foreignKey }) => foreignKey !== undefined).length;
 }
 
-/** The lines in batches that a node takes: of so many operations and bytes at most. */
+/** The lines in batches that a node takes: of this many operations and bytes at most. */
 export function batchesOf<Line extends LineOperation & Weighed>(
   lines: readonly Line[],
   target: BatchTarget,

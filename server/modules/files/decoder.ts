@@ -16,7 +16,7 @@ const failed = { code: 'PICTURES_UNAVAILABLE', message: 'decoding the picture ha
 
 interface Started {
   readonly child: ChildProcess;
-  readonly calls: BirpcReturn<DecoderCalls>;
+  readonly calls: BirpcReturn<DecoderCalls, object>;
   readonly atMs: number;
 }
 

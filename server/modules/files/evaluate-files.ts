@@ -31,7 +31,7 @@ import {
   urgentTombstone,
 } from './stored-files.ts';
 
-/** A lease names so many of those who have sent the same private file. */
+/** A lease names this many of those who have sent the same private file. */
 const sendersMax = 16;
 
 /**

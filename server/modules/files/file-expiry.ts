@@ -19,7 +19,7 @@ const pauseMs = 10_000;
 /** Files that are taken down one after the other are removed together. */
 const urgentPauseMs = 1_000;
 const filesMax = 100;
-/** An object that the store refuses to remove must not keep the others. After so many, the store itself has failed. */
+/** An object that the store refuses to remove must not keep the others. After this many, the store itself has failed. */
 const failuresMax = 10;
 
 /**

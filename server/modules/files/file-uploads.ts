@@ -31,7 +31,7 @@ const smallUploadsMax = { all: 32, ofClient: 16 };
 const uploadsMax = { all: 512, ofClient: 128 };
 /** Large ones also take space in the scratch folder. */
 const largeUploadsMax = { all: 64, ofClient: 16 };
-/** An upload checks the free space again after so many bytes. */
+/** An upload checks the free space again after this many bytes. */
 const uncheckedBytesMax = 256 * 1_024;
 
 export interface Upload {
@@ -196,7 +196,7 @@ function payerOf({ actor, payer }: Upload): string | null {
   return actor?.subject ? senderName(actor) : payer && payerKey(payer);
 }
 
-/** What the leader records about the sender of so many bytes. */
+/** What the leader records about the sender of this many bytes. */
 function senderInput(upload: Upload, bytes: number): PropertyChanges {
   const { actor, isPrivate } = upload;
   const payer = payerOf(upload);

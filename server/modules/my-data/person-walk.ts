@@ -33,7 +33,7 @@ interface WalkOptions {
 /** What one read takes on. Most lists are short, so many are begun at once, and a long one is then read alone. */
 const perRead = { entities: 50, textBytes: 1_000_000, lists: 100, firstEdges: 10, laterEdges: 200 } as const;
 
-/** A file is written again only if so many others lie between two entities that share it. */
+/** A file is written again only if this many others lie between two entities that share it. */
 const rememberedFilesMax = 50_000;
 
 /** What is left to read of a list. */

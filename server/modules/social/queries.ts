@@ -6,7 +6,7 @@ import type {
   SubscriptionStatusPostedArgs,
 } from '#schema/generated/server.ts';
 import { isQueryCut } from '#server/graph/query/search-words.ts';
-import { planned } from '#server/gateway/context/list-plans.ts';
+import { planned } from '#server/gateway/context/explain-lists.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';

@@ -17,7 +17,7 @@ export function wasEdit(place: string, name: string): NameEdit {
   return { place, directive: 'was', names: { name } };
 }
 
-/** Each try reads the whole schema. After so many, findings come without an edit. */
+/** Each try reads the whole schema. After this many, findings come without an edit. */
 const triesMax = 60;
 
 export class SchemaCopy {

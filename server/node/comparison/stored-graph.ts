@@ -53,7 +53,7 @@ export function dataOf(graph: StoredGraph): StoredData {
   };
 }
 
-/** The ids of the entities that have at least so many of these associations. */
+/** The ids of the entities that have at least this many of these associations. */
 export async function* ownersOfLists(graph: StoredGraph, lists: Lists, length: 1 | 2): AsyncGenerator<string> {
   for await (const { of, associations } of listsOf(graph, lists))
     if (of.after === null && associations.length >= length) yield of.from;

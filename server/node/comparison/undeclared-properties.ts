@@ -3,7 +3,7 @@ import { declaresProperty } from '#server/graph/schema-names.ts';
 import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 
-/** Undeclared properties may have any names. So many are listed for a type. */
+/** Undeclared properties may have any names. This many are listed for a type. */
 const namesMax = 20;
 
 /** Counts the values that a strict schema hides, since it does not declare their properties. */

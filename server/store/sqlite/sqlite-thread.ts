@@ -125,32 +125,32 @@ function unavailable(message: string): StoreError {
   return new StoreError('unavailable', message);
 }
 
-  /** Converts errors by SQLite's primary result codes (sqlite.org/rescode.html). */
+/** Converts errors by SQLite's primary result codes (sqlite.org/rescode.html). */
 function errorOf(file: string, { message, resultCode }: SqliteFailure): Error {
-    const error = (kind: StoreError['kind'], what: string): StoreError => new StoreError(kind, `${file}${what}`);
-    switch (resultCode) {
-      case 5: // busy
-      case 6: // locked
-        return new LockWait(`${file} is locked: ${message}`);
-      case 11: // corrupt
-      case 26: // not a database
-        return error('corrupt', ` is damaged or not a SQLite database (${message}): restore it or move it away`);
-      case 3: // perm
-      case 8: // read-only
-      case 14: // cannot open
-      case 23: // authorization
-        return error('refused', ` cannot be opened for writing (${message}): check the path and its rights`);
-      case 1: // SQL error, such as a table that is not there
-        return exceededLimit.test(message)
-          ? new StatementTooLarge(`${file}: ${message}`)
-          : error('refused', `: ${message}`);
-      case 10: // input or output
-      case 13: // full
-        return error('unavailable', `: ${message}`);
-      default:
-        return error('unavailable', `: ${message} (code ${resultCode})`);
-    }
+  const error = (kind: StoreError['kind'], what: string): StoreError => new StoreError(kind, `${file}${what}`);
+  switch (resultCode) {
+    case 5: // busy
+    case 6: // locked
+      return new LockWait(`${file} is locked: ${message}`);
+    case 11: // corrupt
+    case 26: // not a database
+      return error('corrupt', ` is damaged or not a SQLite database (${message}): restore it or move it away`);
+    case 3: // perm
+    case 8: // read-only
+    case 14: // cannot open
+    case 23: // authorization
+      return error('refused', ` cannot be opened for writing (${message}): check the path and its rights`);
+    case 1: // SQL error, such as a table that is not there
+      return exceededLimit.test(message)
+        ? new StatementTooLarge(`${file}: ${message}`)
+        : error('refused', `: ${message}`);
+    case 10: // input or output
+    case 13: // full
+      return error('unavailable', `: ${message}`);
+    default:
+      return error('unavailable', `: ${message} (code ${resultCode})`);
   }
+}
 
 /** `requestMs`: the time of a request without rows. */
 export function timeFor({ rows }: WriteTransaction, requestMs: number): number {

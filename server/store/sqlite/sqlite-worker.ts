@@ -22,7 +22,8 @@ const resultCodeMask = 0xff;
 let connection: SqliteConnection | null = null;
 
 const calls = {
-  open: (options: ConstructorParameters<typeof SqliteConnection>[0]) => void (connection = new SqliteConnection(options)),
+  open: (options: ConstructorParameters<typeof SqliteConnection>[0]) =>
+    void (connection = new SqliteConnection(options)),
   execute: (sql: string, parameters: readonly SqlValue[]) => opened().execute(sql, parameters),
   write: (transaction: WriteTransaction) => opened().write(transaction),
   read: (reads: readonly JoinedSelects[]) => [...opened().read(reads)],
@@ -47,5 +48,6 @@ if (port === null) throw new Error('this module runs as a worker thread');
 createBirpc(calls, {
   post: (message) => port.postMessage(message),
   on: (listener) => port.on('message', listener),
-  serialize: (message: { readonly e?: unknown }) => ('e' in message ? { ...message, e: failureOf(message.e) } : message),
+  serialize: (message: { readonly e?: unknown }) =>
+    'e' in message ? { ...message, e: failureOf(message.e) } : message,
 });

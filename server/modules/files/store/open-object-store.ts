@@ -42,7 +42,7 @@ export function openObjectStore(
   };
 }
 
-/** Pauses after so many failures, or rejects if they are too many. */
+/** Pauses after this many failures, or rejects if they are too many. */
 type BeforeRetry = (cause: unknown, failures: number) => Promise<void>;
 
 /**
