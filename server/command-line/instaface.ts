@@ -21,7 +21,9 @@ import { addTransferCommands, exitAtSignals } from './transfer-commands.ts';
 const wrongUsageCode = 2;
 
 const program = new Command('instaface')
-  .description('The backend of an app, which keeps serving when a machine fails.')
+  .description(
+    'A GraphQL API for a social graph, served by every node of a Raft cluster, with MySQL behind the leader. You can add your own types.',
+  )
   .version(ownVersion(), '--version', 'print the version')
   .showHelpAfterError()
   // All commands inherit this. 0 is the code of --help and --version.

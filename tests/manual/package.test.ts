@@ -21,10 +21,34 @@ function installNode(machine: Machine, page: string, words: string): string {
   return join(folder, 'node_modules', name, 'bin');
 }
 
+type Lists = Record<'friends' | 'likes', { readonly nodes: readonly unknown[] }>;
+
 describePage('README.md', (page) => {
+  test('the demo graph answers the query, a follower takes the mutation, and the subscription sees a failover', async () => {
+    const machine = await newMachine();
+    await (await machine.up('instaface up --no-bot')).prints('The demo graph was created.');
+    // The order of the demo's friendships and likes varies.
+    const { user } = await machine.data<{ user: Lists }>(page.take('user(handle:').replaceAll(/\(first: \d\)/g, ''));
+    const { friends, likes }: Lists = JSON.parse(page.take('"totalCount": 7')).user;
+    expect(user.friends).toEqual({ ...friends, nodes: expect.arrayContaining([...friends.nodes]) });
+    expect(user.likes.nodes).toEqual(expect.arrayContaining([...likes.nodes]));
+
+    await machine.run('instaface transfer n1');
+    expect(JSON.parse(await machine.run(page.take('upsertUser')))).toMatchObject({
+      data: { upsertUser: { commit: { leader: 'n1' } } },
+      extensions: { instaface: { role: 'FOLLOWER' } },
+    });
+
+    const states = machine.follow(page.take('subscription'), {}, { url: 'http://127.0.0.1:4001' });
+    await states.prints('"leader":{"id":"n1"}');
+    await machine.run('instaface unplug n1');
+    await states.prints(/"leader":\{"id":"n[23]"\}/);
+    page.notRun('`tests/e2e/compose.test.ts` starts these containers', 'docker compose up');
+  });
+
   test('creates and starts the app with the oldest Node for npm, runs its client, and stops at Ctrl-C', async () => {
     const machine = await newMachine({ installed: false });
-    const PATH = `${installNode(machine, 'README.md', 'With Node')}${delimiter}${systemPath}`;
+    const PATH = `${installNode(machine, 'docs/operating.md', 'only needs Node')}${delimiter}${systemPath}`;
     machine.env['PATH'] = PATH;
     const { file } = await sharedPackage();
     copyFileSync(file, join(machine.folder, basename(file)));
@@ -64,7 +88,7 @@ describePage('README.md', (page) => {
 
   test('runs a node and a graph on the oldest Node for the program, beside a node on a newer one', async () => {
     const machine = await newMachine();
-    const old = join(installNode(machine, 'docs/operating.md', 'It needs Node'), 'node');
+    const old = join(installNode(machine, 'docs/operating.md', 'The program needs Node'), 'node');
     // In a clone, the build runs first, from its sources.
     execFileSync(old, [join(root, 'server', 'build', 'build.ts'), 'program'], { stdio: 'pipe' });
     const flags = '--accounts --peers n1=127.0.0.1:4101,n2=127.0.0.1:4102';
