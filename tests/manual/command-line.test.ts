@@ -146,6 +146,8 @@ describePage('docs/reference/command-line.md', (page) => {
       URL: 'sqlite:shop.db',
       PATH: 'shop.graphql',
       LIST: 'https://shop.example',
+      WHO: 'all',
+      PAGE: '/account',
     };
     const up = await machine.up(line(page.take('up [--nodes', values)));
     expect(await machine.data('{ customers { totalCount } }')).toEqual({ customers: { totalCount: 0 } });
