@@ -1,6 +1,7 @@
 // Whole apps: an issue tracker, a chat, and friends with events. A different person sends each request, and one in
 // twenty is a write. A node is compared with mercurius by the CPU time of server and database, which share a core. The
 // client has the other core. Each row also says what the main thread of each server allocates for a request.
+// Both are measured warm, in alternating rounds. A row has the median, and its note the range.
 // Nothing is measured unless both give the same answers. BENCH_ONLY: `tracker`, `chat` or `friends` runs only that app.
 import { deepStrictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
@@ -20,17 +21,19 @@ import { friends } from './friends/friends.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
 import { allocatedBytesOf } from './support/allocation.ts';
 import { headersOf } from './support/app-graph.ts';
+import { rowsOfApp, type Cost, type Round } from './support/app-rows.ts';
 import type { ComparedApp, DrawRequest } from './support/compared-app.ts';
 import type { Random } from './support/draws.ts';
 import { leftOut } from './support/on-each-database.ts';
-import { onlyOf, secondsOf } from './support/parameters.ts';
-import { atLeast, atMost, type BenchRow } from './support/row.ts';
+import { minutesOf, onlyOf, roundsOf, secondsOf } from './support/parameters.ts';
+import type { BenchRow } from './support/row.ts';
 import { tracker } from './tracker/tracker.ts';
 
 const clients = 32;
 const writeShare = 0.05;
 const comparedRequests = 800;
-const warmUpMs = { ofAll: 6_000, ofEach: 500 };
+/** Before a measurement, so that it does not pay for the change from another kind of request. */
+const settleMs = 500;
 const waitMsMax = 120_000;
 const cores = { servers: '0', client: '1' };
 const allocationServer = new URL('support/allocation-server.ts', import.meta.url).href;
@@ -141,29 +144,23 @@ async function checkSame<Ids>(ours: Server<Ids>, theirs: Server<Ids>): Promise<v
 
 async function compare<Ids>(ours: Server<Ids>, theirs: Server<Ids>, tables: Connection): Promise<readonly BenchRow[]> {
   const { app } = ours;
-  for (const server of [ours, theirs]) await load(server, app.anyPage, warmUpMs.ofAll);
-  const rows: BenchRow[] = [];
-  for (const { name, draw, ...limits } of app.kinds) {
-    const [own, other] = [await costOf(ours, draw, tables), await costOf(theirs, draw, tables)];
-    rows.push({
-      name: `${app.name}: ${name}, against mercurius`,
-      measured: other.micros / own.micros,
-      unit: '×',
-      target: atLeast(limits),
-      note:
-        `${own.micros.toFixed(0)} µs against ${other.micros.toFixed(0)} µs a request; ` +
-        `${own.kiB.toFixed(0)} KiB allocated against ${other.kiB.toFixed(0)} KiB; ` +
-        `${own.statements.toFixed(2)} SQL statements (${own.fetches.toFixed(2)} to read) against ${other.statements.toFixed(2)}`,
-    });
-    if (draw === app.anyPage)
-      rows.push({
-        name: `${app.name}: ${name}, allocated for a request`,
-        measured: own.kiB,
-        unit: 'KiB',
-        target: atMost(app.allocatedKiB),
-      });
-  }
-  return rows;
+  const costsOf = async (draw: DrawRequest<Ids>, ms: number, isOursFirst = true): Promise<Round> => {
+    const mercurius = isOursFirst ? null : await costOf(theirs, draw, ms, tables);
+    return {
+      node: await costOf(ours, draw, ms, tables),
+      mercurius: mercurius ?? (await costOf(theirs, draw, ms, tables)),
+    };
+  };
+  // This also warms both up.
+  const cold = await costsOf(app.anyPage, minutesOf(1) * 60_000);
+  const rounds = new Map(app.kinds.map(({ draw }): [DrawRequest<Ids>, Round[]] => [draw, []]));
+  const writesAt = app.kinds.findIndex(({ draw }) => draw === app.anyPage) + 1;
+  // Each round has every kind, so a slow minute of the machine spoils one round of many rows, and not all of one row.
+  for (const kinds of [app.kinds.slice(0, writesAt), app.kinds.slice(writesAt)])
+    for (let round = 0; round < roundsOf(5); round++)
+      for (const { draw } of kinds)
+        rounds.get(draw)?.push(await costsOf(draw, secondsOf(1.5) * 1_000, round % 2 === 0));
+  return rowsOfApp(app, { cold, rounds });
 }
 
 /** Resolves to the number of requests, when all their work is done. */
@@ -177,7 +174,7 @@ async function load<Ids>(server: Server<Ids>, read: DrawRequest<Ids>, measureMs:
 }
 
 /** For one request. */
-async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, tables: Connection) {
+async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, ms: number, tables: Connection): Promise<Cost> {
   const totals = async () => {
     const [[status]] = await tables.query<RowDataPacket[]>("show global status like 'Questions'");
     const fetches = server.name === 'node' ? await metricOf(server.url, 'instaface_database_fetches_total') : 0;
@@ -188,9 +185,9 @@ async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, tables: 
       fetches,
     };
   };
-  await load(server, draw, warmUpMs.ofEach);
+  await load(server, draw, settleMs);
   const before = await totals();
-  const requests = await load(server, draw, secondsOf(2.5) * 1_000);
+  const requests = await load(server, draw, ms);
   const after = await totals();
   const each = (figure: keyof typeof after): number => (after[figure] - before[figure]) / requests;
   return { micros: each('micros'), kiB: each('kiB'), statements: each('statements'), fetches: each('fetches') };

@@ -61,7 +61,6 @@ const anyPage = anyOf([history, history, sidebar]);
 
 export const chat: ComparedApp<Ids> = {
   name: 'chat',
-  // The writes come last, since they change what the pages show.
   kinds: [
     { name: 'messages, each with a count, groups and my reactions', draw: history, goal: 2, bound: 0.5 },
     { name: 'my channels by last activity, each with my membership', draw: sidebar, goal: 1.5, bound: 0.4 },

@@ -30,10 +30,11 @@ export interface ComparedApp<Ids> {
   readonly name: 'tracker' | 'chat' | 'friends';
   /** Further settings of the node. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The pages, then their mix, then the writes, which change what the pages show. */
   readonly kinds: readonly Kind<Ids>[];
   /** What a node allocates for a request of the kind that draws `anyPage`. */
   readonly allocatedKiB: Limits;
-  readonly anyPage: DrawRequest<Ids>;
+  readonly anyPage: Mix<Ids>;
   readonly anyWrite: DrawRequest<Ids>;
   readonly writeToNode: (url: string) => Promise<Ids>;
   readonly writeToTables: (database: Connection) => Promise<Ids>;
@@ -49,8 +50,12 @@ export function documentsOf(node: string): ForEach<string> {
   return { node, mercurius: node.replaceAll(/\(first:[^)]*\)/g, '') };
 }
 
-export function anyOf<Ids>(draws: readonly DrawRequest<Ids>[]): DrawRequest<Ids> {
-  return (random, ids) => oneOf(draws, random)(random, ids);
+/** Draws one of its parts. A part that is listed twice is twice as likely. */
+type Mix<Ids> = DrawRequest<Ids> & { readonly parts: readonly DrawRequest<Ids>[] };
+
+export function anyOf<Ids>(parts: readonly DrawRequest<Ids>[]): Mix<Ids> {
+  const draw: DrawRequest<Ids> = (random, ids) => oneOf(parts, random)(random, ids);
+  return Object.assign(draw, { parts });
 }
 
 /** `tables` has the rows of each table. */

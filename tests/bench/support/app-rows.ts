@@ -1,0 +1,78 @@
+// Turns the rounds of `app.ts` into rows.
+import { median } from '#tests/support/load/statistics.ts';
+import type { ComparedApp, DrawRequest, ForEach } from './compared-app.ts';
+import { atLeast, atMost, type BenchRow } from './row.ts';
+
+/** What one request costs a server and its database. `fetches`: the statements of a node that read. */
+export type Cost = Readonly<Record<'micros' | 'kiB' | 'statements' | 'fetches', number>>;
+export type Round = ForEach<Cost>;
+
+interface Measured<Ids> {
+  /** The mix, from the start on. */
+  readonly cold: Round;
+  readonly rounds: ReadonlyMap<DrawRequest<Ids>, readonly Round[]>;
+}
+
+/** The factor by which the ratio of a mix may differ from what its pages predict. Beyond it, one of them is wrong. */
+const mixFactor = { goal: 1.15, bound: 1.35 };
+
+export function rowsOfApp<Ids>(
+  app: Pick<ComparedApp<Ids>, 'name' | 'kinds' | 'anyPage' | 'allocatedKiB'>,
+  { cold, rounds }: Measured<Ids>,
+): readonly BenchRow[] {
+  const roundsOf = (draw: DrawRequest<Ids>) => rounds.get(draw) ?? [];
+  const sumOfPages = (server: keyof Round): number =>
+    app.anyPage.parts.reduce((sum, page) => sum + medianOf(roundsOf(page), server, 'micros'), 0);
+  return app.kinds.flatMap(({ name, draw, ...limits }): readonly BenchRow[] => {
+    const [title, own] = [`${app.name}: ${name}`, roundsOf(draw)];
+    const measured = median(own.map(ratioOf));
+    const row = {
+      name: `${title}, against mercurius`,
+      measured,
+      unit: '×',
+      target: atLeast(limits),
+      note: noteOn(own),
+    };
+    if (draw !== app.anyPage) return [row];
+    const predicted = sumOfPages('mercurius') / sumOfPages('node');
+    return [
+      { ...row, note: `${row.note}; in the first minute ${ratioOf(cold).toFixed(2)} ×, ${microsOf([cold])}` },
+      {
+        name: `${title}, off what its pages predict`,
+        measured: Math.max(measured / predicted, predicted / measured),
+        unit: '×',
+        target: atMost(mixFactor),
+        note: `they predict ${predicted.toFixed(2)} ×`,
+      },
+      {
+        name: `${title}, allocated for a request`,
+        measured: medianOf(own, 'node', 'kiB'),
+        unit: 'KiB',
+        target: atMost(app.allocatedKiB),
+      },
+    ];
+  });
+}
+
+function ratioOf({ node, mercurius }: Round): number {
+  return mercurius.micros / node.micros;
+}
+
+function medianOf(rounds: readonly Round[], server: keyof Round, figure: keyof Cost): number {
+  return median(rounds.map((round) => round[server][figure]));
+}
+
+function microsOf(rounds: readonly Round[]): string {
+  const of = (server: keyof Round) => medianOf(rounds, server, 'micros').toFixed(0);
+  return `${of('node')} µs against ${of('mercurius')} µs a request`;
+}
+
+function noteOn(rounds: readonly Round[]): string {
+  const ratios = rounds.map(ratioOf);
+  const of = (server: keyof Round, figure: keyof Cost, digits = 0) => medianOf(rounds, server, figure).toFixed(digits);
+  return (
+    `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)} in ${rounds.length} rounds; ${microsOf(rounds)}; ` +
+    `${of('node', 'kiB')} KiB allocated against ${of('mercurius', 'kiB')} KiB; ` +
+    `${of('node', 'statements', 2)} SQL statements (${of('node', 'fetches', 2)} to read) against ${of('mercurius', 'statements', 2)}`
+  );
+}
