@@ -60,6 +60,20 @@ async function deleteJobs(run: Run): Promise<void> {
   deepStrictEqual(await send(run, deletion), []);
 }
 
+/** Queues a job whose input is this id. It never comes due. */
+export async function queueJobFor(run: Run, id: string): Promise<void> {
+  const input = `{ function: "remind", input: "${id}", at: "3000-01-01T00:00:00Z" }`;
+  const creation = `mutation { create${builtInType(run.app, 'Job')}(input: ${input}) { __typename } }`;
+  deepStrictEqual(await send(run, creation), []);
+}
+
+/** Deletes the waiting jobs, and returns their inputs. */
+export async function takeJobInputs(run: Run): Promise<readonly unknown[]> {
+  const jobs = await jobsIn(run);
+  await deleteJobs(run);
+  return jobs.filter(({ at }) => at.startsWith('3000')).map(({ input }) => input);
+}
+
 async function changeInCommits(run: Run, draws: Draws): Promise<void> {
   const waiting: Waiting = new Map();
   for (let round = 0; round < 5; round++) {

@@ -17,6 +17,7 @@ import { pictureFile, type Run } from '../run.ts';
 import { schemaOf } from '../site/app-files.ts';
 import { withNewNames } from '../site/names.ts';
 
+import { queueJobFor, takeJobInputs } from './keyed-jobs.ts';
 import { changeSomething, sendBatch, sendTyped } from './mutations.ts';
 import { checkSession, signIn } from './people.ts';
 import { NotApplicable, type Steps } from './step.ts';
@@ -53,12 +54,19 @@ export const operationSteps = {
         if (hasSurplus(run.graph)) throw new NotApplicable();
       }
       const { app, graph, site } = run;
+      const named = () =>
+        graph
+          .all()
+          .slice(0, 2)
+          .map(({ tag }) => site.translate(idOf(tag)));
+      for (const id of named()) await queueJobFor(run, id);
       await succeed(run, 'export', 'graph.jsonl');
       run.forgetQueries();
       await site.newCluster();
       if (hadSurplus)
         match((await site.command('import', 'surplus.jsonl')) ?? '', /has a second .*Nothing was imported/);
       await succeed(run, 'import', 'graph.jsonl');
+      const inputs = await takeJobInputs(run);
       // Pictures keep their addresses. Entities get new ids, store the defaults of today, and have no accounts.
       site.ids = new Map([...site.ids].filter(([name]) => pictures.map(idOf).includes(name)));
       const imported = new Graph(app, graph.entities);
@@ -75,6 +83,7 @@ export const operationSteps = {
       run.identities.clear();
       for (const session of run.sessions) session.isEnded = true;
       await moveInto(run, draws, imported);
+      deepStrictEqual(inputs.toReversed(), named());
       if (app.hasAccounts) for (const { tag } of imported.all(app.person).slice(0, 3)) await signIn(run, draws, tag);
       for (const session of run.sessions.slice(-6)) await checkSession(run, draws, session);
     },
