@@ -140,6 +140,10 @@ describePage('docs/small-server.md', (page) => {
       await nextDay(server);
       await machine.run(fetchBackup);
       await asAda(machine, 'await note("late")');
+      const halfOfBackup = `head -c 9000 backup.db > half.db\n${restore.replace('backup.db', 'half.db')}`;
+      await expect(machine.run(halfOfBackup)).rejects.toThrow('restore');
+      await server.run('systemctl start instaface');
+      expect(await countNotes(machine, 'late')).toBe(1);
       await machine.run(restore);
       expect(await countNotes(machine, 'late')).toBe(0);
 
@@ -281,14 +285,25 @@ async function updates(machine: Machine, server: Server, update: string): Promis
   };
   await refuses('instaface.graphql', "sed -i 's/author/writer/g'", 'contradicts what is stored');
   await refuses('secrets/app.env', 'echo INSTAFACE_LOG_LEVEL=loud >>', /INSTAFACE_LOG_LEVEL.*loud/);
+  await refuses('secrets/app.env', 'echo export KEY=private >>', /line \d+: write NAME='value'/);
+  await refuses('small-server/Caddyfile', "sed -i 's|^app.example.org {|&\\ntls /no.crt /no.key|'", 'open /no.crt');
   expect(await nodePid()).toBe(before);
   expect(await server.run('systemctl is-active instaface-backup')).toBe('active\n');
 
+  // Only systemd sets this variable, so the checks pass.
+  const failsInService = `echo 'if (process.env.INVOCATION_ID) throw new Error("no");' >>`;
+  await refuses('instaface.functions.mts', failsInService, /\nThe former version starts again/);
+  expect(await countNotes(machine, 'acknowledged')).toBe(2);
+
+  await machine.run(`mkdir -p private lib/secrets && touch private/notes lib/secrets/code.js lib/copy.db dump
+    printf 'private/\\n/dump\\n' >> .dockerignore`);
   await machine.run(`echo 'extend type Person { city: String }' >> instaface.graphql
     printf 'second page' > page.html
     echo operate $(openssl rand -hex 16) > secrets/tokens`);
   await whileWriting(machine, 'updating', update);
   await asAda(machine, `assert.deepEqual(await graph.query('{ me { city } }'), { me: { city: null } });`);
+  const sent = 'cd /opt/instaface/app && ls -d private dump lib/* lib/*/* 2>/dev/null | xargs || true';
+  expect(await server.run(sent)).toBe('lib/secrets lib/secrets/code.js\n');
 
   // A page waits for the node. Other requests fail, and Caddy does not log their queries.
   await server.run('systemctl stop instaface');

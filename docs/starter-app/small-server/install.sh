@@ -15,6 +15,11 @@ host=$(sed -n 's/^INSTAFACE_HOST=//p' /etc/instaface.env)
 url=http://${host:-127.0.0.1}:4000
 is_ready() { curl --fail --silent --max-time 5 --output /dev/null "$url/health/ready"; }
 has() { systemctl is-enabled --quiet "$1" 2>/dev/null; }
+start_app() {
+  install -m 644 app/small-server/*.service /etc/systemd/system
+  systemctl daemon-reload
+  if has instaface; then systemctl start instaface; fi
+}
 
 if is_ready; then
   # The checks need the memory of the backup.
@@ -25,7 +30,7 @@ if is_ready; then
 else
   next/small-server/instaface.sh check
 fi
-if has caddy; then caddy adapt --config next/small-server/Caddyfile >/dev/null; fi
+if has caddy; then runuser -u caddy -- caddy validate --adapter caddyfile --config - <next/small-server/Caddyfile >/dev/null; fi
 
 # A running node loads parts of its package later, so it stops first.
 if [ -e /etc/systemd/system/instaface.service ]; then systemctl stop instaface instaface-backup; fi
@@ -33,10 +38,7 @@ rm -rf old
 if [ -e app ]; then mv app old; fi
 mv next app
 ln -sf /opt/instaface/app/small-server/instaface.sh /usr/local/bin/instaface
-install -m 644 app/small-server/*.service /etc/systemd/system
-systemctl daemon-reload
-if has instaface; then systemctl start instaface; fi
-rm -rf old
+start_app
 
 if has caddy && ! cmp --silent app/small-server/Caddyfile /etc/caddy/Caddyfile; then
   install -m 644 app/small-server/Caddyfile /etc/caddy
@@ -47,13 +49,20 @@ if has caddy && ! cmp --silent app/small-server/Caddyfile /etc/caddy/Caddyfile; 
   systemctl restart caddy
 fi
 
-has instaface || { echo 'The app is installed. Its service is not enabled.'; exit; }
+has instaface || { rm -rf old; echo 'The app is installed. Its service is not enabled.'; exit; }
 until is_ready; do
   if [ "$(systemctl show --property NRestarts --value instaface)" != 0 ] || [ $SECONDS -gt 600 ]; then
     journalctl --unit instaface --lines 20 --no-pager >&2
     echo 'The node has not become ready.' >&2
+    if [ -e old ]; then
+      systemctl stop instaface instaface-backup
+      mv app next && mv old app
+      start_app
+      echo 'The former version starts again.' >&2
+    fi
     exit 1
   fi
   sleep 1
 done
+rm -rf old
 echo 'The node is ready.'
