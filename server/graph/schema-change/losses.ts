@@ -83,7 +83,7 @@ export function possibleLosses(own: Declarations, record: SchemaRecord): readonl
   const losses = inputs.flatMap((former) => {
     const property = propertyAt(own, former);
     const now = ruleInputsOf(own).get(inputKey({ ...former, property: property?.name ?? former.property }));
-    if (now === undefined) return replaced(own, former, successorsOf(own, former, { isNew, rulesBefore }));
+    if (now === undefined) return replaced(own, former, { isNew, rulesBefore });
     if (former.property === null) return changedAssociation(own, former, now);
     return property === undefined ? [] : changedProperty(former, property, now);
   });
@@ -135,7 +135,8 @@ function isAlike(former: RuleInput, input: RuleInput): boolean {
   return former.kind === null ? typeof former.defaultValue === typeof input.defaultValue : former.kind === input.kind;
 }
 
-function replaced(own: Declarations, former: RuleInput, successors: readonly UsedInput[]): readonly Loss[] {
+function replaced(own: Declarations, former: RuleInput, use: FormerUse): readonly Loss[] {
+  const successors = successorsOf(own, former, use);
   const [first] = successors;
   if (first === undefined) return [];
   const [name, to] = [dataName(former), successors.map(({ input }) => input)];
@@ -146,11 +147,12 @@ function replaced(own: Declarations, former: RuleInput, successors: readonly Use
     const losesDefault = former.rules.length > 0 && former.defaultValue !== null && !keepsDefault;
     return data.hasProperties(former, (stored) => losesDefault || Object.hasOwn(stored, former.property));
   };
+  const reader = readerName(first, former, use.rulesBefore.get(inputKey(first.input)));
   return [
     {
       name,
       mayAbandon: true,
-      message: `${readerName(first, former)} depends on ${fieldName(own, first.input)}, and would miss what is stored as ${name}`,
+      message: `${reader} depends on ${fieldName(own, first.input)}, and would miss what is stored as ${name}`,
       remedy: 'restore its former declaration',
       renaming: { from: former, to },
       isIn,
@@ -285,10 +287,11 @@ function changedSubject(own: Declarations, { ruleInputs }: SchemaRecord): readon
   ];
 }
 
-/** A rule that reads the input. One that has read the former input too is preferred. */
-function readerName({ readers }: UsedInput, former: RuleInput): string {
+/** A rule that reads the input. It prefers one that has read the former input, and is not among its `readersBefore`. */
+function readerName({ readers }: UsedInput, former: RuleInput, readersBefore: readonly string[] = []): string {
   const all = [...readers];
-  return (all.find(([id]) => former.rules.includes(id)) ?? all[0])?.[1] ?? 'a rule';
+  const ofFormer = all.filter(([id]) => former.rules.includes(id));
+  return (ofFormer.find(([id]) => !readersBefore.includes(id)) ?? ofFormer[0] ?? all[0])?.[1] ?? 'a rule';
 }
 
 /** Such as `Person.isLocked`, by the names in the schema. */

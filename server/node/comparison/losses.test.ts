@@ -37,3 +37,16 @@ test('both schemas of a rolling change start, until all nodes have the new one',
   expect(recordRuleInputs(mixed, after, false)).toBe(mixed);
   expect(suspected(before, recordRuleInputs(mixed, after, true))).toEqual(new Set(['Person.foes', 'Person.isCoy']));
 });
+
+test('a refusal names the rule that reads something new', () => {
+  const parse = (more: string, fields: string): Declarations => {
+    const text = `type Person @entity(key: "name") @subject @access(read: ["helpers"], write: ["helpers"]) ${more} {
+      name: String! helpers: [Person!]! ${fields} }`;
+    return readNodeSchema({ social: false, isQuiet: true }, text).declarations;
+  };
+  // Without `@strict`, the grant to delete replaces that of `write`.
+  const former = parse('@access(read: ["self"], delete: ["self"], where: { age: { eq: 1 } })', 'age: Int @index');
+  expect(possibleLosses(parse('', ''), recordRuleInputs(emptyStoredSchema, former, true))).toMatchObject([
+    { message: expect.stringMatching(/^the rule to delete Person .* depends on Person.helpers/) },
+  ]);
+});

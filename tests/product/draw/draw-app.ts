@@ -138,8 +138,11 @@ export function withoutSecrets(app: App): App {
   const { types, ...rest } = withoutStatements((_, statement) => JSON.stringify(statement).includes('"secret"'))(
     changed,
   );
+  // Without `@strict`, a removed grant may have replaced another one. The rule then reads something new in its place.
+  const lost = app.isStrict ? [] : types.map(({ name }) => `${name}.secret`);
   return withoutInvalidGrants({
     ...rest,
+    abandoned: [...(app.abandoned ?? []), ...lost],
     types: types.map((type) => ({ ...type, properties: type.properties.filter(({ name }) => name !== 'secret') })),
   });
 }
