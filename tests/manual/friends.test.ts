@@ -118,7 +118,7 @@ describePage('docs/friends.md', (page) => {
     const query = '{ people { totalCount } posts { totalCount } }';
     expect(await bob.query(query)).toEqual({ people: { totalCount: 4 }, posts: { totalCount: 1 } });
     expect(await ada.query(query)).toEqual({ people: { totalCount: 5 }, posts: { totalCount: 1 } });
-    expect(await codeOf(bob.befriend(ada))).toBe('NOT_FOUND');
+    expect([await codeOf(bob.befriend(ada)), await codeOf(ada.befriend(bob))]).toEqual(['NOT_FOUND', 'REFUSED']);
     await ada.block(dan);
     expect(handlesIn(await ada.query(suggestions))).toEqual([]);
     expect(handlesIn(await ada.query('{ me { blocked { nodes { handle } } } }'))).toEqual(['dan', 'bob']);
