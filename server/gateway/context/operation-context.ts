@@ -16,7 +16,6 @@ import type { Actor } from '../rules/actors.ts';
 import { ExplainGraph } from '../rules/explain-graph.ts';
 import { RecordingGraph } from '../rules/recording-graph.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
-import type { OnVerdicts } from '../rules/verdicts.ts';
 import { VisibleChanges } from '../rules/visible-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
 import { admitCaller } from '../rules/admit-caller.ts';
@@ -62,7 +61,6 @@ export interface RequestDetails {
   readonly session?: Session | undefined;
   /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */
   readonly actor?: Actor | undefined;
-  readonly onVerdicts?: OnVerdicts | undefined;
   /** The owner of the client's idempotency keys. Without one, all such clients share their keys. */
   readonly owner?: string | null;
   /** The commit from which a subscription without the argument `fromCommit` begins. Null: the next one. */
@@ -151,12 +149,10 @@ export class OperationContext {
   }
 
   #seenBy(actor: Actor | undefined): Reader | VisibleGraph {
-    const { reader, request, service } = this.#options;
+    const { reader, service } = this.#options;
     if (actor === undefined || !rightsOf(this.#inForce).hidesAny) return reader;
     const options = { actor, reader, declarations: this.#inForce, history: service };
-    return this.plans === null
-      ? new RecordingGraph(options, request.onVerdicts)
-      : new ExplainGraph(options, this.plans);
+    return this.plans === null ? new RecordingGraph(options) : new ExplainGraph(options, this.plans);
   }
 
   /** From now on, the operation reads what this person may read: its client has signed in as them. */
@@ -330,8 +326,7 @@ export class OperationContext {
 
   /** Whether the decisions of the rules are being recorded, so that other people can get what is read now. */
   get isRecording(): boolean {
-    const { reader, request } = this.#options;
-    return reader.isInPart || request.onVerdicts !== undefined;
+    return this.#options.reader.isInPart;
   }
 
   /** Who may get the answer of the last run from the cache. */

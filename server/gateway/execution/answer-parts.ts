@@ -129,6 +129,12 @@ export class AnswerParts implements CachedParts {
     return part.data;
   }
 
+  /** The same for a part that is the whole answer. */
+  useAsAnswer(part: CachedPart): void {
+    this.#options.responseCache.countHit();
+    this.use(part);
+  }
+
   /** Counts a miss, and returns whether the part should be cached. `other`: the cached one, with which the client does not agree. */
   isWanted(key: PartKey, other: CachedPart | null): boolean {
     if (other === null) return this.#options.responseCache.isPartRequestedAgain(key);

@@ -210,7 +210,6 @@ class LiveQuery implements LiveProgress {
     const { stream, dependency } = estimatedBytes;
     if (memory?.tryKeep(stream + dependency * (read.dependencies?.length ?? 0)) !== false) return;
     this.#read = { ...read, dependencies: null };
-    this.#sharing.forgetVerdicts();
     memory.resize('kept', stream);
   }
 

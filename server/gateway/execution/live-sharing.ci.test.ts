@@ -66,7 +66,7 @@ function liveGateway(node: MemoryNode) {
   return { hold, holders, hits: () => responseCache.stats().hits };
 }
 
-/** Few verdicts decide these, so that people often agree. They also show a value that changes in each step. */
+/** Few decisions make these, so that people often agree. They also show a value that changes in each step. */
 function narrowQueries({ notes, clubs, people }: Awaited<ReturnType<typeof forum>>, clock: string): readonly string[] {
   return [
     ...notes.map((id) => `note(id: "${id}") { stars }`),
@@ -107,9 +107,9 @@ test.each([
   expect(holders.size).toBe(0);
 });
 
-test('a page runs once for all who see it alike, and no longer for somebody who has lost a right', async () => {
+test('a page is shared by all who see it alike, and no longer by somebody who has lost a right', async () => {
   const { alone, create, change, clubs, notes } = await forum();
-  const members = ['dan', 'eve', 'fay'];
+  const members = ['dan', 'eve', 'fay', 'gus', 'hal'];
   const ids = await create(members.map((login) => ({ createPerson: { login, clubs } })));
   const { hold, hits } = liveGateway(alone.node);
   const all = members.map((login) => hold(login, '{ notes(orderBy: { stars: DESC }) { nodes { stars } } }'));
@@ -124,9 +124,10 @@ test('a page runs once for all who see it alike, and no longer for somebody who 
     await change({ updateNote: { id: notes[1], stars } });
     expect(await whoSees(stars)).toEqual(members);
   }
-  expect(hits() - before).toBe(2);
+  // The first run waits for the changed order, so only the second is cached.
+  expect(hits() - before).toBe(members.length - 2);
   await change({ removeAssociation: { from: clubs[1], type: 'has', to: ids[2] } });
-  expect(await whoSees(9)).toEqual(['dan', 'eve']);
+  expect(await whoSees(9)).toEqual(['dan', 'eve', 'gus', 'hal']);
 });
 
 test('a page runs once when a public entity enters it, which stays hidden from somebody who has blocked its author', async () => {
@@ -145,7 +146,7 @@ test('a page runs once when a public entity enters it, which stays hidden from s
   expect(hits() - before).toBe(2);
 });
 
-test('a page is made once when a private entity enters it, although that changes the verdicts of all holders', async () => {
+test('a page is made once when a private entity enters it, although the rules must decide it for each holder', async () => {
   const { alone, create, clubs, people } = await forum();
   const members = ['dan', 'eve', 'fay'];
   await create([...members.map((login) => ({ createPerson: { login, clubs } })), { createPerson: { login: 'gus' } }]);

@@ -123,9 +123,7 @@ export class OperationExecutor {
     reservation.resize(isMutation(request) ? 'payload' : 'answer', 0);
     if (isMutation(request)) return this.#withoutData(unanswered);
     if (request.operation.asyncFields.size > 0) return this.#withoutData(noMemory);
-    // The verdicts of the first attempt are incomplete. Only another run replaces them, so no cached response may answer.
-    const again = request.onVerdicts === undefined ? request : { ...request, cacheKeyAt: () => null };
-    const attempt = (memory: AnswerMemory) => this.#attempt(again, rootValue, memory);
+    const attempt = (memory: AnswerMemory) => this.#attempt(request, rootValue, memory);
     try {
       const result = await this.#retries.run({ reservation, wantedBytes, signal: request.signal, attempt });
       return result ?? this.#withoutData(noMemory);
@@ -268,7 +266,7 @@ export class OperationExecutor {
     const { memory, request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
     const { service, declarations, moduleServices, responseCache } = this.#options;
-    const requested = failure === null && !responseCache.isOff ? cacheKeyFor(request, session) : null;
+    const requested = failure === null && !responseCache.isOff ? cacheKeyFor(request) : null;
     const cached = requested === null ? null : this.#fromCache(requested, begun, session);
     if (cached !== null) return cached;
     const cacheKey = requested !== null && responseCache.wants(requested, operation) ? requested : null;
@@ -504,9 +502,8 @@ export class OperationExecutor {
     return request.role === 'operate' && !isRestricted ? forOperators(reportOf(facts), execution) : reportOf(facts);
   }
 
-  #cache({ request, cacheKey: before, plan, session, reader, context, parts }: Execution, data: string): void {
+  #cache({ request, cacheKey, plan, session, reader, context, parts }: Execution, data: string): void {
     const { dependencies } = reader;
-    const cacheKey = before !== null && request.cacheKeyAt !== undefined ? request.cacheKeyAt(session) : before;
     if (cacheKey === null || dependencies === null) return;
     const { responseCache } = this.#options;
     const response = {

@@ -10,7 +10,7 @@ import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { checkCost } from '../documents/operation-cost.ts';
 import { checkRole } from '../rules/roles.ts';
 import { requestError } from './client-errors.ts';
-import type { CacheKeyAt, ResponseCacheKey } from './response-cache.ts';
+import type { ResponseCacheKey } from './response-cache.ts';
 import type { Reuse } from '../context/reuse.ts';
 import type { Reservation } from '../memory/memory-budget.ts';
 
@@ -42,8 +42,6 @@ export interface OperationRequest extends RequestDetails {
   readonly liveQueries?: Set<LiveProgress> | undefined;
   /** The key of its cached response, made from the request as sent. Undefined: unknown. Null: it is not cached. */
   readonly cacheKey?: ResponseCacheKey | null | undefined;
-  /** Instead of `cacheKey`. It is asked before the execution to find a response, and again after `onRead` to cache one. */
-  readonly cacheKeyAt?: CacheKeyAt | undefined;
   /** The data is sent as JSON, and nothing else is done with it: it may be a `JsonText`. */
   readonly asText?: boolean;
   /**

@@ -26,9 +26,6 @@ const forms = { body: 'b', url: 'u', operation: 'o' } as const;
  */
 export type ResponseCacheKey = string;
 
-/** A key that depends on the log index. Null: the response is not cached. */
-export type CacheKeyAt = (session: ReadSession | null) => ResponseCacheKey | null;
-
 /** Everything about a client that an answer may depend on: its role, and its subject if the rules of the schema hide something. */
 export interface CacheScope {
   readonly role: ClientRole;
@@ -51,17 +48,14 @@ export function cacheKeyFor(
     readonly operation: CompiledOperation;
     readonly variableValues?: Readonly<Record<string, unknown>> | null | undefined;
     readonly cacheKey?: ResponseCacheKey | null | undefined;
-    readonly cacheKeyAt?: CacheKeyAt | undefined;
     readonly settled?: unknown;
     readonly wantsPlans?: true;
   },
-  session: ReadSession | null = null,
 ): ResponseCacheKey | null {
   const { document, definition, type } = request.operation;
   // The parts of an answer (`@defer`) share what was settled, such as random numbers.
   if (type !== OperationTypeNode.QUERY || request.settled !== undefined) return null;
-  if (request.wantsPlans === true) return null;
-  if (request.cacheKeyAt !== undefined) return request.cacheKeyAt(session);
+  if (request.wantsPlans === true || request.cacheKey === null) return null;
   // The bytes of a request do not say whether its client takes an answer in parts.
   if (request.cacheKey !== undefined && !document.mayDefer) return request.cacheKey;
   if (document.text.length > requestBytesMax) return null;
@@ -271,8 +265,13 @@ export class ResponseCache {
       }
     }
     answer.benefit.onHit();
-    this.#hits += 1;
+    this.countHit();
     return true;
+  }
+
+  /** Counts a query that was answered without being executed. */
+  countHit(): void {
+    this.#hits += 1;
   }
 
   #isUntouched(key: string | number, cached: Cached, session: ReadSession): boolean {

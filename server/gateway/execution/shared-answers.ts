@@ -60,7 +60,7 @@ export class SharedAnswer {
     const agrees = cached !== null && parts.agreesWith(cached.decisions);
     if (cached !== null && agrees === true) {
       benefit.onHit();
-      parts.use(cached);
+      parts.useAsAnswer(cached);
       return resultOfPart(cached);
     }
     this.#isWanted = agrees === false && parts.isWanted(this.#key, cached) && benefit.admits();

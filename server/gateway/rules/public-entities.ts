@@ -5,7 +5,6 @@ import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { noCallers } from '#server/graph/rules/callers.ts';
 import { excludesSomebody } from '#server/graph/rules/compiled-rules.ts';
-import { isNever } from '#server/graph/rules/logic.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { AuthorizerOptions } from './read-authorizer.ts';
@@ -29,10 +28,6 @@ export class PublicEntities {
     this.#conditionsOf = oncePer(({ grants }: Rule) =>
       grants === null ? [] : ofVisitor.ofAny(grants.filter((grant) => !excludesSomebody(grant))),
     );
-  }
-
-  mayHaveSome(rule: Rule): boolean {
-    return !isNever(this.#conditionsOf(rule));
   }
 
   /** False also if that cannot be decided. The client's own check may still succeed, by another grant. */

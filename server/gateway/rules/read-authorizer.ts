@@ -30,8 +30,6 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly plans?: ExplainedLists;
 }
 
-export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;
-
 /** Decides what rules allow a client. Nothing else in a `VisibleGraph` knows who the client is. */
 export class ReadAuthorizer {
   readonly #options: AuthorizerOptions<RuleReader>;

@@ -20,7 +20,6 @@ import { isVisibleBy, questions, ValueDecision, VisibilityDecision } from './dec
 import type { Decision, Question, VisibilityCheck } from './decisions.ts';
 import { PublicEntities } from './public-entities.ts';
 import type { AuthorizerOptions, VisibleEntity } from './read-authorizer.ts';
-import { RecordingAuthorizer, type OnVerdicts } from './verdicts.ts';
 import { VisibleGraph } from './visible-graph.ts';
 import type { QueryWithConditions } from './visible-queries.ts';
 
@@ -43,8 +42,8 @@ export class RecordingGraph extends VisibleGraph {
   readonly #options: AuthorizerOptions;
   #part: RecordedPart | null = null;
 
-  constructor(options: AuthorizerOptions<Reader>, onVerdicts?: OnVerdicts) {
-    super(options, onVerdicts && new RecordingAuthorizer(options, onVerdicts));
+  constructor(options: AuthorizerOptions<Reader>) {
+    super(options);
     this.#options = options;
     this.#reader = options.reader;
     this.#rights = rightsOf(options.declarations);

@@ -8,7 +8,7 @@ import { propertyName } from '#server/graph/schema-names.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { policyOf } from '../context/run-policy.ts';
 import { RunMemo, type MemoReader } from '../context/run-memo.ts';
-import type { Authorizer, VisibleEntity } from './read-authorizer.ts';
+import type { ReadAuthorizer, VisibleEntity } from './read-authorizer.ts';
 
 /** The same text for entities of a type of which the same properties are hidden. */
 export function unreadableOf({ unreadable }: VisibleEntity): string {
@@ -19,13 +19,13 @@ export function unreadableOf({ unreadable }: VisibleEntity): string {
 export class VisibleEntities {
   readonly #reader: MemoReader;
   readonly #rights: ReadRights;
-  readonly #authorizer: Pick<Authorizer, 'allows'>;
+  readonly #authorizer: Pick<ReadAuthorizer, 'allows'>;
   readonly #decisions: RunMemo<EntityId, boolean>;
   /** The client may read these entities if they have this type. An older association may lead to another one. */
   readonly #allowed: RunMemo<EntityId, EntityType>;
   readonly #readable: RunMemo<EntityId, VisibleEntity>;
 
-  constructor(reader: MemoReader, rights: ReadRights, authorizer: Pick<Authorizer, 'allows'>) {
+  constructor(reader: MemoReader, rights: ReadRights, authorizer: Pick<ReadAuthorizer, 'allows'>) {
     this.#reader = reader;
     this.#rights = rights;
     this.#authorizer = authorizer;

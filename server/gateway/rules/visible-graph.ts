@@ -14,7 +14,7 @@ import type { Place, Restriction } from '#server/graph/rules/restricted-list.ts'
 import { allOf, andThen, isPromise, perform, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { RunMemo } from '../context/run-memo.ts';
-import { ReadAuthorizer, type Authorizer, type AuthorizerOptions, type VisibleEntity } from './read-authorizer.ts';
+import { ReadAuthorizer, type AuthorizerOptions, type VisibleEntity } from './read-authorizer.ts';
 import { endsIn, newestEndIn, type UnfilteredReader } from './scanned-reader.ts';
 import { listHistoryOf } from './schema-history.ts';
 import { VisibleEntities } from './visible-entities.ts';
@@ -26,7 +26,7 @@ type EdgeName = Pick<Association, 'from' | 'type' | 'to'>;
 export class VisibleGraph implements GraphReader {
   readonly #reader: UnfilteredReader;
   readonly #rights: ReadRights;
-  readonly #authorizer: Authorizer;
+  readonly #authorizer: ReadAuthorizer;
   readonly #entities: VisibleEntities;
   readonly #restrictions: ListRestrictions;
   readonly #lists: VisibleLists;
@@ -38,7 +38,7 @@ export class VisibleGraph implements GraphReader {
   #runOfQuestions = 0;
   readonly #firstQuestion: (type: AssociationType) => ListQuestion;
 
-  constructor(options: AuthorizerOptions, authorizer: Authorizer = new ReadAuthorizer(options)) {
+  constructor(options: AuthorizerOptions, authorizer = new ReadAuthorizer(options)) {
     const { reader, declarations, history } = options;
     this.#reader = reader;
     this.#rights = rightsOf(declarations);

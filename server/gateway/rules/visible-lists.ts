@@ -38,7 +38,7 @@ import {
   type Restriction,
 } from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
+import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
 import { endsIn, type UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithConditions } from './visible-queries.ts';
@@ -76,13 +76,13 @@ export class VisibleLists {
   readonly #options: AuthorizerOptions;
   readonly #reader: UnfilteredReader;
   readonly #rights: ReadRights;
-  readonly #authorizer: Authorizer;
+  readonly #authorizer: ReadAuthorizer;
   readonly #queries: VisibleQueries;
   /** By their lists, whether counts check each entry. All runs of the operation must choose alike, or each would miss other values. */
   #areChecked: Map<string, boolean> | undefined;
   #countLookups = 0;
 
-  constructor(graph: ClientGraph, options: AuthorizerOptions, authorizer: Authorizer) {
+  constructor(graph: ClientGraph, options: AuthorizerOptions, authorizer: ReadAuthorizer) {
     this.#graph = graph;
     this.#options = options;
     this.#reader = options.reader;

@@ -15,7 +15,7 @@ import type { Restriction } from '#server/graph/rules/restricted-list.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { narrowedInList } from './narrowed-list.ts';
-import type { Authorizer, AuthorizerOptions } from './read-authorizer.ts';
+import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
 import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
 
 export type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery | RankQuery;
@@ -36,9 +36,9 @@ export class VisibleQueries {
   readonly #reader: UnfilteredReader;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
-  readonly #authorizer: Authorizer;
+  readonly #authorizer: ReadAuthorizer;
 
-  constructor(options: AuthorizerOptions, authorizer: Authorizer) {
+  constructor(options: AuthorizerOptions, authorizer: ReadAuthorizer) {
     const { reader, declarations } = options;
     this.#options = options;
     this.#reader = reader;
