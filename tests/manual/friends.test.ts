@@ -94,6 +94,11 @@ describePage('docs/friends.md', (page) => {
     expect(await ada.query(events)).toEqual({
       events: { nodes: [{ going: 2, friends: { totalCount: 0, nodes: [] } }] },
     });
+
+    await dan.block(cy);
+    const answers = '{ events { totalCount } rsvps { nodes { event { host { handle } } } } }';
+    expect(await cy.query(answers)).toEqual({ events: { totalCount: 0 }, rsvps: { nodes: [] } });
+    expect(await codeOf(cy.mutate(upsert, { input: { event, person: cy.id, isGoing: true } }))).toBe('NOT_FOUND');
   });
 
   test('only friends read a private profile', async () => {
@@ -119,6 +124,7 @@ describePage('docs/friends.md', (page) => {
     expect(await bob.query(query)).toEqual({ people: { totalCount: 4 }, posts: { totalCount: 1 } });
     expect(await ada.query(query)).toEqual({ people: { totalCount: 5 }, posts: { totalCount: 1 } });
     expect([await codeOf(bob.befriend(ada)), await codeOf(ada.befriend(bob))]).toEqual(['NOT_FOUND', 'REFUSED']);
+    expect(await codeOf(bob.block(ada))).toBe('NOT_FOUND');
     await ada.block(dan);
     expect(handlesIn(await ada.query(suggestions))).toEqual([]);
     expect(handlesIn(await ada.query('{ me { blocked { nodes { handle } } } }'))).toEqual(['dan', 'bob']);
