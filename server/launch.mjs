@@ -5,8 +5,9 @@
 //
 // Plain JavaScript that imports nothing of the project, since on a fresh clone nothing of it can run yet.
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { refuseOldNode, runProgram } from './run-program.mjs';
 
@@ -14,6 +15,8 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const binFolder = join(root, 'node_modules', '.bin');
 const wanted = packagesIn(join(root, 'package-lock.json'));
 const ownNode = `node_modules/node-${process.platform}-${process.arch}`;
+const installLock = join(root, '.cache', 'install.lock');
+const installWaitMsMax = 15 * 60_000;
 const env = { ...process.env, PATH: `${binFolder}${delimiter}${process.env.PATH ?? ''}` };
 
 /**
@@ -33,6 +36,38 @@ function packagesIn(lockFile) {
     return JSON.parse(readFileSync(lockFile, 'utf8')).packages;
   } catch {
     return {};
+  }
+}
+
+/** `npm ci` empties node_modules first, so a command in a second terminal must wait for that of the first. */
+async function installAlone() {
+  const deadline = Date.now() + installWaitMsMax;
+  mkdirSync(dirname(installLock), { recursive: true });
+  for (let isFirst = true; !tryLock(); isFirst = false) {
+    if (isFirst) process.stderr.write('Waiting for another command that installs the packages.\n');
+    if (Date.now() > deadline) {
+      process.stderr.write(`It has not finished. If there is no such command, delete ${installLock}.\n`);
+      process.exit(1);
+    }
+    await sleep(200);
+  }
+  if (!isInstalled()) install();
+  rmSync(installLock, { force: true });
+}
+
+/** The lock holds the id of its process. It is free again when that has ended. */
+function tryLock() {
+  try {
+    process.kill(Number(readFileSync(installLock, 'utf8')), 0);
+  } catch (error) {
+    if (error.code === 'ESRCH') rmSync(installLock, { force: true });
+  }
+  try {
+    writeFileSync(installLock, String(process.pid), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if (error.code === 'EEXIST') return false;
+    throw error;
   }
 }
 
@@ -71,7 +106,7 @@ if (!program) {
 }
 // Where npm has no Node for this machine, the one that is there must do.
 if (wanted[ownNode] === undefined) refuseOldNode(env);
-if (!isInstalled()) install();
+if (!isInstalled()) await installAlone();
 refuseOldNode(env);
 compile();
 runProgram(join(root, program), programArguments, { env });

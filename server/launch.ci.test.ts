@@ -1,0 +1,57 @@
+// Goal: commands that start together in a new clone install once. Method: a copy of the launcher, with a script in place of npm.
+import { execFile, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+
+/** Its npm installs only once the file `go` exists. */
+function newClone() {
+  const root = testFolder();
+  const write = (path: string, text: string): void => {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text, { mode: 0o755 });
+  };
+  for (const file of ['launch.mjs', 'run-program.mjs', 'node/process/script-end.mjs'])
+    cpSync(join(import.meta.dirname, file), join(root, 'server', file));
+  write('package-lock.json', JSON.stringify({ packages: { 'node_modules/one': { version: '1.0.0' } } }));
+  write('server/build/build.ts', '');
+  write('program.mjs', 'console.log("ran")');
+  write(
+    'bin/npm',
+    `#!/bin/sh
+    echo ci >> installs
+    while [ -e bin/npm ] && [ ! -e go ]; do sleep 0.05; done
+    mkdir node_modules && cp package-lock.json node_modules/.package-lock.json`,
+  );
+  const env = { ...process.env, PATH: [join(root, 'bin'), process.env['PATH']].join(delimiter) };
+  const installs = join(root, 'installs');
+  return {
+    write,
+    launch: () => promisify(execFile)(process.execPath, [join(root, 'server/launch.mjs'), 'program.mjs'], { env }),
+    installs: () => (existsSync(installs) ? readFileSync(installs, 'utf8') : ''),
+  };
+}
+
+describeOn('Unix', 'the launcher in a new clone', () => {
+  test('a second command waits for the installation of the first', async () => {
+    const { write, launch, installs } = newClone();
+    const first = launch();
+    await expect.poll(installs).toBe('ci\n');
+    const second = launch();
+    await new Promise((resolve) => second.child.stderr?.once('data', resolve));
+    write('go', '');
+    expect(await first).toMatchObject({ stdout: 'ran\n' });
+    expect(await second).toEqual({ stdout: 'ran\n', stderr: expect.stringMatching(/^Waiting for another command/) });
+    expect(installs()).toBe('ci\n');
+  });
+
+  test('a command that was killed while it installed keeps nobody waiting', async () => {
+    const { write, launch } = newClone();
+    write('.cache/install.lock', String(spawnSync(process.execPath, ['--version']).pid));
+    write('go', '');
+    expect(await launch()).toEqual({ stdout: 'ran\n', stderr: expect.stringMatching(/^Installing/) });
+  });
+});
