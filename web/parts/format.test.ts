@@ -13,6 +13,7 @@ describe('formats', () => {
 
   it('write a time of the reader, and leave what is not a time as it is', () => {
     expect(formatTime('2026-11-22T09:41:00')).toBe('2026-11-22 09:41');
+    expect(formatTime('0001-06-15T09:41:00')).toBe('0001-06-15 09:41');
     expect(formatTime('soon')).toBe('soon');
   });
 
