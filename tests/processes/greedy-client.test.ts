@@ -126,7 +126,9 @@ class Person {
       'open',
     );
     socket.send(JSON.stringify({ type: 'connection_init' }));
-    await once(socket, 'message');
+    await new Promise((resolve, reject) =>
+      socket.once('message', resolve).once('close', (code) => reject(new Error(`closed with ${code}`))),
+    );
     return socket;
   }
 
@@ -238,8 +240,12 @@ const floodsOfMemory: typeof floods = [
   ],
   [
     'memory with unfinished messages',
-    200,
-    async (greedy) => (await greedy.webSocket()).send(largeBody, { fin: false }),
+    1,
+    // Sending keeps this process busy for longer than a node waits for a `connection_init`, so all connect first.
+    async (greedy) => {
+      for (const socket of await Promise.all(times(200, () => greedy.webSocket())))
+        socket.send(largeBody, { fin: false });
+    },
   ],
   [
     'memory with live queries that it has read',
