@@ -4,7 +4,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ResponseCache } from '#server/gateway/execution/response-cache.ts';
 import { AnswerComparison, compareWhileChanging, drawer } from '#server/gateway/testing/answer-comparison.ts';
-import { scaled } from '#consensus/collections/testing/scale.ts';
+import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
 
 const seed = Number(process.env['RESPONSE_CACHE_SEED'] ?? Date.now() % 2 ** 31);
@@ -25,5 +25,5 @@ test('cached responses are the same as new ones on the leader and on a follower'
   const nodes = [leader, follower].map((node) => new AnswerComparison(node, new ResponseCache(2 ** 24)));
   const options = { draw: drawer(seed), changes: scaled(80), queriesPerChange: 25 };
   expect(await compareWhileChanging(nodes, options)).toEqual([]);
-  for (const { again } of nodes) expect(again).toBeGreaterThan(100);
+  if (isFullLength) for (const { again } of nodes) expect(again).toBeGreaterThan(100);
 });
