@@ -105,7 +105,7 @@ async function restart(cluster: TestCluster): Promise<void> {
 async function beHeavy(cluster: WatchedCluster, ids: readonly string[], seconds: number) {
   const { url } = await cluster.leader();
   const termOf = async (): Promise<number> => Number((await (await cluster.leader()).health(1_000))?.['term']);
-  const before = { term: await termOf(), stalls: cluster.stalls().length };
+  const before = { term: await termOf(), atMs: Date.now() };
   const over = new AbortController();
   let answered = 0;
   const readMs: number[] = [];
@@ -125,11 +125,10 @@ async function beHeavy(cluster: WatchedCluster, ids: readonly string[], seconds:
   await elapse(seconds * 1_000);
   over.abort();
   await Promise.all([...heavy, small]);
-  const stalls = cluster.stalls().slice(before.stalls);
   return {
     answered,
     readMs: median(readMs),
-    stallMs: Math.max(0, ...stalls.map(({ loopMs, waitedForCpuMs }) => loopMs - waitedForCpuMs)),
+    stallMs: cluster.longestStallMs(before.atMs),
     elections: (await termOf()) - before.term,
   };
 }

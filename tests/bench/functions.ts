@@ -81,7 +81,7 @@ async function compare(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
 async function loopWithoutEnd(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
   const leader = await cluster.leader();
   const termOf = async (): Promise<number> => Number((await (await cluster.leader()).health(1_000))?.['term']);
-  const before = { term: await termOf(), stalls: cluster.stalls().length };
+  const before = { term: await termOf(), atMs: Date.now() };
   const over = new AbortController();
   let written = 0;
   const writer = (async () => {
@@ -101,13 +101,11 @@ async function loopWithoutEnd(cluster: WatchedCluster): Promise<readonly BenchRo
   await elapse(secondsOf(4) * 5_000);
   over.abort();
   await Promise.all([writer, ...callers]);
-  const stalls = cluster.stalls().slice(before.stalls);
-  const longestMs = Math.max(0, ...stalls.map(({ loopMs, waitedForCpuMs }) => loopMs - waitedForCpuMs));
   const changes = (await termOf()) - before.term;
   return [
     {
       name: 'the longest stall of the leader while four clients call a function without end',
-      measured: longestMs,
+      measured: cluster.longestStallMs(before.atMs),
       unit: 'ms',
       target: atMost({ goal: 150, bound: 150 }),
       note: `${written} other mutations took effect`,

@@ -24,17 +24,13 @@ test(
     await withWatchedCluster(async (cluster) => {
       const leader = await cluster.leader();
       const [ada] = await writeCircle(leader.url);
-      const stallsBefore = cluster.stalls().length;
+      const beganAtMs = Date.now();
       for (const node of [...(await cluster.followers()), leader]) {
         const { data, errors } = await ask<object>(node.url, circleQuery, { id: ada }, { timeoutMs: answeredMsMax });
         expect(errors).toBeUndefined();
         expect(JSON.stringify(data).match(/handle/g)).toHaveLength(circleAnswers);
       }
-      const long = cluster
-        .stalls()
-        .slice(stallsBefore)
-        .filter(({ loopMs, waitedForCpuMs }) => loopMs - waitedForCpuMs > electionMs / 2);
-      expect(long).toEqual([]);
+      expect(cluster.longestStallMs(beganAtMs)).toBeLessThanOrEqual(electionMs / 2);
     }, env);
   },
   testBoundMs,
