@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { describeOn } from '#consensus/storage/testing/requirements.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { programFolder } from '#server/config/program-folder.ts';
 
 /** Its npm installs only once the file `go` exists. */
 function newClone() {
@@ -15,7 +16,7 @@ function newClone() {
     writeFileSync(join(root, path), text, { mode: 0o755 });
   };
   for (const file of ['launch.mjs', 'run-program.mjs', 'node/process/script-end.mjs'])
-    cpSync(join(import.meta.dirname, file), join(root, 'server', file));
+    cpSync(join(programFolder, 'server', file), join(root, 'server', file));
   write('package-lock.json', JSON.stringify({ packages: { 'node_modules/one': { version: '1.0.0' } } }));
   write('server/build/build.ts', '');
   write('program.mjs', 'console.log("ran")');
