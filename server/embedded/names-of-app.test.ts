@@ -70,8 +70,9 @@ test('an app keeps its names, its entities can be spread, and the constraints of
       records: { edges: [{ properties: { role: 'ADMIN' }, node: { maker: null } }] },
     },
   });
+  const lineOfRecord = schema.split('\n').findIndex((line) => line.includes('type Record')) + 1;
   expect(lines.filter((line) => line.includes('SCHEMA_WARNING'))).toEqual([
-    expect.stringMatching(/graphql:16: .* has constructor/),
+    expect.stringMatching(`graphql:${lineOfRecord}: .* has constructor`),
   ]);
   for (const type of types) await change(graph, `{ create${type}(input: { name: "a" }) { commit { index } } }`);
   const { declared } = (await graph.query('{ declared { entityTypes { type plural } } }')) as {
