@@ -55,7 +55,7 @@ async function installAlone() {
   rmSync(installLock, { force: true });
 }
 
-/** The lock holds the id of its process. It is free again when that has ended. */
+/** The lock is a file with the id of its process, and is free when that has ended. Node 20 lacks the SQLite with which builds lock. */
 function tryLock() {
   try {
     process.kill(Number(readFileSync(installLock, 'utf8')), 0);

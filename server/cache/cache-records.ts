@@ -28,7 +28,7 @@ const presentBytes = 24;
 const nowhere = -1;
 /** The cost of checking a record with the wanted code, and the most work between two yields. Skipping any other record costs 1. */
 const scanWork = { withCode: 32, ofStretch: 512 };
-/** For eviction, entities are told apart by this many ages. */
+/** The most age groups into which entities are sorted for eviction. */
 const agesMax = 16_384;
 
 interface CacheRecordsOptions {

@@ -10,7 +10,7 @@ const recordsMax = recordNumbers * 0.9;
 
 /** Until the cache is full for the first time, expendable records make space for all others, down to this share of all bytes. */
 const expendableShare = 1 / 16;
-/** For each record that dies, this many are looked at. So at most one in this many is dead while nothing is evicted. */
+/** How many records are swept for each one that dies. This bounds the share of dead records while nothing is evicted. */
 const sweptPerDeath = 8;
 
 const lengthAtFirst = 64;

@@ -44,7 +44,7 @@ export interface RequestOptions {
 
 interface AttemptOptions extends RequestOptions {
   readonly key: string | null;
-  /** It is no error if the node or a proxy lacks the route, as nodes before 0.7.0 lack the check of an upload. */
+  /** A missing route counts as success. Nodes before 0.7.0 lack the route that checks an upload, and a proxy may too. */
   readonly isOptional?: boolean;
 }
 
