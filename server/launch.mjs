@@ -43,31 +43,41 @@ function packagesIn(lockFile) {
 async function installAlone() {
   const deadline = Date.now() + installWaitMsMax;
   mkdirSync(dirname(installLock), { recursive: true });
-  for (let isFirst = true; !tryLock(); isFirst = false) {
-    if (isFirst) process.stderr.write('Waiting for another command that installs the packages.\n');
+  let locks = tryLock();
+  if (locks === null) process.stderr.write('Waiting for another command that installs the packages.\n');
+  for (; locks === null; locks = tryLock()) {
     if (Date.now() > deadline) {
-      process.stderr.write(`It has not finished. If there is no such command, delete ${installLock}.\n`);
+      process.stderr.write(`It has not finished. If there is no such command, delete ${installLock}*.\n`);
       process.exit(1);
     }
     await sleep(200);
   }
   if (!isInstalled()) install();
-  rmSync(installLock, { force: true });
+  for (const lock of locks) rmSync(lock, { force: true });
 }
 
-/** The lock is a file with the id of its process, and is free when that has ended. Node 20 lacks the SQLite with which builds lock. */
-function tryLock() {
+/**
+ * Returns the files to delete after the installation, or null if another command holds the lock. Node 20 lacks the SQLite with which
+ * builds lock, so a lock is a file with the id of its process. If that has ended, the next file counts: a command that deleted the
+ * stale file might delete the new one of another command instead.
+ */
+function tryLock(staleLocks = []) {
+  const lock = staleLocks.length === 0 ? installLock : `${installLock}.${staleLocks.length}`;
   try {
-    process.kill(Number(readFileSync(installLock, 'utf8')), 0);
+    writeFileSync(lock, String(process.pid), { flag: 'wx' });
+    return [...staleLocks, lock];
   } catch (error) {
-    if (error.code === 'ESRCH') rmSync(installLock, { force: true });
+    if (error.code !== 'EEXIST') throw error;
   }
+  return isStale(lock) ? tryLock([...staleLocks, lock]) : null;
+}
+
+function isStale(lock) {
   try {
-    writeFileSync(installLock, String(process.pid), { flag: 'wx' });
-    return true;
+    process.kill(Number(readFileSync(lock, 'utf8')), 0);
+    return false;
   } catch (error) {
-    if (error.code === 'EEXIST') return false;
-    throw error;
+    return error.code === 'ESRCH';
   }
 }
 
