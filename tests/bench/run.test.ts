@@ -33,6 +33,12 @@ test('the command runs nothing if a name is removed or unknown, and says what to
   expect(stderr).toMatch(/soak was removed.*test:faults.*\n.*no benchmark nonsense.*\n.*peers/);
 });
 
+test('the command runs nothing if a flag is unknown', () => {
+  const { status, stdout, stderr } = node('tests/bench/run.ts', 'log', '--help');
+  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
+  expect(stderr).toMatch(/^The only flag is --json.\nThe benchmarks are: /);
+});
+
 const pause = atMost({ goal: 30, bound: 100 });
 const rate = atLeast({ goal: 30, bound: 100 });
 

@@ -5,11 +5,12 @@ import { load, names, whyMissing } from './support/benchmarks.ts';
 import { jsonOf, lineOf, summaryOf } from './support/report.ts';
 import type { BenchRow } from './support/row.ts';
 
-const wanted = process.argv.slice(2).filter((argument) => !argument.startsWith('--'));
+const wanted = process.argv.slice(2).filter((argument) => argument !== '--json');
 const json = process.argv.includes('--json');
 const unknown = wanted.filter((name) => !names.includes(name));
 if (wanted.length === 0 || unknown.length > 0) {
-  process.stderr.write([...unknown.map(whyMissing), `The benchmarks are: ${names.join(', ')}\n`].join('\n'));
+  const reasons = unknown.map((word) => (word.startsWith('-') ? 'The only flag is --json.' : whyMissing(word)));
+  process.stderr.write([...new Set(reasons), `The benchmarks are: ${names.join(', ')}\n`].join('\n'));
   process.exit(2);
 }
 
