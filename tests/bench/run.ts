@@ -9,8 +9,7 @@ const wanted = process.argv.slice(2).filter((argument) => argument !== '--json')
 const json = process.argv.includes('--json');
 const unknown = wanted.filter((name) => !names.includes(name));
 if (wanted.length === 0 || unknown.length > 0) {
-  const reasons = unknown.map((word) => (word.startsWith('-') ? 'The only flag is --json.' : whyMissing(word)));
-  process.stderr.write([...new Set(reasons), `The benchmarks are: ${names.join(', ')}\n`].join('\n'));
+  process.stderr.write([...new Set(unknown.map(whyMissing)), `The benchmarks are: ${names.join(', ')}\n`].join('\n'));
   process.exit(2);
 }
 

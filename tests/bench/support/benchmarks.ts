@@ -36,6 +36,7 @@ function instead(other: string, ...gone: readonly string[]): readonly (readonly 
 }
 
 export function whyMissing(name: string): string {
+  if (name.startsWith('-')) return 'The only flag is --json.';
   const other = removed.get(name);
   return other === undefined
     ? `There is no benchmark ${name}.`
