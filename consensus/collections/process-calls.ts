@@ -23,7 +23,7 @@ export function callsOver<Theirs extends object, Own extends object = object>(
   return createBirpc<Theirs, Own>(own, {
     // The callback takes the error if the other process has ended.
     post: (instafaceCall: unknown) => void channel.send?.({ instafaceCall }, () => undefined),
-    // birpc awaits what `on` returns before its first call, and that call would miss a `$close` meanwhile.
+    // `on` must return nothing. birpc would await the value before its first call, and miss a `$close` during that wait.
     on: (listener) =>
       void channel.on('message', (sent) => sent?.instafaceCall !== undefined && listener(sent.instafaceCall)),
     eventNames: [...events],
