@@ -95,7 +95,7 @@ spec:
           labelSelector: { matchLabels: { app: instaface } }
       containers:
         - name: node
-          image: instaface:0.8.0
+          image: instaface:0.9.0
           args: [node]
           ports:
             - { name: clients, containerPort: 4000 }
