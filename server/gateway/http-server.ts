@@ -128,6 +128,7 @@ class Gateway {
       });
     this.#site = new Site({
       ...config,
+      routes: this.#routes,
       clientFolder: options.clientFolder,
       clientPolicy: () => clientPolicy(this.#origins.connectSources()),
     });

@@ -6,6 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { build, preview } from 'vite';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { plainPageId } from '#schema/account-links.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { updateClient } from '#server/command-line/start/prepare-folder.ts';
 import { programFolder } from '#server/config/program-folder.ts';
@@ -180,7 +181,8 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
     await page.evaluate(`navigator.serviceWorker.register('/${type}.js', { type: '${type}' })`);
     await page.evaluate('navigator.serviceWorker.ready');
     await send(page, 'Mail me a link', { Email: email });
-    expect((await page.goto(await mailed()))?.fromServiceWorker()).toBe(type === 'module');
+    const shown = await (await page.goto(await mailed()))?.text();
+    expect(shown?.includes(plainPageId)).toBe(type === 'classic');
     await send(page, 'Create the account', { Handle: 'ada', Name: 'Ada' });
     await page.getByText('Hello Ada').waitFor();
   });

@@ -97,6 +97,21 @@ test('the nearest 404.html is sent whole, unless _redirects names a page for all
   expect(await answersAt(['/posts/7', '/gone.js'], html)).toEqual(['app', 404]);
 });
 
+test.for([
+  ['/* /shell.html 200!', 'shell'],
+  ['/* /shell.html 200 # for the router', 'shell'],
+  ['\uFEFF/*\t/shell.html\t200!\t#forced\r\n', 'shell'],
+  ['# /* /index.html 200\n/* /shell 200\n/* /index.html 200', 'shell'],
+  ['/* /m%C3%BC?from=all 200', 'folder'],
+  ['/* /shell.html 200 Country=de', 404],
+  ['/* /shell.html # 200', 404],
+  ['/* /shell.html 2000', 404],
+  ['/* /../outside.html 200', 404],
+] as const)('with %j in _redirects, a deep link gets %s', async ([rules, answer]) => {
+  build({ '404.html': 'lost', 'shell.html': 'shell', 'mü/index.html': 'folder', 'a.js': 'code', _redirects: rules });
+  expect(await answersAt(['/posts/7', '/a.js'], html)).toEqual([answer, 'code']);
+});
+
 test('a file that a person has named is gone with its build, and code that the bundle imports stays', async () => {
   const named = [
     'staff-salaries.pdf',
@@ -132,7 +147,7 @@ test.each([1, 300_000])(
     const script = `// Ours.\n"use strict"; '${'ä'.repeat(count)}'; (function () { return this === undefined; })()`;
     build({ 'sw.js': script });
     const { text } = await gateway.fetch('/sw.js', { headers: { 'service-worker': 'script' } });
-    const ofNode = ['account-link/#a', 'open-id/via/google/a', '_/', 'files/a', 'api/unsubscribe', 'graphql?a'];
+    const ofNode = ['_/', 'files/a', 'pictures/a#b', 'api/unsubscribe', 'graphql?a'];
     const hidden: string[] = [];
     const addEventListener = (_: string, listener: (event: object) => void): void => {
       for (const path of ['', 'posts/7', 'metrics-guide', ...ofNode])
@@ -142,7 +157,7 @@ test.each([1, 300_000])(
             stopImmediatePropagation: () => hidden.push(path),
           });
     };
-    const self = { URL, addEventListener, location: new URL('https://a.example/app/sw.js') };
+    const self = { Object, URL, addEventListener, location: new URL('https://a.example/app/sw.js') };
     expect([runInNewContext(text, { self }), text.endsWith(script), hidden]).toEqual([true, true, ofNode]);
   },
 );

@@ -1,8 +1,13 @@
 /** Chooses the page for a path that has no file, as static hosts do. */
 import { readFile } from 'node:fs/promises';
-import { findFile, nullIfAbsent } from './static-files.ts';
+import { decoded, findFile, nullIfAbsent } from './static-files.ts';
 
 const depthMax = 8;
+/**
+ * A line of `_redirects` that gives all paths one page. A comment may end it, but no condition such as `Country=de`.
+ * `200!` would also hide the files that exist. Here these still win, since the page needs its scripts.
+ */
+const catchAllLine = /^\/\*\s+(\/[^\s?#]*)\S*\s+200!?(?:\s+#.*)?$/;
 
 interface Fallback {
   readonly path: string;
@@ -22,13 +27,20 @@ export async function findFallback(
   const pages = asked.isRoute ? ['200.html', '404.html'] : ['404.html', '200.html'];
   const nearest = parents.flatMap((parent) => pages.map((page) => `${parent}/${page}`));
   const target = asked.isRoute ? await catchAllTarget(folder) : undefined;
-  for (const path of [...(target ? [target] : []), ...nearest, '/index.html'])
-    if (await findFile(folder, path)) return { path, isErrorPage: path !== target && path.endsWith('/404.html') };
+  // As in a URL, the target may leave out `.html` or `/index.html`.
+  const targets = target ? [target, `${target}.html`, `${target}/index.html`] : [];
+  for (const path of [...targets, ...nearest, '/index.html'])
+    if (await findFile(folder, path))
+      return { path, isErrorPage: !targets.includes(path) && path.endsWith('/404.html') };
   return null;
 }
 
 async function catchAllTarget(folder: string): Promise<string | undefined> {
   const file = await findFile(folder, '/_redirects');
   const rules = file && (await readFile(file, 'utf8').catch(nullIfAbsent));
-  return /^[ \t]*\/\*[ \t]+(\/\S*)[ \t]+200[ \t]*$/m.exec(rules ?? '')?.[1]?.replace(/\/$/, '/index.html');
+  for (const line of (rules ?? '').split('\n')) {
+    const target = catchAllLine.exec(line.trim())?.[1];
+    if (target !== undefined) return decoded(target)?.replace(/\/$/, '/index.html');
+  }
+  return undefined;
 }

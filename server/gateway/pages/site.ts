@@ -6,19 +6,27 @@ import { findFallback } from './fallback-page.ts';
 import { contentTypeOf } from './file-names.ts';
 import { isCode, isHashed } from './hashed-files.ts';
 import { keptCopyOf } from './kept-assets.ts';
-import { guardedWorker, isForWorker } from './service-worker.ts';
-import { findFile, isPublicPath, serveFile } from './static-files.ts';
+import { guardedWorker, isForWorker, type RoutePlace } from './service-worker.ts';
+import { decoded, findFile, isPublicPath, serveFile } from './static-files.ts';
 
 /** The app chooses its own content security policy. Maps and embedded videos need the usual referrer of browsers. */
 const appHeaders = { 'referrer-policy': 'strict-origin-when-cross-origin', 'x-frame-options': 'SAMEORIGIN' };
 /** Another node, or the next build, may have a missing file. */
 const uncached = { 'cache-control': 'no-store' };
+/** The paths of the gateway itself. The app's worker keeps the forms that are posted to `/api/`, as for a share target. */
+const gatewayPlaces: readonly RoutePlace[] = [
+  ...['/graphql', '/metrics', '/_'].map((path) => ({ method: 'GET', path })),
+  ...['/api/', '/health/', '/_/'].map((prefix) => ({ method: 'GET', prefix })),
+  { method: 'POST', path: '/graphql' },
+];
 
 interface SiteOptions extends Pick<GatewayConfig, 'dataFolder' | 'pages'> {
   /** The folder of the built console. */
   readonly clientFolder: string;
   /** The content security policy of the console. */
   readonly clientPolicy: () => string;
+  /** The routes of the modules. */
+  readonly routes: readonly RoutePlace[];
 }
 
 /** Answers the paths that no route takes: with the app's pages and the console under `/_/`, or with the console alone. */
@@ -57,15 +65,16 @@ export class Site {
   async #serveApp(exchange: Exchange, sent: string, folder: string): Promise<void> {
     const path = decoded(sent);
     if (path === null || !isPublicPath(path)) return serveFallback(exchange, sent, folder);
-    const { dataFolder } = this.#options;
+    const { dataFolder, routes } = this.#options;
     const isFolder = path.endsWith('/');
     const places = [
       ...(isFolder ? [`${path}index.html`] : [path, `${path}.html`]).map((path) => ({ folder, path })),
       ...(dataFolder && isCode(path) ? [keptCopyOf(dataFolder, path)] : []),
     ];
+    const guarded = (text: string): string => guardedWorker(text, rootFrom(sent), [...gatewayPlaces, ...routes]);
     const manner =
       isForWorker(exchange.request) && /\.m?js$/.test(path)
-        ? { headers: { ...appHeaders, ...uncached }, edit: (text: string) => guardedWorker(text, rootFrom(sent)) }
+        ? { headers: { ...appHeaders, ...uncached }, edit: guarded }
         : { headers: appHeaders, isImmutable: isHashed(path) };
     for (const place of places) if (await serveFile(exchange, { ...place, ...manner })) return;
     // The relative URLs of a page work only at its own path, with or without the slash.
@@ -93,15 +102,6 @@ async function serveFallback(exchange: Exchange, sent: string, folder: string): 
       return;
   }
   replyNotBuilt(exchange, 503, 'The pages are not built: the folder of <code>--pages</code> has no index.html.');
-}
-
-/** Null if the encoding is invalid. */
-function decoded(path: string): string | null {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return null;
-  }
 }
 
 /**

@@ -33,6 +33,15 @@ export interface StaticFile {
   readonly edit?: ((text: string) => string) | undefined;
 }
 
+/** The path without its percent-encoding. Null if the encoding is invalid. */
+export function decoded(path: string): string | null {
+  try {
+    return decodeURIComponent(path);
+  } catch {
+    return null;
+  }
+}
+
 /** Whether a path may be served. Names that begin with a dot lead upwards, or are for tools. */
 export function isPublicPath(path: string): boolean {
   return path.startsWith('/') && !path.includes('\0') && !/\/[./]|\\/.test(path.replace(/^\/\.well-known\//, '/'));
