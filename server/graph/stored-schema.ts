@@ -32,9 +32,6 @@ import { recordInputs, type RecordedInputs } from './schema-change/recorded-inpu
 export const schemaEntityId = 0 as EntityId;
 export const schemaEntityType: EntityType = '__Schema';
 
-/** For mixed nodes of 0.7.0: without this in the record, they search in the words of 0.4.0. */
-const textsVersion = 2;
-
 /** An association type as it was declared when its newest inverse was recorded. */
 export type StoredAssociation = {
   /** All types that entities at this end have had (`joinTypes`). */
@@ -78,7 +75,7 @@ export interface StoredSchema {
   /** The progress of each backfill (`backfillsOf`), and a mark for each combination (`withMarkedCombinations`). */
   readonly computed: Progresses;
   readonly guards: readonly Guard[];
-  /** Absent: no leader has written it yet, or one of 0.7.0 has dropped it. */
+  /** Absent: no leader has written it yet, or the last one was of 0.7.0 or earlier. */
   readonly ruleInputs?: RecordedInputs;
   /** The last declared `@default` of each property, by `defaultName`. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
@@ -132,7 +129,6 @@ export function schemaProperties({
   return {
     associations: Object.fromEntries(associations),
     keys: Object.fromEntries(keys),
-    texts: textsVersion,
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),

@@ -1,11 +1,12 @@
 // Goal: the accounts, pictures, computed values, jobs, long texts and rules that released versions stored go on working,
 // from their data folders, backup files and archives. Method: these are kept in `tests/fixtures`.
-import { existsSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import sharp from 'sharp';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { restoreUntilCommand } from '#server/command-line/archive-commands.ts';
+import { checkCommand } from '#server/command-line/check-command.ts';
 import { recoverCommand, restoreCommand } from '#server/command-line/database-commands.ts';
 import { holdFile } from '#server/config/hold-file.ts';
 import { findCommits } from '#server/node/archive/find-commits.ts';
@@ -16,7 +17,12 @@ import {
   startSteadyCluster,
   type TestCluster,
 } from '#tests/support/cluster/cluster-process.ts';
-import { fixtureNames, readFixture, type DataFixture } from '#tests/support/stored-data/data-fixture.ts';
+import {
+  fixtureNames,
+  readFixture,
+  type DataFixture,
+  type FixtureName,
+} from '#tests/support/stored-data/data-fixture.ts';
 import {
   albumQuery,
   bearing,
@@ -27,8 +33,9 @@ import {
   signIn,
   type AlbumAnswer,
 } from '#tests/support/stored-data/fixture-app.ts';
-import { emails, guide, papers } from '#tests/support/stored-data/fixture-files.ts';
-import { sides } from '#tests/support/stored-data/fixture-gallery.ts';
+import { emails, guide, longPaper, paper } from '#tests/support/stored-data/fixture-files.ts';
+import { largeScanSide, sides } from '#tests/support/stored-data/fixture-gallery.ts';
+import { readReminders, reminders, setReminder } from '#tests/support/stored-data/fixture-reminders.ts';
 import { messagesOfHall, roomsQuery, type Rooms } from '#tests/support/stored-data/fixture-rooms.ts';
 
 const envOf = (fixture: DataFixture) => ({ ...fixture.env, INSTAFACE_ACCOUNTS: '1' });
@@ -67,6 +74,8 @@ describe.each([
   ['backup file and archive of 0.6.0', 'files', fromBackup],
   ['data folder of 0.7.0', 'triggers', fromFolder],
   ['backup file and archive of 0.7.0', 'triggers', fromBackup],
+  ['data folder of 0.8.0', 'jobs', fromFolder],
+  ['backup file and archive of 0.8.0', 'jobs', fromBackup],
 ] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
@@ -74,6 +83,7 @@ describe.each([
   });
   afterAll(() => cluster?.stop());
 
+  const isSince = (first: FixtureName): boolean => fixtureNames.indexOf(fixture) >= fixtureNames.indexOf(first);
   const url = (): string => cluster.urls.at(-1) ?? '';
   const album = async (token: string) => (await askForData<AlbumAnswer>(url(), albumQuery, {}, bearing(token))).album;
 
@@ -100,7 +110,7 @@ describe.each([
   test('a picture has the same bytes', async () => {
     const { cover } = await album((await signIn(url(), 'noor')).token);
     // In a strict app, only operators get the original.
-    const sent = await (fixtureNames.indexOf(fixture) >= fixtureNames.indexOf('strict')
+    const sent = await (isSince('strict')
       ? fetch(`${url()}/pictures/export?address=${cover}`, {
           method: 'POST',
           ...bearing((await signIn(url(), 'mira')).token),
@@ -148,9 +158,10 @@ describe.each([
       const bytes = await (await fetch(`${url()}/${address}`)).bytes();
       return (await sharp(bytes).raw().toBuffer({ resolveWithObject: true })).info.width;
     };
-    expect({ poster: await sideOf(gallery.poster), scans: await Promise.all(gallery.scans.map(sideOf)) }).toEqual(
-      sides,
-    );
+    expect({ poster: await sideOf(gallery.poster), scans: await Promise.all(gallery.scans.map(sideOf)) }).toEqual({
+      poster: sides.poster,
+      scans: isSince('jobs') ? [sides.scan] : [sides.scan, largeScanSide],
+    });
     expect(await sideOf(`${gallery.poster}?size=tiny`)).toBe(160);
     for (const scan of gallery.scans) expect((await fetch(`${url()}/${scan.split('?')[0]}`)).ok).toBe(false);
   });
@@ -184,10 +195,11 @@ describe.each([
     const query = '{ binder(name: "Trip") { guide guideDetails { name } papers } }';
     const { token } = await signIn(url(), 'noor');
     const { binder } = await askForData<{ binder: Binder }>(url(), query, {}, bearing(token));
+    const papers = isSince('jobs') ? [paper] : [paper, longPaper];
     const texts = [binder.guide, ...binder.papers].map(async (path) => (await fetch(`${url()}/${path}`)).text());
     expect(await Promise.all(texts)).toEqual(await Promise.all([guide, ...papers].map((file) => file.text())));
     expect(binder.guideDetails).toEqual({ name: guide.name });
-    for (const paper of binder.papers) expect((await fetch(`${url()}/${paper.split('?')[0]}`)).ok).toBe(false);
+    for (const path of binder.papers) expect((await fetch(`${url()}/${path.split('?')[0]}`)).ok).toBe(false);
   });
 
   if (fixture === 'files') return;
@@ -201,6 +213,29 @@ describe.each([
     });
   });
 
+  if (isSince('jobs')) {
+    test('jobs are replaced and cancelled by their stored keys', async () => {
+      const options = bearing((await signIn(url(), 'mira')).token);
+      expect(await readReminders(url(), options)).toEqual(reminders);
+      await askForData(url(), setReminder, { key: 'tide 海', text: 'Low' }, options);
+      await askForData(url(), setReminder, { key: 'ferry' }, options);
+      expect(await readReminders(url(), options)).toEqual({ 'tide 海': 'Low' });
+    });
+
+    test('a maximum and a count with a condition go on from the stored ones', async () => {
+      const options = bearing((await signIn(url(), 'mira')).token);
+      const query = 'query @read(consistency: LINEARIZABLE) { album(title: "Coast") { bestStars praiseCount } }';
+      expect(await askForData(url(), query, {}, options)).toEqual({ album: { bestStars: 5, praiseCount: 1 } });
+      await askUntilAnswered(
+        url(),
+        'mutation { deleteReviews(input: { where: { stars: { eq: 5 } } }) { count } }',
+        {},
+        options,
+      );
+      expect(await askForData(url(), query, {}, options)).toEqual({ album: { bestStars: 2, praiseCount: 0 } });
+    });
+  }
+
   if (start === fromBackup) return;
 
   test('the pending triggers of a deletion each take effect once', async () => {
@@ -211,4 +246,22 @@ describe.each([
     expect(early).toBeGreaterThan(0);
     expect(early).toBeLessThan(messagesOfHall);
   });
+});
+
+// 0.7.0 has not recorded what its rules read, so the same change passes there.
+test.each([
+  ['triggers', []],
+  ['jobs', [expect.stringMatching(/Essay\.isDraft[^]*the rule to read Essay/)]],
+] as const)('a changed type of what a rule reads is judged by the record of the fixture %s', async (name, errors) => {
+  const fixture = readFixture(name);
+  const [data, app] = [testFolder(), testFolder()];
+  cpSync(join(fixture.data, 'graph.db'), join(data, 'graph.db'));
+  cpSync(join(fixture.data, '..', 'app'), app, { recursive: true });
+  const schema = join(app, 'instaface.graphql');
+  const changed = readFileSync(schema, 'utf8')
+    .replace('isDraft: Boolean! @default(value: false)', 'isDraft: Int! @default(value: 0)')
+    .replace('isDraft: { eq: false }', 'isDraft: { eq: 0 }');
+  writeFileSync(schema, changed);
+  const { text } = await checkCommand({ flags: { schema }, data, urls: null, json: true });
+  expect(JSON.parse(text)).toMatchObject({ errors });
 });

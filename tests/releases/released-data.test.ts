@@ -33,6 +33,7 @@ const statuses = {
   strict: 624,
   files: 614,
   triggers: 630,
+  jobs: 631,
 } as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {

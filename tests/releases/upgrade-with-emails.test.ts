@@ -51,11 +51,10 @@ test('a former mailbox stays closed, and first links work at both releases', { t
     const create = `signUpWithLink(input: { email: "cy@new.example" }, ${await codeFor('cy@new.example')}) { name }`;
     expect([await outcome(first, create), await outcome(first, create)]).toEqual(['done', 'BAD_INPUT']);
     await outcome(last, `signUp(input: { email: "di@new.example" }, ${password}) { name }`).then(mailedCode);
-    expect(await outcome(first, await invite('early@new.example'))).toBe('SCHEMA_DIFFERS');
+    expect(await outcome(first, await invite('early@new.example'))).toBe('done');
     const signInCy = `mutation { it: signInWithLink(${await codeFor('cy@new.example')}) { token } }`;
     const cy = bearing((await askForData<{ it: { token: string } }>(first, signInCy)).it.token);
-    const moveCy = 'requestEmailConfirmation(email: "cy@home.example")';
-    expect([await outcome(last, moveCy, cy), await outcome(first, moveCy, cy)]).toEqual(['BAD_INPUT', 'done']);
+    expect(await outcome(first, 'requestEmailConfirmation(email: "cy@home.example")', cy)).toBe('done');
     expect(await outcome(last, `confirmEmail(${await mailedCode()})`, cy)).toBe('done');
     for (const [email, byPassword] of Object.entries({
       'n1@last.example': 'done',

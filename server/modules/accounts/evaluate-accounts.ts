@@ -44,8 +44,6 @@ const accountChange: ModuleOperation = {
 
 export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
   'change-account': accountChange,
-  // For mixed nodes of 0.7.0: they send this name for a change with `removedEmail`.
-  'remove-account-email': accountChange,
   'accept-invitation': { ...accountChange, evaluate: acceptInvitation },
   'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {

@@ -5,11 +5,10 @@ import { bearing } from './fixture-app.ts';
 
 export const guide = new File(['%PDF-1.7 a guide'], 'Führer 海.pdf', { type: 'application/pdf' });
 
-/** The second is too large for the log. */
-export const papers = [
-  new File(['a,b\n1,2\n'], 'sums.csv', { type: 'text/csv' }),
-  new File(['a long line\n'.repeat(30_000)], 'long.txt', { type: 'text/plain' }),
-];
+export const paper = new File(['a,b\n1,2\n'], 'sums.csv', { type: 'text/csv' });
+
+/** A second paper, which is too large for the log. Only the fixtures of 0.6.0 and 0.7.0 have it. */
+export const longPaper = new File(['a long line\n'.repeat(30_000)], 'long.txt', { type: 'text/plain' });
 
 export const emails = { mira: 'Mira@Example.org', noor: 'noor@bücher.example' } as const;
 
@@ -19,7 +18,7 @@ export async function writeFilesAndEmails(url: string, token: string): Promise<v
   const input = {
     name: 'Trip',
     guide: await client.sendFile(guide),
-    papers: await Promise.all(papers.map((paper) => client.sendFile(paper, { private: true }))),
+    papers: [await client.sendFile(paper, { private: true })],
   };
   const create = 'mutation ($input: CreateBinderInput!) { createBinder(input: $input) { binder { id } } }';
   await askForData(url, create, { input }, bearing(token));

@@ -5,7 +5,10 @@ import { askForData, askUntilAnswered } from '../cluster/cluster-process.ts';
 import { bearing } from './fixture-app.ts';
 
 /** The pictures are squares with these sides. Without compression, those over 320 pixels are too large for the log. */
-export const sides = { poster: 340, scans: [20, 330] } as const;
+export const sides = { poster: 340, scan: 20 } as const;
+
+/** The side of a second scan. Only the fixtures up to 0.7.0 have it. */
+export const largeScanSide = 330;
 
 /** In the order of their creation. The gallery lists them in this order too, so the newest entity comes last. */
 const titles = ['Zebra print', 'Дон print', 'apple print', 'Ärmel print', 'Яр print', 'Birke print'];
@@ -48,7 +51,7 @@ export async function writeGallery(url: string, token: string): Promise<void> {
     const bytes = new Uint8Array(await square.png({ compressionLevel: 0 }).toBuffer());
     return await connect([url], { token }).sendPicture(new Blob([bytes], { type: 'image/png' }), options);
   };
-  const scans = await Promise.all(sides.scans.map((side) => send(side, { private: true })));
+  const scans = [await send(sides.scan, { private: true })];
   const operations = [
     { createGallery: { name: 'Hall', poster: await send(sides.poster), scans } },
     ...titles.map((title, nth) => ({ createPrint: { title, year: 1990 + (nth % 2) } })),

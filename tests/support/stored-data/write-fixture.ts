@@ -1,7 +1,7 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/triggers
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/jobs
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
-// That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests.
+// That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests and READMEs.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded
 // idempotency keys, an unfinished large deletion, all that the files `fixture-*.ts` write, a backup file and an archive.
 import { execFileSync } from 'node:child_process';
@@ -22,6 +22,7 @@ import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
 import { writeApp, writeLostEssay } from './fixture-app.ts';
 import { writeFilesAndEmails } from './fixture-files.ts';
 import { listsOfPrints, readPrints, writeGallery } from './fixture-gallery.ts';
+import { writeReminders } from './fixture-reminders.ts';
 import { beginDeletingHall, writeRooms } from './fixture-rooms.ts';
 import { unpackProgram } from './program-copy.ts';
 
@@ -66,6 +67,7 @@ try {
   await writeGraph(cluster);
   const [url = ''] = cluster.urls;
   await writeRooms(url);
+  await writeReminders(url);
   await untilMaterialized(url);
   const backup = ['backup', join(target, 'backup.db'), '--overwrite', '--data', cluster.folder, '--url', url];
   execFileSync(process.execPath, [old.program, ...backup], { stdio: 'inherit' });
