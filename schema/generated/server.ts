@@ -145,6 +145,8 @@ export type AssociationPayload = {
 export type BatchInput = {
   /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   readonly allowIncomplete?: InputMaybe<Scalars['Boolean']['input']>;
+  /** For operators who import an export with the same schema: `createEntity` and `addAssociation` take values that were stored before the schema refused them. */
+  readonly asStored?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
   /** For imports: an association that exists keeps its time if an operation gives none, and the properties that the operation does not name. */
@@ -725,8 +727,12 @@ export type DateTimeFilter = {
 
 /** The entity types that the schema of a node declares. */
 export type Declared = {
+  /** The data that the schema gives up with `@abandon`. Empty unless the client is an operator. */
+  readonly abandoned: ReadonlyArray<Scalars['String']['output']>;
   /** What depends on these entities, as far as this client may read it. Nothing is deleted. */
   readonly deletion: Maybe<DeletionPreview>;
+  /** A hash of the types and rules, which is equal for equal schemas. Null unless the client is an operator. */
+  readonly digest: Maybe<Scalars['String']['output']>;
   /** The entity types. */
   readonly entityTypes: ReadonlyArray<DeclaredEntityType>;
   /** For operators: the last 200 lines that functions have logged at the reachable nodes, the latest first. A node forgets them when it stops. */

@@ -1,12 +1,14 @@
 // Goal: a change of the schema is refused exactly if a rule or a deletion would misread stored data, and its advice works.
 // Method: `check` at a running node, `check` at its database and a start must agree on each edit of one app.
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
+import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
+import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
 import type { Graph } from './start.ts';
-import { change, newFolder } from './testing/app-with-functions.ts';
+import { change, codeOf, newFolder } from './testing/app-with-functions.ts';
 import { startPatiently } from './testing/start-patiently.ts';
 
 const first = `extend schema @strict
@@ -95,6 +97,26 @@ async function storedApp() {
       }
       graph = await start(running);
       return { findings, lost: lost.map(({ subject }) => subject).toSorted(), said: errors.join('\n') };
+    },
+    /** Imports the export into an empty graph with the same schema. Returns the causes of the lines that were left out. */
+    async exportAndImport() {
+      const [original, again] = [join(folder, 'original.jsonl'), join(folder, 'again.jsonl')];
+      const at = ({ url }: Graph) => ({ urls: [url], onProgress: () => undefined });
+      await using copy = await startPatiently({ memory: true, schema: file, social: false, port: 0 });
+      const exported = await exportGraph({ file: original, ...at(graph) });
+      const { summary } = await importFile({ file: original, ...at(copy) });
+      const { associations, entities } = await exportGraph({ file: again, ...at(copy) });
+      expect(summary).toMatchObject({ entities, associations });
+      expect(entities + associations + summary.linesLeftOut).toBe(exported.entities + exported.associations);
+      const notesIn = async (each: Graph, reader: string) =>
+        (await each.as(reader).query<{ notes: { totalCount: number } }>('{ notes { totalCount } }')).notes.totalCount;
+      for (const reader of ['ada', 'bob', 'eve'])
+        expect(await notesIn(copy, reader)).toBeLessThanOrEqual(await notesIn(graph, reader));
+      // The copy has all values, and stores its defaults too.
+      for (const values of readFileSync(original, 'utf8').match(/"properties":{"[^}]+/g) ?? [])
+        expect(readFileSync(again, 'utf8')).toContain(values);
+      const leftOut = summary.leftOutFile === null ? '' : readFileSync(summary.leftOutFile, 'utf8');
+      return [...new Set(leftOut.match(/(?<=^# line \d+: ).*/gm))];
     },
     /** Starts a copy of the data with one schema after the other. */
     async startCopy(...texts: readonly string[]): Promise<void> {
@@ -219,6 +241,42 @@ test.for(Object.entries(refused))('refused: %s', async ([, [edits, lost, said, a
   if (advised) await app.startCopy(edited(advised, next));
   // Once the cluster runs the schema, it starts without `@abandon` too.
   await app.startCopy([next, ...(result.said.match(/extend schema @abandon\(.*\)/g) ?? [])].join('\n'), next);
+});
+
+/** What an import leaves out after these changes. */
+const leftOutAfter: Readonly<Record<string, readonly string[]>> = {
+  'a renamed list': ['the schema no longer declares Person.blocked'],
+  'a renamed type': [
+    'the schema has abandoned Ban',
+    'the schema no longer declares Ban.club',
+    'the schema no longer declares Ban.person',
+  ],
+  'the renamed other end of a list': ['the schema no longer declares Ban.club'],
+  'another target': ['shownIn no longer leads to a Club'],
+  'a list of a denial made single': ['blocked is no longer a list, and has a newer entry'],
+  'a renamed association with RESTRICT': ['the schema no longer declares pays'],
+  'fields that move into an interface': [
+    'the schema no longer declares Note.author',
+    'the schema no longer declares Task.author',
+  ],
+};
+
+test.for(Object.entries(refused))('the export is imported after @abandon: %s', async ([name, [edits, lost]]) => {
+  const app = await storedApp();
+  const abandoned = lost.map((data) => `extend schema @abandon(data: "${data}")`);
+  expect((await app.deploy([edited(edits), ...abandoned].join('\n'))).lost).toEqual([]);
+  expect(await app.exportAndImport()).toEqual(leftOutAfter[name] ?? []);
+});
+
+test('only an operator writes values as they were stored', async () => {
+  await using graph = await startPatiently({ memory: true, schema: first, social: false });
+  const operation = '{ createEntity: { type: "Person", properties: { handle: "ada", strikes: "many" } } }';
+  const batch = (asStored: boolean) =>
+    `{ batch(input: { asStored: ${asStored}, operations: [${operation}] }) { ids } }`;
+  expect(await codeOf(change(graph, batch(false)))).toBe('BAD_INPUT');
+  await expect(change(graph.as('ada'), batch(true))).rejects.toThrow('only operators may set asStored');
+  expect(await graph.as('ada').query('{ declared { digest } }')).toEqual({ declared: { digest: null } });
+  expect(await codeOf(change(graph, batch(true)))).toBe('done');
 });
 
 const withoutBlocks = { '"author.blocked", ': '', 'blocked: [Person!]!': '' };

@@ -13,6 +13,7 @@ import { readEach } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { SelectedList } from '#server/graph/evaluation/selected-list.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { emailSubjectIn, peopleNamed } from '#server/graph/person-names.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import {
@@ -160,9 +161,14 @@ function entityByKey({ type: name, property, value }: Asked<'unique'>, access: A
     throw new Refusal('BAD_INPUT', `a ${name} is not found by ${property.toWellFormed()}, only by: ${names}`);
   }
   if (value === '') return null;
-  const spellings = spellingsOf(value);
-  draft.need(spellings.map((key) => ({ kind: 'unique', type: found.space, key })));
-  const id = spellings.map((key) => draft.unique(found.space, key)).find((each) => each !== null) ?? null;
+  const subject = emailSubjectIn(found.space, draft.declarations);
+  const holders = (): readonly EntityId[] => {
+    if (subject !== null) return peopleNamed(draft, value, subject).map(({ id }) => id);
+    const spellings = spellingsOf(value);
+    draft.need(spellings.map((key) => ({ kind: 'unique', type: found.space, key })));
+    return spellings.flatMap((key) => draft.unique(found.space, key) ?? []);
+  };
+  const [id = null] = holders();
   const sent = id === null ? null : sentIfVisible(now.entity(id), access);
   return sent?.hidden?.includes(property) ? null : sent;
 }

@@ -128,6 +128,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'schema',
       'server/client',
       ...files,
+      'server/graph',
       'server/config',
       'server/declarations',
       'server/modules',

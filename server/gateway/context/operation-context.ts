@@ -237,6 +237,10 @@ export class OperationContext {
     return this.#options.request.actor !== undefined;
   }
 
+  get isOperator(): boolean {
+    return !this.isRestricted && (this.#options.request.role ?? 'operate') === 'operate';
+  }
+
   get #outsideGraph(): ContextOptions {
     this.#options.reader.readsMore();
     return this.#options;

@@ -34,6 +34,7 @@ export function batchMutation(typed: ReadonlyMap<string, TypedOperations>): Reso
     return {
       operations: parts.flat().map((operation) => withPositions(operation, starts)),
       ...(input.skipFunctions === true && { skipsFunctions: true }),
+      ...(input.asStored === true && { asStored: true }),
       clientPosition: (operation) => starts.findLastIndex((start) => start <= operation),
       payload: (results) => ({ ids: createdIds(starts.flatMap((start) => results[start] ?? [])) }),
     };

@@ -36,6 +36,8 @@ export const declaredResolvers: ResolverMap = {
   },
   Declared: {
     maySetCreatedAt: (_, _args, { isRestricted }) => !isRestricted,
+    digest: (_, _args, { declarations, isOperator }) => (isOperator ? declarations.digest : null),
+    abandoned: (_, _args, { declarations, isOperator }) => (isOperator ? [...(declarations.abandoned ?? [])] : []),
     hidesUndeclared: (_, _args, { declarations }) => declarations.rules?.isStrict === true,
     rights: (_, { id: text }: DeclaredRightsArgs, context, { schema }) => {
       const { id, type } = decodeGlobalId(text, 'id');

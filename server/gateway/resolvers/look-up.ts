@@ -10,7 +10,7 @@ import { hasKeysOf } from '#server/graph/stored-schema.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
-import { entityByKey } from './queries.ts';
+import { entityByValue } from './queries.ts';
 import type { Resolver } from './resolver.ts';
 
 type Arguments = Readonly<Record<string, JsonValue | undefined>>;
@@ -51,7 +51,7 @@ export function lookUp(name: string, inputs: readonly InputField[]): Resolver {
     if (id !== null || way === undefined)
       throw new GraphError('BAD_INPUT', `give either an id or ${waysText(declaration)}`);
     if ('associations' in way) return entityByCombination(context, way, { declaration, inputs, args });
-    return entityByKey(context, way.space, textOf(args[way.fields[0]]));
+    return entityByValue(context, way.space, textOf(args[way.fields[0]]));
   };
 }
 

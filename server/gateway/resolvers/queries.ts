@@ -10,6 +10,8 @@ import type {
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { emailSubjectIn, nameOfPerson } from '#server/graph/person-names.ts';
+import { readPeopleNamed } from '../context/people-named.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { comparePositions, decodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { orderOfPage } from '#server/graph/query/page-of-list.ts';
@@ -47,7 +49,7 @@ export const queryResolvers: ResolverMap = {
       const declaration = typeNamed(context.declarations.entities, type);
       if (declaration === undefined || declaration.key === null)
         throw new GraphError('BAD_INPUT', `${JSON.stringify(type.slice(0, 100))} is not an entity type with a key`);
-      return entityByKey(context, declaration.type, key);
+      return entityByValue(context, declaration.type, key);
     },
     entities: (_, args: QueryEntitiesArgs, context) =>
       allOfType(context, declaredEntity(context.declarations, args.type).type, args),
@@ -83,6 +85,18 @@ export const queryResolvers: ResolverMap = {
 function entityById({ reader }: OperationContext, text: string, name: string): MaybePromise<Entity | null> {
   const { id, type } = decodeGlobalId(text, name);
   return andThen(reader.entity(id), (entity) => (entity?.type === type ? entity : null));
+}
+
+/** The entity that a client means by a unique value. An email address that is a name finds its person in any spelling. */
+export function entityByValue(context: OperationContext, space: string, value: string): MaybePromise<Entity | null> {
+  const exact = entityByKey(context, space, value);
+  const subject = emailSubjectIn(space, context.declarations);
+  if (subject === null) return exact;
+  // The stored spelling is looked up like any other, so the rules apply.
+  const byName = (person: Entity) => entityByKey(context, space, nameOfPerson(person, subject) ?? value);
+  const others = () =>
+    andThen(readPeopleNamed(context.unfiltered, value, subject), (people) => allOf(people.map(byName)));
+  return andThen(exact, (found) => found ?? andThen(others(), (all) => all.find((each) => each !== null) ?? null));
 }
 
 export function entityByKey({ reader }: OperationContext, type: string, key: string): MaybePromise<Entity | null> {

@@ -31,9 +31,15 @@ interface Imported {
   readonly longTexts?: readonly string[];
 }
 
+interface Copied {
+  /** An operator copies it from a cluster with the same schema. Its values may be from before that schema refused them. */
+  readonly isCopy?: true;
+}
+
 export type Operation =
   | (Creation &
-      Imported & {
+      Imported &
+      Copied & {
         readonly kind: 'create-entity';
         /** For imports: later commands add the associations that the type requires. */
         readonly isIncomplete?: boolean;
@@ -51,7 +57,7 @@ export type Operation =
         readonly ifVersion: LogIndex | null;
       })
   | (Target & { readonly kind: 'delete-entity'; readonly ifVersion: LogIndex | null })
-  | {
+  | (Copied & {
       readonly kind: 'add-association';
       readonly from: EntityReference;
       readonly type: AssociationType;
@@ -66,7 +72,7 @@ export type Operation =
        * there is one, and add the given properties to its own.
        */
       readonly ifPresent: 'replace' | 'keep' | 'merge';
-    }
+    })
   | {
       /** For a single association: afterwards it leads to `to`, whatever it led to before. */
       readonly kind: 'set-association';
@@ -232,6 +238,7 @@ const identifies: Readonly<Record<Field, boolean>> = {
   properties: true,
   isIncomplete: false,
   longTexts: false,
+  isCopy: false,
   // It follows from the other fields.
   combination: false,
   // Only operations that state it have this field, so the hashes of others stay the same.
@@ -263,6 +270,16 @@ function identityOf(operation: Operation): string {
     if (value !== undefined) text += (text === '' ? start : `,${start}`) + canonicalJson(value as JsonValue);
   }
   return `{${text}}`;
+}
+
+export function asCopy(operation: Operation): Operation {
+  return operation.kind === 'create-entity' || operation.kind === 'add-association'
+    ? { ...operation, isCopy: true }
+    : operation;
+}
+
+export function isCopy(operation: Operation): boolean {
+  return 'isCopy' in operation && operation.isCopy;
 }
 
 /** The command of a person, who cannot claim to import: each new entity needs its required associations, and passes all checks. */

@@ -6,7 +6,7 @@ import { effectsPerCommandMax } from '../limits.ts';
 import type { Association, Properties } from '../entity.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import { associationName, entityTypeName, inStoredNames, replacingNewNames } from '../schema-names.ts';
-import type { EntityReference, PropertyChanges, OperationOf } from './command.ts';
+import { isCopy, type EntityReference, type PropertyChanges, type OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
 import type { GraphDraft, DeclaredEdge } from './graph-draft.ts';
 import { existingEntity, type EvaluationContext } from './evaluation-context.ts';
@@ -24,7 +24,7 @@ export function addAssociation(operation: OperationOf<'add-association'>, contex
   const given = newProperties(edge, operation.properties);
   if (present === null) {
     refuseSecond(draft, edge);
-    putNew(context, edge, { time, properties: given });
+    putNew(context, edge, { time, properties: given, isCopy: isCopy(operation) });
     return changed;
   }
   if (operation.ifPresent === 'keep') return unchanged;
@@ -95,14 +95,14 @@ function newProperties({ declaration }: DeclaredEdge, given: PropertyChanges): P
 function putNew(
   context: EvaluationContext,
   edge: DeclaredEdge,
-  content: { readonly time: TimeMs; readonly properties: Properties },
+  content: { readonly time: TimeMs; readonly properties: Properties; readonly isCopy?: boolean },
 ): void {
   const { draft } = context;
   const { from, declaration, to } = edge;
   // Validation refuses ids that are the same, but `put-entity` may turn out to stand for the other end.
   if (from === to && declaration.inverse === declaration.type)
     throw new Refusal('BAD_INPUT', `${associationName(declaration)} cannot join an entity with itself`);
-  if (!context.isDryRun) checkComplete(edge, content.properties);
+  if (!context.isDryRun && content.isCopy !== true) checkComplete(edge, content.properties);
   draft.putEdge(edge, { ...content, isNew: true });
 }
 

@@ -7,7 +7,7 @@ import { GraphError, recordedDetails } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { followCombinations, positionOfCause, takenCombination } from './combination-keys.ts';
-import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
+import { isCall, isCreation, type Command, type Operation, type OperationOf } from './command.ts';
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
 import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from '../deletion/delete-entity.ts';
@@ -128,6 +128,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     const isForSubject = (isRestricted || bindsFunctions(declarations, command)) && error instanceof Refusal;
     const { code } = error;
     const shown = new GraphError(code, isForSubject ? error.messageForSubjects : error.message, error.details);
+    if (error instanceof Refusal && error.entity !== null)
+      position ??= positionOfEntity(error.entity, command, results);
     const { message, details } = located(shown, position, command);
     return { outcome: { kind: 'refused', code, message, ...recordedDetails(details) }, effects: [] };
   }
@@ -197,6 +199,14 @@ function refuseUnknownPurge({ purges, operations }: Command, { associations, rem
 /** Names the operation in the same way as `validateCommand`, so that the sender of a batch finds it. */
 function located(error: GraphError, position: number | null, { operations }: Command): GraphError {
   return position === null || operations.length === 1 ? error : inOperation(position, error);
+}
+
+/** The position of the last operation that creates or updates the entity. Null if there is none. */
+function positionOfEntity(id: EntityId, { operations }: Command, results: readonly OperationResult[]): number | null {
+  const position = operations.findLastIndex((operation, at) =>
+    operation.kind === 'update-entity' ? operation.id === id : isCreation(operation) && results[at]?.id === id,
+  );
+  return position < 0 ? null : position;
 }
 
 function noFunctions({ name }: OperationOf<'call'>): never {

@@ -8,6 +8,7 @@ import {
   type KeySpace,
 } from '../declarations.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
+import { emailSubjectIn, keysOfName } from '../person-names.ts';
 import { spellingsOf } from '../key-text.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
 import type { Command, EntityReference, Operation, PropertyChanges, OperationOf } from './command.ts';
@@ -149,6 +150,8 @@ class KeyCollector {
       const key = Object.hasOwn(properties, property) ? properties[property] : null;
       if (typeof key !== 'string') continue;
       for (const spelling of spellingsOf(key)) this.#add({ kind: 'unique', type: space, key: spelling });
+      const subject = emailSubjectIn(space, this.#declarations);
+      if (subject !== null) for (const each of keysOfName(key, subject)) this.#add(each);
     }
   }
 

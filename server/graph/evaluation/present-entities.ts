@@ -3,8 +3,10 @@ import { combinedKey } from '../combinations.ts';
 import { keySpaces, type Combination, type Declarations } from '../declarations.ts';
 import { CheckProgress } from '../deletion/check-progress.ts';
 import { RemainingGraph } from '../deletion/remaining-graph.ts';
+import { foldedEmail } from '../email.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf, storedKey } from '../key-text.ts';
+import { emailSubjectIn, peopleNamed } from '../person-names.ts';
 import { rightsOf } from '../rules/read-rights.ts';
 import { CallerGraph } from './caller-graph.ts';
 import { holdersOf, isFoundBy } from './combination-holders.ts';
@@ -23,6 +25,8 @@ export interface PresentEntity {
   readonly type: EntityType;
   /** The refusal of a creation. Clients that may not read the entity get it. Null: it was found only because the client may read it. */
   readonly refusal: Refusal | null;
+  /** The property with the email address that has found it, if that is the name of a person. */
+  readonly keptProperty?: string | undefined;
 }
 
 /** A command whose `put-entity` operations have become updates where the entity is there. */
@@ -93,9 +97,12 @@ class Upserts {
       this.present.set(position, found);
       const name = nameOf(found.reference);
       this.#changed.set(name, merged(this.#changed.get(name), this.#givenAt(position)));
-      return { kind: 'update-entity', id: found.reference, expectedType: type, properties, ifVersion: null };
+      // A person keeps the spelling of the email address by which they were found.
+      const changes = Object.fromEntries(Object.entries(properties).filter(([name]) => name !== found.keptProperty));
+      return { kind: 'update-entity', id: found.reference, expectedType: type, properties: changes, ifVersion: null };
     }
-    for (const { space, key } of this.#keysOf(operation)) this.#created.set(`${space} ${storedKey(key)}`, position);
+    for (const { space, key } of this.#keysOf(operation))
+      this.#created.set(`${space} ${this.#sameForAll(space, key)}`, position);
     for (const combination of this.#declarations.entities.get(type)?.combinations ?? []) {
       const key = this.#keyOf(combination, this.#givenAt(position));
       if (key !== null) this.#created.set(`${combination.space} ${key}`, position);
@@ -116,8 +123,15 @@ class Upserts {
       ({ property }) => this.#caller === null || rightsOf(this.#declarations).guardOf(type, property) === undefined,
     );
     if (declaration === undefined || by === undefined) return null;
-    const reference = this.#newHolder(by.space, storedKey(by.key)) ?? this.#holder(by.space, spellingsOf(by.key));
-    return reference === null ? null : { reference, type, refusal: takenKey(declaration, by.property, by.key) };
+    const reference = this.#newHolder(by.space, this.#sameForAll(by.space, by.key)) ?? this.#holder(by.space, by.key);
+    if (reference === null) return null;
+    const keptProperty = emailSubjectIn(by.space, this.#declarations)?.property;
+    return { reference, type, refusal: takenKey(declaration, by.property, by.key), keptProperty };
+  }
+
+  /** One text for all spellings of a key. */
+  #sameForAll(space: string, key: string): string {
+    return emailSubjectIn(space, this.#declarations) === null ? storedKey(key) : foldedEmail(key);
   }
 
   #keysOf({ type, properties }: Creation) {
@@ -133,8 +147,10 @@ class Upserts {
     return created === undefined ? null : { created };
   }
 
-  #holder(space: string, spellings: readonly string[]): EntityId | null {
-    return readEach(spellings, (key) => this.#whole.unique(space, key)).find((id) => id !== null) ?? null;
+  #holder(space: string, given: string): EntityId | null {
+    const subject = emailSubjectIn(space, this.#declarations);
+    if (subject !== null) return peopleNamed(this.#whole.draft, given, subject)[0]?.id ?? null;
+    return readEach(spellingsOf(given), (key) => this.#whole.unique(space, key)).find((id) => id !== null) ?? null;
   }
 
   #withCombination(combination: Combination, given: Given): EntityReference | null {

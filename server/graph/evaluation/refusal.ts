@@ -11,6 +11,8 @@ export class Refusal extends Error {
   /** For clients that are bound by rules: it tells nothing of what they may not read. */
   readonly messageForSubjects: string;
   details: RefusalDetails = {};
+  /** Set by a check at the end of a command: the entity at fault, by which the operation is found. */
+  entity: EntityId | null = null;
 
   constructor(code: ErrorCode, message: string, messageForSubjects = message) {
     super(message);
@@ -20,6 +22,11 @@ export class Refusal extends Error {
 
   about(details: RefusalDetails): this {
     this.details = details;
+    return this;
+  }
+
+  of(entity: EntityId): this {
+    this.entity = entity;
     return this;
   }
 }

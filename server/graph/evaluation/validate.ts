@@ -9,7 +9,7 @@ import { checkPlainObject } from '../json.ts';
 import { longNames, withImportedTexts } from '../long-texts.ts';
 import { oncePer } from '../once-per.ts';
 import { setsPart } from './combination-keys.ts';
-import { associationsOf, isCreation, isSameReference } from './command.ts';
+import { associationsOf, isCopy, isCreation, isSameReference } from './command.ts';
 import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
 import { checkPurgedName } from './evaluate-purge.ts';
 import { moduleOperation } from './graph-module.ts';
@@ -91,7 +91,8 @@ function checkOperation(check: Check): void {
       const declaration = withImportedTexts(declaredEntity(check, type), operation);
       if ('createdAt' in operation) checkTime(check, operation.createdAt);
       if (kind === 'put-entity') refuseAfterMovedKeys(check, declaration, operation.combination);
-      return checkEntityProperties({ properties, declaration, create: true, path: path(check, 'properties') });
+      const asChecked = isCopy(operation) ? { create: false, kept: properties } : { create: true };
+      return checkEntityProperties({ properties, declaration, ...asChecked, path: path(check, 'properties') });
     }
     case 'update-entity':
       return checkUpdate(check, operation);
@@ -204,7 +205,8 @@ function checkAddition(check: Check, operation: OperationOf<'add-association'>):
   checkTime(check, operation.time);
   if (!['replace', 'keep', 'merge'].includes(operation.ifPresent)) throw badInput(check, 'has no known ifPresent');
   const { properties } = operation;
-  checkAssociationProperties(declaration, { properties, create: false, path: path(check, 'properties') });
+  const kept = isCopy(operation) ? properties : {};
+  checkAssociationProperties(declaration, { properties, kept, create: false, path: path(check, 'properties') });
 }
 
 function checkSetting(check: Check, operation: OperationOf<'set-association'>): void {

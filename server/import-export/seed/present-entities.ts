@@ -21,8 +21,6 @@ import {
 export interface PresentEntity extends Pick<StoredEntity, 'id' | 'ends'> {
   /** It was found by a unique value or combination, so its other values may differ from those of the file. */
   readonly isIdentified?: true;
-  /** A trigger has changed that unique value, and it stays so. */
-  readonly isTidied?: true;
 }
 
 const lookUpsPerRequest = 200;
@@ -48,8 +46,7 @@ export async function findPresent(client: Client, entities: readonly SeedEntity[
   const lacking = keyed.filter((entity) => !present.has(entity));
   const tidied = marks ? await lookUpTidied(client, lacking.map(uniqueValueOf), marks) : [];
   for (const [nth, entity] of lacking.entries())
-    if (tidied[nth])
-      present.set(entity, { ...presentOf(tidied[nth], entity.type), isIdentified: true, isTidied: true });
+    if (tidied[nth]) present.set(entity, { ...presentOf(tidied[nth], entity.type), isIdentified: true });
   const others = entities.filter((entity) => uniqueOf(entity) === null && !entity.existing);
   const finder = new KeylessFinder(client, entities, present, marks);
   await finder.readCandidates(others);

@@ -17,6 +17,8 @@ export interface BatchTarget {
   readonly startIndex: number;
   /** What becomes of the functions of the app. Absent: it has none. */
   readonly functions?: 'called' | 'skipped';
+  /** The lines are an export with the schema of the nodes, whose values are taken as they are. */
+  readonly isCopy?: boolean;
 }
 
 /** Whether the app has functions: only then can a batch skip them. */
@@ -43,9 +45,13 @@ export interface BatchAnswer {
 async function sendBatch(
   client: Client,
   input: { readonly operations: readonly object[]; readonly idempotencyKey: string; readonly allowIncomplete: boolean },
-  { startIndex, functions }: BatchTarget,
+  { startIndex, functions, isCopy }: BatchTarget,
 ): Promise<BatchAnswer> {
-  const options = { mergeAssociations: true, ...(functions === 'skipped' && { skipFunctions: true }) };
+  const options = {
+    mergeAssociations: true,
+    ...(functions === 'skipped' && { skipFunctions: true }),
+    ...(isCopy && { asStored: true }),
+  };
   const { batch } = await client.mutate<{
     batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } };
   }>(document, { input: { ...input, ...options } });

@@ -167,8 +167,9 @@ class SeedWriter {
 
   #writeEntity(entity: SeedEntity): void {
     const { type, isMentioned, createdAt } = entity;
-    const tidied = this.#present.get(entity)?.isTidied && uniqueOf(entity);
-    const properties = [...entity.properties, ...entity.further].filter(([name]) => name !== tidied);
+    // An entity keeps the value that has found it, which a trigger may have tidied, or which has another spelling.
+    const kept = this.#present.get(entity)?.isIdentified && uniqueOf(entity);
+    const properties = [...entity.properties, ...entity.further].filter(([name]) => name !== kept);
     const id = this.#ids.get(entity);
     if (id === undefined) {
       const given = {

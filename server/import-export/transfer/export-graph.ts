@@ -7,6 +7,7 @@ import { missesUndeclared } from '#server/import-export/seed/declared-entities.t
 import { UsageError } from '#server/config/usage-error.ts';
 import { filePathsIn } from '#server/modules/files/exported-files.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
+import { askForSchema } from './abandoned-data.ts';
 import { ExportReader, storedTypeOf, unknownRights } from './export-reader.ts';
 import type { ImportOptions } from './import-source.ts';
 import { type EntityLine } from './graph-file.ts';
@@ -45,7 +46,8 @@ export async function exportWith(
     const ofRights = await checkRights(reader, outline);
     stage.form = form;
     for (const entity of outline) await exportType(entity, { reader, stage, onProgress });
-    const counts = await stage.finish({ cluster, index: firstIndex });
+    const { digest } = await askForSchema(reader.client);
+    const counts = await stage.finish({ cluster, index: firstIndex, ...(digest !== null && { schema: digest }) });
     const lastIndex = String(reader.index);
     const isOneMoment = firstIndex === lastIndex;
     // What the nodes report, such as stored types that their schema lacks: an import of the file needs their declarations.

@@ -5,7 +5,14 @@ import { gzip } from 'node:zlib';
 import { filePathsIn, type TakeParts } from '#server/modules/files/exported-files.ts';
 import { pictureBytesMax } from '#server/modules/files/stored-files.ts';
 import { inParts, partBytes } from '#server/modules/files/in-parts.ts';
-import { readLine, writeLine, graphFileVersion, type AssociationLine, type EntityLine } from './graph-file.ts';
+import {
+  readLine,
+  writeLine,
+  graphFileVersion,
+  type AssociationLine,
+  type EntityLine,
+  type GraphOrigin,
+} from './graph-file.ts';
 import { DiskMap } from './disk-map.ts';
 import { cannotWrite, openExportTarget, type ExportTarget } from './export-target.ts';
 
@@ -84,7 +91,7 @@ export class GraphStage {
   }
 
   /** Writes the result, oldest entities first. */
-  async finish(of: { readonly cluster: string; readonly index: string }) {
+  async finish(of: GraphOrigin) {
     await this.#append(this.form.begin(of));
     for (let page = this.#pageCount - 1; page >= 0; page -= 1)
       await this.#appendEntities(this.#parts.entities.get(`page ${page}`) ?? '');
@@ -193,7 +200,7 @@ export interface ExportForm {
   /** The name of an entity in the lines of its associations. It is kept until these are written. */
   nameOf(line: EntityLine): string;
   noteAssociation(line: AssociationLine): void;
-  begin(of: { readonly cluster: string; readonly index: string }): string;
+  begin(of: GraphOrigin): string;
   /** `text`: lines of JSON, one for each entity. */
   entities(text: string): string;
   /** `text`: the line as JSON. `from` and `to`: the names of the ends. */

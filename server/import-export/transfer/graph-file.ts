@@ -27,8 +27,15 @@ import { DiskMap } from './disk-map.ts';
 
 export const graphFileVersion = 1;
 
+export interface GraphOrigin {
+  readonly cluster: string;
+  readonly index: string;
+  /** The digest of the schema. Absent unless an operator has exported, and for stored data of 0.8.0. */
+  readonly schema?: string;
+}
+
 type GraphLine =
-  | { readonly kind: 'graph'; readonly version: number; readonly cluster: string; readonly index: string }
+  | ({ readonly kind: 'graph'; readonly version: number } & GraphOrigin)
   | EntityLine
   | FileLine
   | AssociationLine
@@ -177,6 +184,7 @@ function isFileLine(line: GraphLine): line is FileLine {
 
 interface NotedContent extends ExportContent {
   cluster: string;
+  schema?: string | undefined;
   readonly entityTypes: Set<string>;
   readonly associationTypes: Map<string, number>;
   readonly fileLines: Set<number>;
@@ -239,7 +247,7 @@ class ExportLines {
   #note(line: GraphLine): void {
     const { content } = this.#of;
     const { entityTypes, associationTypes } = content;
-    if (line.kind === 'graph') content.cluster = line.cluster;
+    if (line.kind === 'graph') [content.cluster, content.schema] = [line.cluster, line.schema];
     else if (isFileLine(line)) content.fileLines.add(this.#line);
     else if (line.kind === 'entity' && entityTypes.size < typesMax) entityTypes.add(line.type);
     else if (line.kind === 'association' && associationTypes.size < typesMax && !associationTypes.has(line.type))

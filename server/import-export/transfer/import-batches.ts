@@ -13,7 +13,7 @@ import type { EdgeImportOptions, ImportSource } from './import-source.ts';
 /** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
 const batchesInFlight = 4;
 
-export type ImportTarget = Awaited<ReturnType<typeof openTarget>>;
+export type ImportTarget = Awaited<ReturnType<typeof openTarget>> & BatchTarget;
 
 export interface GraphImport {
   readonly source: ImportSource;

@@ -10,6 +10,7 @@ import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
 import { checkForeignKeys } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
+import { asCopy } from './abandoned-data.ts';
 import { EntityNames } from './entity-names.ts';
 import { findKeyless } from './keyless-entities.ts';
 import { GraphSender } from './send-graph.ts';
@@ -59,10 +60,12 @@ export async function importFile(options: FileImportOptions): Promise<ImportSumm
 
 async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSummary> {
   const { source, options, target, kinds } = of;
-  const graph = await check(source, options, kinds);
+  let graph = await check(source, options, kinds);
   const [client] = target.clients;
   const known = new EntityNames(target.marks);
   try {
+    const copy = await asCopy(graph, client);
+    graph = copy ?? graph;
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
     if (graph.hasCreatedAt && !target.maySetCreatedAt)
@@ -70,7 +73,12 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     if (kinds !== null) await findKeyless(graph, { client, kinds, known });
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, { client, file: options.file, known });
-    const sender = new GraphSender(graph, of, known, await jobTypeIn(graph, client));
+    const sender = new GraphSender(
+      graph,
+      { ...of, target: { ...target, isCopy: copy !== null } },
+      known,
+      await jobTypeIn(graph, client),
+    );
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
       throw error;

@@ -49,6 +49,8 @@ export interface DryRun {
 export interface ExportContent {
   /** The cluster that wrote it. */
   readonly cluster: string;
+  /** The digest of its schema. Undefined if that is not known. */
+  readonly schema?: string | undefined;
   readonly entityTypes: ReadonlySet<string>;
   /** With the first line of each. */
   readonly associationTypes: ReadonlyMap<string, number>;

@@ -1,5 +1,5 @@
 import type { ModuleHost } from '#server/gateway/context/module-services.ts';
-import { foldedName } from './folded-names.ts';
+import { foldedName } from '#server/graph/person-names.ts';
 import { foldedEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';

@@ -82,12 +82,6 @@ export function accountOf(person: Entity | null): Account | null {
     : null;
 }
 
-/** The value of the `@subject`. Null: the entity is no person, or has none. */
-export function nameOfPerson(entity: Entity | null, { property, type }: SubjectProperty): string | null {
-  const name = entity?.type === type ? entity.properties[property] : null;
-  return typeof name === 'string' ? name : null;
-}
-
 export function isCurrentSession({ number }: Session, person: Entity | null, subject: SubjectProperty): boolean {
   return person?.type === subject.type && accountOf(person)?.session === number;
 }

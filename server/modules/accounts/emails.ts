@@ -7,7 +7,8 @@ import { confirmedEmail, emailSpellings, inSmallLetters, isSameEmail, normalized
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
-import { accountOf, nameOfPerson, type Account, type AccountChange } from './account.ts';
+import { nameOfPerson } from '#server/graph/person-names.ts';
+import { accountOf, type Account, type AccountChange } from './account.ts';
 
 interface Emails {
   /** It signs in, and gets the links of resets. */

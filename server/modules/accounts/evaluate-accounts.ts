@@ -9,7 +9,6 @@ import {
   accountOf,
   changedAccount,
   isCurrentSession,
-  nameOfPerson,
   sessionEnded,
   type Account,
   type AccountChange,
@@ -17,20 +16,20 @@ import {
 import { currentAccount, emailKey, emailKeys, emails, emailsOf, hasConfirmed, invitedEmail } from './emails.ts';
 import { hasIdentity, identitiesOf, identityKeys } from './identities.ts';
 import { wrongCode } from './one-time-codes.ts';
-import { emailSpellings, isSameEmail } from '#server/graph/email.ts';
+import { isSameEmail } from '#server/graph/email.ts';
 import { updateEntity } from '#server/graph/evaluation/evaluate-entity.ts';
-import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
+import { hiddenKeysOf, isNamed, keysOfName, nameOfPerson } from '#server/graph/person-names.ts';
+import { keyedUpTo, putNameKey, refuseTakenName, removeNameKey } from './name-keys.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
-import type { Command, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import { isCopy, type Command, type PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { existingEntity, type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
-import { takenKey } from '#server/graph/evaluation/unique-keys.ts';
 
 type ChangeOfPerson = { readonly id: EntityId; readonly change: AccountChange };
 
@@ -108,8 +107,9 @@ function acceptInvitation(input: ChangeOfPerson, context: EvaluationContext): vo
 }
 
 /**
- * Refuses a new account, or a new name of one, that differs only by case from the name of another person. Called when everything else is evaluated.
- * `view`: the graph before. An operator can still give an account to anybody who is there.
+ * Refuses a new account, or a new name of one, that differs only by case from the name of another person. Where names are email addresses, that holds
+ * for people without an account too. An operator can still give an account to anybody who is there. Called when everything else is evaluated.
+ * `view`: the graph before.
  */
 export function followAccounts(draft: GraphDraft, view: GraphView, command: Command | null): void {
   const subject = draft.declarations.rules?.subject ?? null;
@@ -120,7 +120,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
       return command !== null && effect.entity.type === subject.type ? [effect.entity.id] : [];
     return effect.kind === 'entity-removed' && effect.type === subject.type ? [effect.id] : [];
   });
-  if (subject.isEmail) needFoldedKeys(draft, view, ids);
+  if (subject.isEmail) needNameKeys(draft, view, ids);
   for (const id of ids) {
     if (draft.view.hasCreated(id) && createdIn(id) < draft.index) endFormerSessions(draft, id);
     const [stored, now] = [draft.view.hasCreated(id) ? null : (view.entity(id) ?? null), draft.entity(id)];
@@ -134,29 +134,31 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     const account = accountOf(draft.entity(id) ?? before);
     // An invited person has no account, but must be found by their email address in any case.
     if ((account === null && !subject.isEmail) || name === former) continue;
-    if (former !== null && former !== foldedName(former) && draft.unique(foldedNames, foldedKey(former)) === id)
-      draft.removeKey(foldedNames, foldedKey(former));
+    removeNameKey(draft, id, former, subject);
     if (now === null || name === null) continue;
-    if (account !== null) refuseOtherCase(draft, now, name);
-    putFoldedKey(draft, now);
+    const keepsEmail = subject.isEmail && isNamed(before, name, subject);
+    if (!keepsEmail) refuseTakenName(draft, now, { subject, isCopy: command?.operations.some(isCopy) === true });
+    putNameKey(draft, now, subject);
     if (account !== null && account.ownsKeysById !== true) putAccount(draft, now, { ...account, ownsKeysById: true });
   }
 }
 
-/** Asks for the folded keys of all changed names at once. Otherwise a batch would wait for each in turn. */
-function needFoldedKeys(draft: GraphDraft, view: GraphView, ids: readonly EntityId[]): void {
-  const names = ids.flatMap((id) => {
-    const former = draft.view.hasCreated(id) ? null : nameOfPerson(view.entity(id) ?? null, subjectOf(draft));
-    const name = nameOfPerson(draft.entity(id), subjectOf(draft));
-    return name === former ? [] : [former, name].filter((each) => each !== null);
+/** Asks for the keys of all changed names at once. Otherwise a batch would wait for each in turn. */
+function needNameKeys(draft: GraphDraft, view: GraphView, ids: readonly EntityId[]): void {
+  const subject = subjectOf(draft);
+  const keys = ids.flatMap((id) => {
+    const former = draft.view.hasCreated(id) ? null : nameOfPerson(view.entity(id) ?? null, subject);
+    const name = nameOfPerson(draft.entity(id), subject);
+    return name === former
+      ? []
+      : [...hiddenKeysOf(former, subject), ...(name === null ? [] : keysOfName(name, subject))];
   });
-  const keys = names.filter((name) => name !== foldedName(name)).map(foldedKey);
-  draft.need(keys.map((key) => ({ kind: 'unique', type: foldedNames, key })));
+  draft.need(keys);
 }
 
 /**
- * Gives people the keys that they lack: in `foldedNames` if they were imported or stored by 0.2.1, and in `emails` if they were stored by 0.5.0 or
- * earlier. Of several with the same name, the first keeps the key; of several with the same email address, the oldest gets it. `upTo`: all people up to
+ * Gives people the keys that they lack: that of their name if they were imported or stored by an earlier release, and that of their email address if they were
+ * stored by 0.5.0 or earlier. Of several with the same email address, the oldest gets it. `upTo`: all people up to
  * this one have their keys afterwards; null if that is not known.
  */
 function foldNames(
@@ -166,18 +168,19 @@ function foldNames(
   const subject = subjectOf(draft);
   draft.need(ids.map((id) => ({ kind: 'entity', id })));
   const people = ids.flatMap((id) => draft.entity(id) ?? []);
-  const keys = people.map((person) => foldedKey(nameOfPerson(person, subject) ?? ''));
-  draft.need(keys.map((key) => ({ kind: 'unique', type: foldedNames, key })));
-  draft.need(keys.flatMap((key) => draft.unique(foldedNames, key) ?? []).map((id) => ({ kind: 'entity', id })));
+  const keys = people.flatMap((person) => hiddenKeysOf(nameOfPerson(person, subject), subject));
+  draft.need(keys);
+  draft.need(keys.flatMap(({ key, type }) => draft.unique(type, key) ?? []).map((id) => ({ kind: 'entity', id })));
   const confirmed = people.flatMap((person) => {
     const email = emailsOf(person, subject).confirmed;
     return typeof email === 'string' ? [{ id: person.id, email }] : [];
   });
   draft.need(confirmed.map(({ email }) => ({ kind: 'unique', type: emails, key: emailKey(email) })));
-  for (const person of people) putFoldedKey(draft, person);
+  for (const person of people) putNameKey(draft, person, subject);
   for (const { email, id } of confirmed)
     if (id < (emailHolder(draft, email) ?? Infinity)) draft.putKey(emails, emailKey(email), id);
-  if (upTo !== null) draft.putKey(foldedNames, foldedUpToKey(subject), upTo);
+  const { key, type } = keyedUpTo(subject);
+  if (upTo !== null) draft.putKey(type, key, upTo);
 }
 
 /** For a deleted person who is brought back. Their one-time codes end with the sessions. */
@@ -253,42 +256,6 @@ function emailHolder(draft: GraphDraft, email: string): EntityId | null {
 
 function takenEmail(): Refusal {
   return new Refusal('CONFLICT', 'another account has confirmed this address').about({ field: 'email' });
-}
-
-function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string): void {
-  const { isEmail = false, property, space } = subjectOf(draft);
-  const holders = (isEmail ? emailSpellings(name) : [name]).flatMap((spelling) => {
-    draft.need([
-      { kind: 'unique', type: space, key: foldedName(spelling) },
-      { kind: 'unique', type: foldedNames, key: foldedKey(spelling) },
-    ]);
-    return [draft.unique(space, foldedName(spelling)), foldedHolder(draft, spelling)?.id ?? null];
-  });
-  // Otherwise `chaır@example.org` would keep the owner of `chair@example.org` out.
-  const isOtherEmail = (holder: EntityId): boolean =>
-    isEmail && !isSameEmail(nameOfPerson(draft.entity(holder), subjectOf(draft)), name);
-  if (holders.every((holder) => holder === null || holder === id || isDoomed(draft, holder) || isOtherEmail(holder)))
-    return;
-  const declaration = draft.declarations.entities.get(type);
-  assert(declaration !== undefined, `the entity type ${type} is not declared`);
-  const { details, message } = takenKey(declaration, property, name);
-  throw new Refusal('CONFLICT', `${message}, ${isEmail ? 'in another spelling' : 'apart from capital letters'}`).about(
-    details,
-  );
-}
-
-function putFoldedKey(draft: GraphDraft, person: Entity): void {
-  const name = nameOfPerson(person, subjectOf(draft));
-  if (name !== null && name !== foldedName(name) && foldedHolder(draft, name) === null)
-    draft.putKey(foldedNames, foldedKey(name), person.id);
-}
-
-/** The person to whom the folded key of a name leads, if they still have such a name. */
-function foldedHolder(draft: GraphDraft, name: string): Entity | null {
-  const id = draft.unique(foldedNames, foldedKey(name));
-  const holder = id === null || isDoomed(draft, id) ? null : draft.entity(id);
-  const held = nameOfPerson(holder, subjectOf(draft));
-  return held !== null && foldedName(held) === foldedName(name) ? holder : null;
 }
 
 function putAccount(draft: GraphDraft, person: Entity, account: Account): void {

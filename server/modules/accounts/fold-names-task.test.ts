@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { BackgroundWork, type LeaderTools } from '#server/cluster/leader/background-work.ts';
-import { foldedKey, foldedNames, foldedUpToKey } from './folded-names.ts';
+import { keyedUpTo } from './name-keys.ts';
+import { foldedNames, keysOfName } from '#server/graph/person-names.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import { evaluate } from '#server/graph/evaluation/evaluate.ts';
@@ -58,7 +59,9 @@ function bench() {
   };
   const create = (handle: string): void =>
     commit([{ kind: 'create-entity', type: 'User', properties: { handle, name: 'x' } }]);
-  return { clock, create, lead, state, holderOf: (name: string) => graph.unique(foldedNames, foldedKey(name)), graph };
+  const holderOf = (name: string) =>
+    graph.unique(foldedNames, keysOfName(name, subject).find(({ type }) => type === foldedNames)?.key ?? '');
+  return { clock, create, lead, state, holderOf, graph };
 }
 
 test('the leader finds the names with capitals on all pages, and no leader looks at them again', async () => {
@@ -70,7 +73,7 @@ test('the leader finds the names with capitals on all pages, and no leader looks
   state.isUnavailable = false;
   await clock.advance(1_000);
   expect(['PERSON1', 'person101', 'person201', 'person2'].map(holderOf)).toEqual([1, 101, 201, null]);
-  expect(graph.unique(foldedNames, foldedUpToKey(subject))).toBe(250);
+  expect(graph.unique(foldedNames, keyedUpTo(subject).key)).toBe(250);
   first.stop();
 
   Object.assign(state, { loaded: 0, commits: 0 });

@@ -1,17 +1,17 @@
 import type { LeaderTask, LeaderTools } from '#server/cluster/leader/background-work.ts';
-import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
+import type { CacheValue } from '#server/graph/cache-key.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { nameOfPerson } from './account.ts';
+import { hiddenKeysOf, nameOfPerson, type NameKey } from '#server/graph/person-names.ts';
 import { emailKey, emails, emailsOf } from './emails.ts';
-import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
+import { keyedUpTo } from './name-keys.ts';
 
 /** How often the leader looks for new people. */
 const lookMs = 10_000;
 const peoplePerPage = 100;
 
 /**
- * Adds the keys that find people by a name with capital letters (`folded-names.ts`) or by their email address (`emails.ts`). A commit does that for
+ * Adds the keys that find people by a name with capital letters (`name-keys.ts`) or by their email address (`emails.ts`). A commit does that for
  * a new account. This does it for the people who were imported or stored by an earlier release. Ids only grow, so it looks at each person once.
  */
 export class FoldNamesTask implements LeaderTask {
@@ -31,7 +31,7 @@ export class FoldNamesTask implements LeaderTask {
   }
 
   async run(signal: AbortSignal): Promise<number> {
-    const [recorded] = await this.#leader.read([uniqueKey(foldedUpToKey(this.#subject))]);
+    const [recorded] = await this.#leader.read([keyedUpTo(this.#subject)]);
     const doneUpTo = Math.max(this.#doneUpTo, idIn(recorded) ?? 0);
     let ids = await this.#page(null, doneUpTo);
     const [newest = doneUpTo] = ids;
@@ -58,25 +58,19 @@ export class FoldNamesTask implements LeaderTask {
 
   async #withoutKey(ids: readonly EntityId[]): Promise<readonly EntityId[]> {
     const values = await this.#leader.read(ids.map((id) => ({ kind: 'entity', id })));
-    const needed = values.flatMap((value) => {
-      if (value.kind !== 'entity' || value.entity === null) return [];
-      const { id } = value.entity;
-      const [name, email] = [
-        nameOfPerson(value.entity, this.#subject),
-        emailsOf(value.entity, this.#subject).confirmed,
-      ];
-      return [
-        ...(name === null || name === foldedName(name) ? [] : [{ id, key: uniqueKey(foldedKey(name)) }]),
-        ...(typeof email === 'string' ? [{ id, key: uniqueKey(emailKey(email), emails) }] : []),
-      ];
+    const people = values.flatMap((value) => (value.kind === 'entity' && value.entity) || []);
+    // A person needs one key of each list.
+    const needed = people.flatMap((person) => {
+      const email = emailsOf(person, this.#subject).confirmed;
+      const ofName = hiddenKeysOf(nameOfPerson(person, this.#subject), this.#subject);
+      const ofEmail: NameKey[] = email === null ? [] : [{ kind: 'unique', type: emails, key: emailKey(email) }];
+      return [ofName, ofEmail].filter((keys) => keys.length > 0).map((keys) => ({ id: person.id, keys }));
     });
-    const holders = await this.#leader.read(needed.map(({ key }) => key));
-    return [...new Set(needed.filter(({ id }, index) => idIn(holders[index]) !== id).map(({ id }) => id))];
+    const holders = (await this.#leader.read(needed.flatMap(({ keys }) => keys))).map(idIn);
+    return [
+      ...new Set(needed.filter(({ id, keys }) => !holders.splice(0, keys.length).includes(id)).map(({ id }) => id)),
+    ];
   }
-}
-
-function uniqueKey(key: string, type = foldedNames): CacheKey {
-  return { kind: 'unique', type, key };
 }
 
 function idIn(value: CacheValue | undefined): EntityId | null {

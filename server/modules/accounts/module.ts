@@ -11,6 +11,10 @@ export const storedAccounts: Module = {
   operations: accountOperations,
   beforeCommand: inSession,
   afterCommand: followAccounts,
+  leaderTasks: (leader) => {
+    const subject = leader.declarations.rules?.subject;
+    return subject?.isEmail ? [new FoldNamesTask(leader, subject)] : [];
+  },
 };
 
 export const accounts: Module = {

@@ -1,14 +1,13 @@
 import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
-import { accountOf, nameOfPerson } from './account.ts';
+import { accountOf } from './account.ts';
 import { emailKeys, emails, hasConfirmed } from './emails.ts';
 import { hasIdentity, identityKeys } from './identities.ts';
-import { emailSpellings, isSameEmail } from '#server/graph/email.ts';
-import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
+import { nameOfPerson } from '#server/graph/person-names.ts';
+import { holdersOf, readPeopleNamed, type KeyReader } from '#server/gateway/context/people-named.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { Entity, ListPosition } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
-import { keyBytesMax } from '#server/graph/limits.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
@@ -19,16 +18,17 @@ export interface PeopleOptions {
   readonly service: NodeService;
 }
 
-type KeyReader = Pick<Reader, 'entity' | 'unique'>;
-
 /** The person who has confirmed this email address, in any spelling. */
 export function personWithEmail(
   reader: KeyReader,
   email: string,
   subject: SubjectProperty,
 ): MaybePromise<Entity | null> {
-  const keys = emailKeys(email.trim()).map((key) => ({ space: emails, key }));
-  return firstHolder(reader, keys, (person) => hasConfirmed(person, email.trim(), subject));
+  const keys = emailKeys(email.trim()).map((key) => ({ type: emails, key }));
+  return andThen(
+    holdersOf(reader, keys),
+    (people) => people.find((each) => hasConfirmed(each, email.trim(), subject)) ?? null,
+  );
 }
 
 /** The person with this name. `isAnyCase`: if nobody has exactly that, another case or spelling will do. */
@@ -37,29 +37,12 @@ export function personNamed(
   text: string,
   { isAnyCase = false, subject }: { readonly subject: SubjectProperty; readonly isAnyCase?: boolean },
 ): MaybePromise<Entity | null> {
-  const [name, { isEmail = false, space }] = [isAnyCase ? text.trim() : text, subject];
-  if (name.length > keyBytesMax) return null;
-  const exact = spellingsOf(name).map((key) => ({ space, key }));
-  const folded = (isEmail ? emailSpellings(name) : [name]).flatMap((spelling) => [
-    { space, key: foldedName(spelling) },
-    { space: foldedNames, key: foldedKey(spelling) },
-  ]);
-  return firstHolder(reader, isAnyCase ? [...exact, ...folded] : exact, (person) => {
-    const found = nameOfPerson(person, subject);
-    return isEmail ? isSameEmail(found, name) : found !== null && foldedName(found) === foldedName(name);
-  });
-}
-
-/** All keys are looked up, so that the time does not tell which of them is there. */
-function firstHolder(
-  reader: KeyReader,
-  keys: readonly { readonly space: string; readonly key: string }[],
-  isMeant: (person: Entity | null) => boolean,
-): MaybePromise<Entity | null> {
-  const holders = keys.map(({ key, space }) =>
-    andThen(reader.unique(space, key), (id) => (id === null ? null : reader.entity(id))),
+  const isMeant = (person: Entity): boolean =>
+    isAnyCase || spellingsOf(text).includes(nameOfPerson(person, subject) ?? '');
+  return andThen(
+    readPeopleNamed(reader, isAnyCase ? text.trim() : text, subject),
+    (people) => people.find(isMeant) ?? null,
   );
-  return andThen(allOf(holders), (people) => people.find(isMeant) ?? null);
 }
 
 /** Reads people with their accounts, whatever the rules hide. All methods fail with GraphError if the node cannot read. */
@@ -87,18 +70,20 @@ export class People {
   }
 
   /**
-   * Whom somebody may mean who signs in with this text: first the person who has confirmed it as their email address, then the one who has it as their
-   * name, in any case. For stored data of 0.5.0: of several with this address, the one who also has it as their name comes first.
+   * Whom somebody may mean who signs in with this text: first the person who has confirmed it as their email address, then those who have it as their
+   * name, in any case. Of these, people with an account come first, so that an invited person never hides a member. For stored data of 0.5.0: of several
+   * with this address, the one who also has it as their name comes first.
    */
   async meantBy(text: string): Promise<readonly Entity[]> {
-    const [confirmed, named] = await Promise.all([this.#withEmail(text), this.named(text, { isAnyCase: true })]);
-    const isBoth = hasConfirmed(named, text, this.#options.subject);
-    if (confirmed?.id === named?.id) return named === null ? [] : [named];
-    return (isBoth ? [named, confirmed] : [confirmed, named]).filter((person) => person !== null);
-  }
-
-  async #withEmail(email: string): Promise<Entity | null> {
-    return this.#read('LINEARIZABLE', (reader) => personWithEmail(reader, email, this.#options.subject));
+    const { subject } = this.#options;
+    const [confirmed, named] = await Promise.all([
+      this.#read('LINEARIZABLE', (reader) => personWithEmail(reader, text, subject)),
+      this.#read('LINEARIZABLE', (reader) => readPeopleNamed(reader, text.trim(), subject)),
+    ]);
+    const members = named.filter((person) => accountOf(person) !== null);
+    const both = members.slice(0, 1).filter((person) => hasConfirmed(person, text, subject));
+    const all = [...both, ...(confirmed === null ? [] : [confirmed]), ...members, ...named];
+    return all.filter((person, place) => all.findIndex(({ id }) => id === person.id) === place);
   }
 
   async withIdentity(identity: string): Promise<Entity | null> {

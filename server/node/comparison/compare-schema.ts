@@ -7,6 +7,7 @@ import { CombinationComparison } from './combination-comparison.ts';
 import { formerTargets } from './former-targets.ts';
 import { hiddenAssociations } from './hidden-associations.ts';
 import { RuleComparison } from './rule-comparison.ts';
+import { SharedEmails } from './shared-emails.ts';
 import { formerLists } from './former-lists.ts';
 import { lossFindings } from './loss-findings.ts';
 import { SchemaCopy, wasEdit } from './schema-copy.ts';
@@ -65,6 +66,8 @@ export async function compareSchema(
     const comparison = new TypeComparison(declaration, key, (property) =>
       graph.defaultOf({ kind: 'entity', type }, property),
     );
+    const subject = declarations.rules?.subject;
+    const emails = subject?.isEmail && subject.type === type ? new SharedEmails(declaration, subject) : null;
     const renames = new RenameComparison(declaration);
     const combinations = (declaration.combinations ?? []).map(
       (each) => new CombinationComparison(each, declarations, graph),
@@ -74,6 +77,7 @@ export async function compareSchema(
     for await (const page of allEntities(graph, type)) {
       for (const entity of page) comparison.add(entity);
       renames.add(page);
+      emails?.add(page);
       undeclared?.add(declaration.renamed ?? type, declaration.properties, page);
       rules.add(declaration, page);
       for (const each of missing) await addMissing(each, graph, page);
@@ -84,6 +88,7 @@ export async function compareSchema(
     findings.push(
       ...renames.findings(),
       ...comparison.findings(copy),
+      ...(emails?.findings() ?? []),
       ...combinations.flatMap((each) => each.findings()),
     );
     for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));

@@ -4,6 +4,8 @@ export interface SchemaFinding {
     | 'TYPES_HIDDEN'
     | 'KEY_CHANGED'
     | 'KEY_CONFLICTS'
+    /** The names of several people are one email address. */
+    | 'EMAIL_SHARED'
     | 'VALUES_MISSING'
     | 'VALUES_REFUSED'
     /** Entities without a value of their own will read another one, because a `@default` is changed, added or removed. */

@@ -1,0 +1,164 @@
+/**
+ * A cluster keeps the data that its schema has given up, and its export has it too. A cluster with the same schema takes
+ * all values as they are, since another value could decide a rule otherwise. This finds the lines that it has no place for.
+ */
+import { GraphError, type Client } from '#server/client/client.ts';
+import { comparePositions, globalIdOrNull } from '#server/graph/opaque-text.ts';
+import type { ListPosition } from '#server/graph/entity.ts';
+import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import { DiskMap } from './disk-map.ts';
+import { askForAssociationNames } from './export-fit.ts';
+import { storedTypeOf } from './export-reader.ts';
+import type { AssociationRecord, CheckedGraph, ExportContent, ImportRecord, SentRecord } from './import-records.ts';
+
+interface SchemaOfNodes {
+  /** Null if the client is no operator, or the nodes do not tell. */
+  readonly digest: string | null;
+  readonly abandoned: readonly string[];
+}
+
+export async function askForSchema(client: Client): Promise<SchemaOfNodes> {
+  try {
+    const document = 'query SchemaDigest { declared { digest abandoned } }';
+    return (await client.query<{ readonly declared: SchemaOfNodes }>(document)).declared;
+  } catch (error) {
+    // For stored data of 0.8.0, which is exported before an upgrade: its nodes lack the fields.
+    if (error instanceof GraphError && error.code === 'BAD_INPUT') return { digest: null, abandoned: [] };
+    throw error;
+  }
+}
+
+/** The export as a copy, in which abandoned data counts as lines that cannot be read. Null if the nodes have another schema. */
+export async function asCopy(graph: CheckedGraph, client: Client): Promise<CheckedGraph | null> {
+  const { ofExport } = graph;
+  if (ofExport?.schema === undefined) return null;
+  const { abandoned, digest } = await askForSchema(client);
+  if (digest !== ofExport.schema) return null;
+  const types = await askForDeclaredTypes(client);
+  const places = new Places({ abandoned, types, associationNames: await askForAssociationNames(client, types) });
+  const leftOut = { entities: 0, associations: 0 };
+  const records = async function* (): AsyncGenerator<readonly ImportRecord[]> {
+    for await (const some of graph.records()) yield some.map((record) => places.checked(record));
+  };
+  try {
+    for await (const some of graph.records()) places.note(some);
+    for await (const some of graph.records())
+      for (const record of some)
+        if (places.checked(record) !== record) leftOut[record?.kind === 'node' ? 'entities' : 'associations'] += 1;
+  } catch (error) {
+    places.close();
+    throw error;
+  }
+  const { associations, entities } = graph.found;
+  return {
+    ...graph,
+    found: { ...graph.found, entities: entities - leftOut.entities, associations: associations - leftOut.associations },
+    ofExport: places.contentOf(ofExport),
+    progress: { ...graph.progress, total: graph.progress.total - leftOut.entities - leftOut.associations },
+    records,
+    close: () => [places, graph].forEach((each) => each.close()),
+  };
+}
+
+interface Schema extends Pick<SchemaOfNodes, 'abandoned'> {
+  readonly types: readonly DeclaredType[];
+  readonly associationNames: ReadonlyMap<string, string>;
+}
+
+/** The list of one end of an association, with its field, and the association's place in it. */
+interface Entry extends Pick<DeclaredType['associations'][number], 'field' | 'isList' | 'to'> {
+  readonly list: string;
+  readonly other: string;
+}
+
+/** Tells where the schema has a place for a record. An id of an export contains the stored name of its type. */
+class Places {
+  readonly #schema: Schema;
+  /** By their stored names. */
+  readonly #types: ReadonlyMap<string, DeclaredType>;
+  /** For each single association, its newest entry. */
+  readonly #newest = new DiskMap('');
+
+  constructor(schema: Schema) {
+    this.#schema = schema;
+    this.#types = new Map(schema.types.map((each) => [storedTypeOf(each), each]));
+  }
+
+  /** Call it for all records before `checked`. */
+  note(records: readonly ImportRecord[]): void {
+    this.#newest.atomically(() => {
+      for (const edge of records.filter((record) => record?.kind === 'edge'))
+        for (const { isList, list, other } of this.#entriesOf(edge)) {
+          const position = isList ? null : positionOf(edge, other);
+          if (position !== null && !this.#hasNewer(list, position)) this.#newest.set(list, JSON.stringify(position));
+        }
+    });
+  }
+
+  checked(record: ImportRecord): ImportRecord {
+    const cause = record === null || record.kind === 'unread' ? null : this.#whyLeftOut(record);
+    return record === null || cause === null
+      ? record
+      : { kind: 'unread', line: record.line, text: record.text ?? '', cause };
+  }
+
+  contentOf(content: ExportContent): ExportContent {
+    const { associationTypes, entityTypes } = content;
+    return {
+      ...content,
+      entityTypes: new Set(entityTypes.values().filter((type) => !this.#isAbandoned(type))),
+      associationTypes: new Map(associationTypes.entries().filter(([type]) => this.#schema.associationNames.has(type))),
+    };
+  }
+
+  close(): void {
+    this.#newest.close();
+  }
+
+  #whyLeftOut(record: SentRecord): string | null {
+    if (record.kind === 'node')
+      return this.#isAbandoned(record.type) ? `the schema has abandoned ${record.type}` : null;
+    if (!this.#schema.associationNames.has(record.type)) return `the schema no longer declares ${record.type}`;
+    const lost = [record.from, record.to].map(typeIn).find((type) => this.#isAbandoned(type));
+    if (lost !== undefined) return `the schema has abandoned ${lost}`;
+    for (const { field, isList, list, other, to } of this.#entriesOf(record)) {
+      const type = this.#types.get(typeIn(other))?.type;
+      if (type !== undefined && !to.includes(type)) return `${field} no longer leads to a ${type}`;
+      const position = isList ? null : positionOf(record, other);
+      if (position !== null && this.#hasNewer(list, position))
+        return `${field} is no longer a list, and has a newer entry`;
+    }
+    return null;
+  }
+
+  /** Without an `@abandon`, a type is more likely missing with its schema file. The import is then refused. */
+  #isAbandoned(type: string): boolean {
+    const { abandoned, types } = this.#schema;
+    if (this.#types.has(type) || types.some((each) => each.type === type)) return false;
+    return abandoned.some((data) => data.startsWith(`${type}.`));
+  }
+
+  #entriesOf({ from, to, type }: AssociationRecord): readonly Entry[] {
+    const name = this.#schema.associationNames.get(type);
+    const entry = (own: string, other: string, side: 'type' | 'inverse'): readonly Entry[] => {
+      const fields = (this.#types.get(typeIn(own))?.associations ?? []).filter((each) => each[side] === name);
+      return fields.map((each) => ({ ...each, list: `${each.type} ${own}`, other }));
+    };
+    return [...entry(from, to, 'type'), ...entry(to, from, 'inverse')];
+  }
+
+  #hasNewer(list: string, position: ListPosition): boolean {
+    const noted = this.#newest.get(list);
+    // Only `note` writes it.
+    return noted !== null && comparePositions(JSON.parse(noted) as ListPosition, position) < 0;
+  }
+}
+
+function typeIn(id: string): string {
+  return globalIdOrNull(id)?.type ?? '';
+}
+
+function positionOf({ time }: AssociationRecord, other: string): ListPosition | null {
+  const end = globalIdOrNull(other);
+  return end && { time: Date.parse(String(time)), to: end.id };
+}
