@@ -50,7 +50,12 @@ const askAs =
   (isOperator: boolean): Ask =>
   // The leader answers each kind of request as `Answers` says.
   (request: GraphRequest | FileNote) =>
-    (request.kind === 'file' ? noteFile(request) : valueFor({ request, isOperator })) as never;
+    (request.kind === 'file' ? noteFile(request) : valueFor({ request: withTolerance(request), isOperator })) as never;
+
+function withTolerance(request: GraphRequest): GraphRequest {
+  const applies = run.change?.toleratesDeleted === true && (request.kind === 'entity' || request.kind === 'mutate');
+  return applies ? { ...request, toleratesDeleted: true } : request;
+}
 
 /** Each is sent once in a run, so that a loop cannot flood the leader. */
 function noteFile(note: FileNote): void {
@@ -101,7 +106,19 @@ const { app, loaded } = await loadFile(code);
 
 function newRun(nowMs: number) {
   const jobs: AskedJob[] = [];
-  return { nowMs, jobs, jobCharacters: 0, lines: 0, writes: 0, isVoid: false, isStopped: false, ignoresJobs: false };
+  /** The change whose trigger is running. */
+  const trigger: { change?: SentChange } = {};
+  return {
+    ...trigger,
+    nowMs,
+    jobs,
+    jobCharacters: 0,
+    lines: 0,
+    writes: 0,
+    isVoid: false,
+    isStopped: false,
+    ignoresJobs: false,
+  };
 }
 
 /** The state of the present run. */
@@ -161,7 +178,9 @@ function runTriggers(changes: readonly SentChange[], moment: Moment): FromFuncti
   return { kind: 'done', result: [], jobs: run.jobs, ...(writer !== undefined && { writer }) };
 }
 
-function runTrigger({ type, now, before, isIncomplete, repeats }: SentChange, moment: Moment): void {
+function runTrigger(change: SentChange, moment: Moment): void {
+  const { type, now, before, isIncomplete, repeats } = change;
+  run.change = change;
   run.ignoresJobs = isIncomplete;
   try {
     const given = [caller.entities.shownOrNull(now), caller.entities.shownOrNull(before), caller.look];
@@ -210,6 +229,7 @@ function sentResult(name: string, result: unknown): readonly string[] | string {
 /** A function can throw anything, also a value that throws when it is read. */
 function thrown(error: unknown): FromFunction {
   const cut = (text: unknown, max: number): string => String(text).slice(0, max).toWellFormed();
+  const trigger = run.change?.type ?? null;
   try {
     const { message, stack } = error instanceof Error ? error : { message: '', stack: `thrown: ${inspect(error)}` };
     return {
@@ -218,9 +238,10 @@ function thrown(error: unknown): FromFunction {
       stack: cut(stack, lineCharactersMax),
       code: codeOf(error),
       details: refusalDetails(error ?? {}),
+      trigger,
     };
   } catch {
-    return { kind: 'thrown', message: '', stack: 'it has thrown a value that cannot be read', code: null };
+    return { kind: 'thrown', message: '', stack: 'it has thrown a value that cannot be read', code: null, trigger };
   }
 }
 

@@ -143,13 +143,17 @@ export class FunctionsOfApp implements AppFunctions {
     const moment = momentOf(context, null);
     const missing: CacheKey[] = [];
     for (const part of messageChunks(changes)) {
-      const sent = part.map(({ now, before, isIncomplete, repeats = 0 }) => ({
-        type: entityTypeName(declarations, (now ?? before)?.type ?? ''),
-        now: now && sentEntity(now, declarations),
-        before: before && { ...sentEntity(before, declarations), isBefore: true },
-        isIncomplete,
-        repeats,
-      }));
+      const sent = part.map(({ now, before, isIncomplete, repeats = 0 }) => {
+        const type = entityTypeName(declarations, (now ?? before)?.type ?? '');
+        return {
+          type,
+          now: now && sentEntity(now, declarations),
+          before: before && { ...sentEntity(before, declarations), isBefore: true },
+          isIncomplete,
+          repeats,
+          toleratesDeleted: context.now.progress.tolerantTriggers.includes(type),
+        };
+      });
       const names = [...new Set(sent.map(({ type }) => type))].sort().join(' and ');
       try {
         const { writer } = this.#run(names, { kind: 'trigger', changes: sent, ...moment }, context);
@@ -169,8 +173,9 @@ export class FunctionsOfApp implements AppFunctions {
     this.#checkReady();
     const limit = this.#limits.get(context.budget) ?? this.#beginLimit(name, context);
     if (call.kind === 'trigger') limit.triggers += call.changes.length;
+    for (const each of name.split(' and ')) limit.names.add(each);
     const end = this.#untilEnd({ name, call, context, limit });
-    if (end.kind === 'thrown') throw this.#thrown(name, end);
+    if (end.kind === 'thrown') throw this.#thrown(end.trigger ?? name, end, context);
     for (const jobs of messageChunks(end.jobs)) {
       if (limit.untilMs() === null) throw this.#late(limit, context);
       context.addJobs(jobs.map((job) => jobOperation(this.jobs.type, job)));
@@ -239,10 +244,15 @@ export class FunctionsOfApp implements AppFunctions {
     throw this.#late(limit, context);
   }
 
-  #thrown(name: string, { code, details = {}, message, stack }: Extract<RunEnd, { kind: 'thrown' }>): Error {
+  #thrown(name: string, end: Extract<RunEnd, { kind: 'thrown' }>, { now: { progress } }: FunctionContext): Error {
+    const { code, details = {}, message, stack, trigger } = end;
     // A refusal is logged, so a retry with the same key would get it again.
     if (code === 'DATABASE_BEHIND') return new FunctionsUnavailable(message);
-    return code === null ? this.#failed(name, stack) : new Refusal(code, message).about(details);
+    if (code === null) return this.#failed(name, stack);
+    if (trigger !== null && code === 'NOT_FOUND' && progress.tolerateDeleted(trigger)) return KeysMissing.pause();
+    // The author has written the message of a refusal for the client. Any other error is not about what the client has sent.
+    const place = trigger === null || code === 'REFUSED' ? '' : ` (in the trigger of ${trigger})`;
+    return new Refusal(code, message + place).about(details);
   }
 
   #failed(name: string, stack: string): Error {
@@ -250,7 +260,7 @@ export class FunctionsOfApp implements AppFunctions {
     return new FunctionFailed(`the function ${name} has failed: the log of the leader has the error`);
   }
 
-  #late({ beganMs, name, triggers, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {
+  #late({ beganMs, name, names, triggers, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {
     const run = { name, key, sender: progress.sender, isPart: progress.defersTriggers };
     const next = this.#lateRuns.add({ ...run, wasStarved, beganMs, endMs: performance.now() });
     if ((next === 'failed' || triggers >= manyTriggers) && progress.deferTriggers()) return KeysMissing.pause();
@@ -259,8 +269,10 @@ export class FunctionsOfApp implements AppFunctions {
       return KeysMissing.pause();
     }
     const late = `ran for more than ${functionMsMax} ms, and was ended`;
-    this.#options.log.error({ function: name }, `a function of the app ${late}`);
-    return new FunctionTimeout(`the function ${name} ${late}`);
+    const others = [...names.difference(new Set(name.split(' and ')))].join(' and ');
+    const shared = others === '' ? '' : ` (that includes the trigger of ${others})`;
+    this.#options.log.error({ function: name }, `a function of the app ${late}${shared}`);
+    return new FunctionTimeout(`the function ${name} ${late}${shared}`);
   }
 
   /** For clients of 0.3.0: a mutation that may return null takes effect whatever its function returns. */

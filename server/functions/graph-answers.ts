@@ -28,6 +28,7 @@ import { textIn } from '#server/graph/long-texts.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { askedCombination } from './asked-combination.ts';
 import { askedList } from './asked-list.ts';
+import { deletedEntity, withoutDeleted } from './deleted-entities.ts';
 import { rightsHint } from './given-values.ts';
 import { changeJob } from './job-changes.ts';
 import type { Answers, AnswerValue, Asked, ListName, GraphRequest, SentEntity } from './messages.ts';
@@ -137,11 +138,14 @@ function sentIfVisible(entity: Entity | null, { context, caller }: Access): Sent
   return sent?.hidden === 'all' ? null : sent;
 }
 
-function entityById({ type: name, id }: Asked<'entity'>, access: Access): SentEntity {
+function entityById({ type: name, id, toleratesDeleted }: Asked<'entity'>, access: Access): SentEntity {
   const { draft, now } = access.context;
   const { declarations } = draft;
   const { type } = declaredEntity(declarations, name);
-  const entity = now.entity(idOfType(id, type, 'id', declarations));
+  const number = idOfType(id, type, 'id', declarations);
+  const deleted = toleratesDeleted ? deletedEntity(access.context, number) : null;
+  if (deleted?.type === type) return { ...sentEntity(deleted, declarations), isBefore: true };
+  const entity = now.entity(number);
   // A client can make up an id with this type and the number of another entity.
   const sent = entity?.type === type ? sentIfVisible(entity, access) : null;
   if (sent !== null) return sent;
@@ -307,7 +311,10 @@ function pathsIn(call: string, json: string): readonly string[] {
   throw new Refusal('BAD_INPUT', `${call} takes a path, a list of paths, or null`);
 }
 
-function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: Access): SentEntity | null {
+function mutate(
+  { name, input, toleratesDeleted }: Asked<'mutate'>,
+  { context, writes, caller }: Access,
+): SentEntity | null {
   if (writes === null) throw new Refusal('FORBIDDEN', 'a trigger changes the graph through graph.operator');
   const ofModule = functionCallsOf(context.draft.declarations).get(name);
   if (ofModule !== undefined) {
@@ -321,7 +328,10 @@ function mutate({ name, input }: Asked<'mutate'>, { context, writes, caller }: A
   const { draft } = context;
   const { declarations } = draft;
   const { operations, payload } = read(writes.inputs.read(name, input), declarations);
-  const results = (caller ?? context).execute(storedCommand({ operations }, declarations).operations);
+  const stored = storedCommand({ operations }, declarations);
+  const rest = toleratesDeleted ? withoutDeleted(context, stored.operations) : stored;
+  if ('standIn' in rest) return rest.standIn && { ...sentEntity(rest.standIn, declarations), isBefore: true };
+  const results = (caller ?? context).execute(rest.operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;
   const entity = id === undefined || isDoomed(draft, id) ? null : draft.entity(id);

@@ -26,6 +26,8 @@ export interface SentChange {
   readonly before: SentEntity | null;
   readonly isIncomplete: boolean;
   readonly repeats: number;
+  /** The trigger has failed for an entity that the commit deletes, and runs again (`deleted-entities.ts`). */
+  readonly toleratesDeleted: boolean;
 }
 
 /** What each function gets. */
@@ -79,9 +81,11 @@ export interface OfPerson {
   readonly person?: string | null;
 }
 
+type Tolerance = Partial<Pick<SentChange, 'toleratesDeleted'>>;
+
 /** What a function asks for, until it ends. */
 export type GraphRequest =
-  | { readonly kind: 'entity'; readonly type: string; readonly id: string }
+  | (Tolerance & { readonly kind: 'entity'; readonly type: string; readonly id: string })
   | { readonly kind: 'unique'; readonly type: string; readonly property: string; readonly value: string }
   /** `values`: the parts of a unique combination, as JSON. */
   | { readonly kind: 'combination'; readonly type: string; readonly values: string }
@@ -96,7 +100,7 @@ export type GraphRequest =
   | { readonly kind: 'text'; readonly reference: TextReference }
   | (JobChange & { readonly kind: 'job' })
   /** `input`: as JSON. */
-  | { readonly kind: 'mutate'; readonly name: string; readonly input: string };
+  | (Tolerance & { readonly kind: 'mutate'; readonly name: string; readonly input: string });
 
 export type Asked<Kind extends GraphRequest['kind']> = Extract<GraphRequest, { readonly kind: Kind }>;
 
@@ -170,6 +174,8 @@ export type FromFunction =
       readonly stack: string;
       readonly code: ErrorCode | null;
       readonly details?: RefusalDetails;
+      /** The type whose trigger has thrown it. Null: the function of a mutation has. */
+      readonly trigger: string | null;
     };
 
 export interface NamedChanges {

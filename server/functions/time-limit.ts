@@ -12,6 +12,8 @@ export class TimeLimit {
   triggers = 0;
   /** The name of that first function. */
   readonly name: string;
+  /** The names of all that have run within it. */
+  readonly names = new Set<string>();
   /** Whether the process has had less CPU time than the functions may take. */
   wasStarved = false;
   readonly beganMs = performance.now();

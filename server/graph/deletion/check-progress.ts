@@ -63,6 +63,8 @@ export class CheckProgress {
   hasDeletionTriggers = false;
   /** All deletions of the command are large, and their triggers write in later commits (`deferred-triggers.ts`). */
   defersTriggers = false;
+  /** The triggers that have failed for an entity that the command deletes, by their names. They get that entity as it was. */
+  tolerantTriggers: readonly string[] = [];
   /** The client that is charged for the command's functions. */
   readonly sender: string;
 
@@ -74,6 +76,14 @@ export class CheckProgress {
   deferTriggers(): boolean {
     if (this.defersTriggers || !this.hasDeletionTriggers) return false;
     this.defersTriggers = true;
+    return true;
+  }
+
+  /** Call it if a trigger has failed for a missing entity. Returns whether another evaluation may succeed. */
+  tolerateDeleted(trigger: string): boolean {
+    const deletes = this.hasDeletionTriggers || this.defersTriggers;
+    if (!deletes || this.leader === null || this.tolerantTriggers.includes(trigger)) return false;
+    this.tolerantTriggers = [...this.tolerantTriggers, trigger];
     return true;
   }
 

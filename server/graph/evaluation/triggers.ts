@@ -333,6 +333,10 @@ export class Triggers {
   #execute(operations: readonly Operation[]): readonly OperationResult[] {
     const { execute, complete, context, view } = this.#options;
     const draft = this.#draft;
+    if (operations.length === 0) {
+      this.#askedChanges += 1;
+      return [];
+    }
     if (context.progress.leader?.isReadyFor?.({ operations }, draft.view) === false)
       context.progress.pause({ kind: 'schema' });
     const end = (step: GraphDraft): void => {
