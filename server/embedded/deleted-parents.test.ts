@@ -119,11 +119,23 @@ test.for([
   ],
   [`graph.workout(btoa('Workout:' + 2 ** 40).replaceAll('=', ''));`, 'NOT_FOUND', /\(in the trigger of Workout\)$/],
   [`null.length;`, 'FUNCTION_FAILED', /^the function Workout has failed/],
-  [`for (;;);`, 'FUNCTION_FAILED', /^the function leave ran for more than .* the trigger of Workout\)$/],
+  [`for (;;);`, 'FUNCTION_FAILED', /^the function Workout ran for more than/],
 ] as const)('the error of %s names the trigger', async ([code, errorCode, message]) => {
   const { graph } = await club(code);
   await expect(change(graph.as('ada'), '{ leave }')).rejects.toMatchObject({
     code: errorCode,
     message: expect.stringMatching(message),
   });
+});
+
+test('a timeout names the triggers that have shared the time of a function', async () => {
+  const functions = `
+    export const join = (_, graph) => graph.createNote({});
+    export const Note = () => { for (;;); };`;
+  countOnlyProcessorTime();
+  const { graph } = await appWith(
+    'type Note @entity { text: String } extend type Mutation { join: Boolean }',
+    functions,
+  );
+  await expect(change(graph, '{ join }')).rejects.toThrow(/^the function join ran .* the trigger of Note\)$/);
 });
