@@ -33,6 +33,11 @@ export interface Disk {
   close(done: DiskDone): void;
 }
 
+/** Whether an operation has failed because the disk is full, or the quota of this user. */
+export function isNoSpace(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
+}
+
 const unfinished = '.new';
 const damaged = '.damaged';
 /**
@@ -83,6 +88,10 @@ export class NodeDisk implements Disk {
     try {
       fs.writeFileSync(descriptor, content);
       fs.fsyncSync(descriptor);
+    } catch (error) {
+      // On a full disk, the part that was written would hold the last free space.
+      fs.rmSync(this.#path(name) + unfinished, { force: true });
+      throw error;
     } finally {
       fs.closeSync(descriptor);
     }
@@ -138,6 +147,9 @@ export class NodeDisk implements Disk {
     try {
       await file.writeFile(content);
       await file.sync();
+    } catch (error) {
+      await unlink(this.#path(name) + unfinished);
+      throw error;
     } finally {
       await file.close();
     }

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { assert } from '../core/assert.ts';
 import type { HardState, EntryId, Persist, SnapshotMark, Entry, LogIndex, Term } from '../core/types.ts';
-import type { Disk } from './disk.ts';
+import { isNoSpace, type Disk } from './disk.ts';
 import type { LogStorage, RecoveredLog } from './log-storage.ts';
 import { recoverLog, type OpenedLog } from './recovery.ts';
 import { recordLength, writeRecord, newSegment, segmentName, type LogRecord } from './log-format.ts';
@@ -14,6 +14,11 @@ interface FileLogOptions {
    * process.
    */
   readonly onFailure: (error: Error) => void;
+  /**
+   * Called in its place when a write has found no space. Writes wait until `retry` is called, and if that finds no space
+   * either, this is called again. Absent: a full disk is a failure.
+   */
+  readonly onFull?: ((retry: () => void) => void) | undefined;
   /** A segment that has reached this size is followed by a new one. Disk space is only freed by whole segments. */
   readonly segmentBytesMax: number;
   /** Called after each group commit, with the time that its append and sync took. */
@@ -62,6 +67,8 @@ class FileLog implements LogStorage {
   readonly #terms: TermStarts;
   #lost: EntryId | null;
   #writing = false;
+  /** A write has found no space, and waits for its next attempt. `#writing` is false meanwhile. */
+  #waitsForSpace = false;
   #removing = false;
   #failed = false;
   #closing: (() => void) | null = null;
@@ -95,35 +102,42 @@ class FileLog implements LogStorage {
   /** Starts the next operation if none is under way. */
   #advance(): void {
     if (this.#writing) return;
-    if (this.#failed) return this.#finishClose();
+    // The writes that wait for space were never acknowledged, so closing may drop them.
+    if (this.#failed || this.#waitsForSpace) return this.#finishClose();
     if (this.#waiting.length === 0) {
       if (this.#closing !== null && !this.#removing) this.#writeLastMark();
       return;
     }
     this.#writing = true;
-    if (this.#segmentBytes >= this.#options.segmentBytesMax) this.#roll(() => this.#writeBatch());
+    if (this.#segmentBytes >= this.#options.segmentBytesMax) this.#roll([], () => this.#writeBatch());
     else this.#writeBatch();
   }
 
-  /** Starts a new segment. Everything before it is durable, since each batch ends with its sync. */
-  #roll(next: () => void): void {
+  /**
+   * Starts a new segment where the log is durable, and writes these records into it. Whatever the former segment has
+   * beyond that position no longer counts.
+   */
+  #roll(tail: readonly LogRecord[], next: () => void): void {
     const { content, header } = newSegment({
       number: this.#number + 1,
-      base: this.#position,
+      base: this.#durable,
       hardState: this.#hardState,
       mark: this.#mark,
       promised: this.#promised,
       lost: this.#lost,
       isBeginning: false,
-      tail: [],
+      tail,
     });
+    const startedMs = performance.now();
     this.#options.disk.install(segmentName(header.number), content, (error) => {
-      if (error !== null) return this.#fail(error);
+      if (error !== null) return this.#onWriteFailed(error, tail, next);
+      if (tail.length > 0) this.#options.onSynced?.(performance.now() - startedMs);
       this.#ledger.begin(segmentName(header.number));
       this.#number = header.number;
       this.#segmentBytes = content.length;
       this.#position = header.synced;
       this.#durable = header.synced;
+      for (const record of tail) this.#note(record);
       next();
     });
   }
@@ -181,14 +195,32 @@ class FileLog implements LogStorage {
     const { disk, onSynced } = this.#options;
     const startedMs = performance.now();
     disk.append(name, content, (appendError) => {
-      if (appendError !== null) return this.#fail(appendError);
+      if (appendError !== null) return this.#onWriteFailed(appendError, batch, next);
       disk.sync(name, (syncError) => {
-        if (syncError !== null) return this.#fail(syncError);
+        if (syncError !== null) return this.#onWriteFailed(syncError, batch, next);
         onSynced?.(performance.now() - startedMs);
         this.#durable = position;
         for (const record of records) this.#note(record);
         next();
       });
+    });
+  }
+
+  /**
+   * After a failed write or sync, nothing is known about the end of the file, and another sync would prove nothing. So the
+   * file is never written again: once there is space, the records go from memory into a new segment.
+   */
+  #onWriteFailed(error: Error, records: readonly LogRecord[], next: () => void): void {
+    const { onFull } = this.#options;
+    if (onFull === undefined || !isNoSpace(error)) return this.#fail(error);
+    this.#writing = false;
+    this.#waitsForSpace = true;
+    if (this.#closing !== null) return this.#finishClose();
+    onFull(() => {
+      if (this.#closed || this.#failed) return;
+      this.#waitsForSpace = false;
+      this.#writing = true;
+      this.#roll(records, next);
     });
   }
 
@@ -237,7 +269,7 @@ class FileLog implements LogStorage {
     if (done === null || this.#closed || this.#writing) return;
     this.#closed = true;
     this.#options.disk.close((error) => {
-      if (error !== null && !this.#failed) this.#options.onFailure(error);
+      if (error !== null && !this.#failed && !this.#waitsForSpace) this.#options.onFailure(error);
       done();
     });
   }

@@ -19,7 +19,7 @@ export interface RecoveredLog {
 /**
  * The log on disk, as the driver uses it. `persist` calls `done` in the order of the calls, once this write and all
  * earlier ones are durable. A failed write or sync is never retried, because the page cache may contain data that is
- * not on disk: `onFailure` of the constructor must end the process.
+ * not on disk: `onFailure` of the constructor must end the process. On a full disk, writes wait instead (`onFull`).
  */
 export interface LogStorage {
   persist(write: Persist, done: () => void): void;

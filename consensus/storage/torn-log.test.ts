@@ -11,10 +11,12 @@ import { openFileLog } from './file-log.ts';
 import type { LogStorage, RecoveredLog } from './log-storage.ts';
 import { segmentName } from './log-format.ts';
 import { emptyLog, naiveApply, naiveSteps, type NaiveState } from './testing/naive-log.ts';
+import type { DiskWork } from './testing/simulated-disk.ts';
 import { SteppedDisk } from './testing/stepped-disk.ts';
 import { drawn, entries, mark, write, writeSketch } from './testing/writes.ts';
 
 const first = segmentName(1);
+const noSpace = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
 const hardState = { term: 2 as Term, votedFor: 'n1' as NodeId };
 const firstWrite = write(1, { hardState, entries: entries(1, 3) });
 const secondWrite = write(2, { truncateFrom: 3 as LogIndex, entries: entries(3, 5, 'second') });
@@ -50,6 +52,53 @@ describe('a torn tail', () => {
     storage.persist(write(3, { entries: entries(5, 5, 'third') }), () => undefined);
     disk.settle();
     expect(open(disk).recovered.entries.at(-1)).toEqual(entries(5, 5, 'third')[0]);
+  });
+});
+
+describe('a full disk', () => {
+  function openWaiting(disk: SteppedDisk) {
+    const retries: (() => void)[] = [];
+    const onFull = (retry: () => void): void => void retries.push(retry);
+    const { storage } = openFileLog({ disk, onFailure: () => expect.unreachable(), onFull, segmentBytesMax: 10_000 });
+    const retry = (): void => {
+      retries.shift()?.();
+      disk.settle();
+    };
+    return { storage, retry };
+  }
+
+  test.each(['append', 'sync'] as const)('in %s delays writes, which then survive a power loss', (work) => {
+    const disk = new SteppedDisk(() => 0.3);
+    const { storage, retry } = openWaiting(disk);
+    const acknowledged: number[] = [];
+    disk.failNext(work, noSpace);
+    for (const each of [firstWrite, secondWrite]) storage.persist(each, () => acknowledged.push(each.sequence));
+    disk.settle();
+    disk.fill();
+    retry();
+    retry();
+    expect(acknowledged).toEqual([]);
+    disk.freeSpace();
+    retry();
+    expect(acknowledged).toEqual([1, 2]);
+    disk.losePower();
+    const { recovered } = open(disk);
+    expect(stateOf(recovered)).toEqual(naiveApply(naiveApply(emptyLog, firstWrite), secondWrite));
+    expect(recovered.damages).toBeUndefined();
+  });
+
+  test.each([true, false])('does not delay closing (a write waits: %s)', (isWaiting) => {
+    const disk = new SteppedDisk();
+    const { storage, retry } = openWaiting(disk);
+    const onClosed = vi.fn<() => void>();
+    disk.fill();
+    if (isWaiting) storage.persist(firstWrite, () => expect.unreachable());
+    disk.settle();
+    storage.close(onClosed);
+    disk.settle();
+    expect(onClosed).toHaveBeenCalledOnce();
+    disk.freeSpace();
+    retry();
   });
 });
 
@@ -161,6 +210,7 @@ test('after any crashes, everything acknowledged is there, and the rest is a pre
     steps: fc.nat(30),
     power: fc.boolean(),
     syncFails: fc.boolean(),
+    noSpaceIn: fc.subarray<DiskWork>(['append', 'sync', 'install']),
   });
   fc.assert(
     fc.property(
@@ -171,12 +221,18 @@ test('after any crashes, everything acknowledged is there, and the rest is a pre
         const disk = new SteppedDisk(() => random.next().value ?? 0);
         let possible: readonly NaiveState[] = [emptyLog];
         let sequence = 0;
-        for (const { sketches, steps, power, syncFails } of lives) {
-          const { recovered, storage } = openFileLog({ disk, segmentBytesMax, onFailure: () => undefined });
+        for (const { sketches, steps, power, syncFails, noSpaceIn } of lives) {
+          const { recovered, storage } = openFileLog({
+            disk,
+            segmentBytesMax,
+            onFailure: () => undefined,
+            onFull: (retry) => retry(),
+          });
           expect(possible).toContainEqual(stateOf(recovered));
           let acknowledged = stateOf(recovered);
           let written = acknowledged;
           const pending: Persist[] = [];
+          for (const work of noSpaceIn) disk.failNext(work, noSpace);
           if (syncFails) disk.failNext('sync', new Error('EIO'));
           for (const sketch of sketches) {
             const next = drawn(sketch, written, ++sequence);

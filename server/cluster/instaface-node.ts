@@ -101,6 +101,8 @@ export class InstafaceNode implements NodeService {
   readonly cacheFill = () => this.#parts.readView.cacheFill;
   readonly databaseReport = (): DatabaseReport => this.#parts.database();
   readonly schemaComparison = () => this.#parts.readView.schema.comparison;
+  /** Whether this node, as the leader, refuses mutations because of full disks. */
+  readonly refusesWrites = (): boolean => this.#parts.fullDisks.refusesWrites;
   readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
 
   constructor(options: InstafaceNodeOptions) {
@@ -140,6 +142,10 @@ export class InstafaceNode implements NodeService {
     });
     if (metrics !== null) measureElections(raftStatus, metrics);
     logRepairs(raftStatus, log);
+    options.disks.onChange(() => {
+      for (const feed of this.#feeds.keys()) feed.onHealth();
+      this.#parts.monitor.changed();
+    });
     this.#listen();
   }
 
@@ -153,6 +159,7 @@ export class InstafaceNode implements NodeService {
 
   /** Hands leadership over if it can, then stops the parts, each before those that it needs. The owner of the links closes them. */
   async stop(): Promise<void> {
+    this.#parts.fullDisks.stop();
     await this.#handOver();
     this.#parts.queue.stop();
     // If no other node could take over, as in a cluster of one, the database gets the rest of the log: for a backup or a recovery from it.
@@ -236,8 +243,8 @@ export class InstafaceNode implements NodeService {
   }
 
   health(): NodeHealth {
-    const { cache, clusterId, links } = this.#options;
-    const { readView, schemaChanges } = this.#parts;
+    const { cache, clusterId, disks, links } = this.#options;
+    const { monitor, readView, schemaChanges } = this.#parts;
     const [status, database] = [this.#raft.status(), this.#databaseTrouble()];
     const isFollowing = status.leader !== null && links.isPlugged() && isMember(status.configuration, this.nodeId);
     const canLoad = isFollowing && (database === null || database.effect === 'delays');
@@ -252,8 +259,11 @@ export class InstafaceNode implements NodeService {
       isPlugged: links.isPlugged(),
       links: links.states(),
       database,
-      // A node that has been ready stays ready while a changed schema rewrites stored keys or computes properties.
-      isAdaptingData: !this.#hasBeenReady && schemaChanges.isBusy,
+      disks,
+      leaderCommitIndex: status.leader === null ? undefined : monitor.reportOf(status.leader)?.commitIndex,
+      // A node that has been ready stays ready while a changed schema rewrites stored keys or computes properties. On a full
+      // disk that waits.
+      isAdaptingData: !this.#hasBeenReady && schemaChanges.isBusy && !this.refusesWrites(),
       isComparingSchema: readView.schema.comparison !== null,
       warming: this.#hasBeenReady ? null : this.#warmWait.reason(canLoad),
       warnings: [...readView.schema.warnings, ...this.#warnings()],

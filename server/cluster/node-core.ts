@@ -37,6 +37,17 @@ export interface ClusterModule {
   ): readonly LeaderTask[];
 }
 
+/** Whether the disks of a node have space. */
+export interface DiskState {
+  /** The disk of its log or of its database file is full, or nearly. */
+  readonly isFull: boolean;
+  readonly isDatabaseFull: boolean;
+  /** Its log can write nothing at all, so a follower falls behind. */
+  readonly isLogWaiting: boolean;
+  /** The listener must not throw. */
+  onChange(listener: () => void): void;
+}
+
 export interface InstafaceNodeOptions {
   readonly config: Pick<
     Config,
@@ -51,6 +62,7 @@ export interface InstafaceNodeOptions {
   /** The addresses of the nodes, which these links dial. */
   readonly addresses: AddressBook;
   readonly store: GraphStore;
+  readonly disks: DiskState;
   /** Checks that the database answers this node, without becoming its writer. Null if no other node could do better, as with SQLite. */
   readonly probeDatabase: (() => Promise<void>) | null;
   /** Its applied index is the one before the first entry of the log. */

@@ -4,6 +4,7 @@ import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { BackgroundWork, type KeyWatch, type LeaderTools } from './leader/background-work.ts';
 import { DatabaseHandOver } from './leader/database-hand-over.ts';
+import { FullDisks } from './leader/full-disks.ts';
 import { Expiry } from './leader/key-expiry.ts';
 import { KeyMemory } from './leader/key-memory.ts';
 import { FillAnswers } from './leader/fill-answers.ts';
@@ -118,7 +119,7 @@ function buildReadView(
 }
 
 function buildWriting(
-  { config, functions = null, metrics, modules = [] }: InstafaceNodeOptions,
+  { config, disks, functions = null, metrics, modules = [] }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
   { commits, core, expiry, deduplicator, keys, readView, retention, storeReads }: Memory & Reading,
 ) {
@@ -134,8 +135,10 @@ function buildWriting(
   const leader = leaderTools(core, readView, storeReads);
   for (const task of modules.flatMap((module) => module.leaderTasks?.(leader, { config, log: core.log }) ?? []))
     background.repeat(task);
+  const fullDisks = new FullDisks({ ...core, disks, monitor, raft });
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
+    fullDisks,
     deletions,
     indexes,
     deduplicator,
@@ -147,7 +150,7 @@ function buildWriting(
       metrics?.log.committed({ mutations: latenciesMs.length, bytes, ms });
     },
   });
-  return { background, deletions, queue, schemaChanges };
+  return { background, deletions, fullDisks, queue, schemaChanges };
 }
 
 function leaderTools(
@@ -259,6 +262,7 @@ function buildView(
     archived,
     problems,
     isWarm,
+    isDiskFull: () => options.disks.isFull,
   });
   const events = new EventFeed({
     bounds: eventBounds(config.limits.eventsMax),

@@ -144,8 +144,8 @@ export interface Graph extends Operations {
     options?: OperationOptions,
   ): Promise<AsyncIterableIterator<GraphResult<Data>>>;
   /**
-   * Resolves when the graph has stopped. Rejects if it stopped by itself because it could not go on, for example with `ENOSPC` when the
-   * disk is full. Acknowledged mutations are safe, and `start` in the same folder continues with them.
+   * Resolves when the graph has stopped. Rejects if it stopped by itself because it could not go on, for example with `EIO` when the
+   * disk has failed. Acknowledged mutations are safe, and `start` in the same folder continues with them.
    */
   readonly closed: Promise<void>;
   /** Answers running requests, then closes everything that the graph has opened. Never rejects. May be called again. */

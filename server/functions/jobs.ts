@@ -25,7 +25,10 @@ import { operator, type ExecuteOperation } from './function-operations.ts';
 
 export interface JobsOptions {
   readonly functions: CurrentFunctions;
-  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader' | 'whenCommitted' | 'mutate'>;
+  readonly service: Pick<
+    InstafaceNode,
+    'raftStatus' | 'untilTouched' | 'repeatAsLeader' | 'whenCommitted' | 'mutate' | 'refusesWrites'
+  >;
   readonly execute: ExecuteOperation;
   readonly readFile: ReadFilePart;
   readonly timings: { readonly idempotencyKeyHours: number };
@@ -180,6 +183,8 @@ export class Jobs {
   async #beginDue(atLeast: LogIndex, leading: AbortSignal): Promise<number> {
     const waitMs = await this.#due.read(atLeast);
     while (!this.#isClosed && !leading.aborted) {
+      // On a full disk, a job could write neither its changes nor its end.
+      if (this.#options.service.refusesWrites()) return retryMs;
       const job = this.#due.take();
       if (job === undefined) break;
       void this.#do(job, leading)
@@ -317,9 +322,13 @@ export class Jobs {
     act: 'update' | 'delete',
     input: Readonly<Record<string, unknown>> | (() => Promise<object>),
   ): Promise<void> {
-    const untilMs = performance.now() + writeMsMax;
+    let untilMs = performance.now() + writeMsMax;
     const isFinal = (error: unknown): boolean => hasCode(error, 'NOT_FOUND') || hasCode(error, 'TOO_LARGE');
-    const until = (error: unknown): boolean => isFinal(error) || !this.#isLeading || performance.now() > untilMs;
+    const until = (error: unknown): boolean => {
+      // The time on a full disk does not count.
+      if (this.#options.service.refusesWrites()) untilMs = performance.now() + writeMsMax;
+      return isFinal(error) || !this.#isLeading || performance.now() > untilMs;
+    };
     await retry(async () => this.#store.change(act, typeof input === 'function' ? await input() : input), {
       clock: processClock,
       firstMs: retryMs,

@@ -91,6 +91,13 @@ export class StoreError extends Error {
   }
 }
 
+/** The disk of a database file has no space for a write. Nothing of it was written, and reads still work. */
+export class DatabaseFull extends StoreError {
+  constructor(message: string, options?: ErrorOptions) {
+    super('unavailable', message, options);
+  }
+}
+
 /** The database works, but a statement exceeds one of its limits. Sending it again does not help. */
 export class StatementTooLarge extends StoreError {
   constructor(message: string, options?: ErrorOptions) {

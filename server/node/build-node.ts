@@ -18,6 +18,7 @@ import { refusals } from '#server/cluster/telemetry/health.ts';
 import { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { InstafaceNodeOptions, RaftMember } from '#server/cluster/node-core.ts';
 import { writeAddress } from '#server/config/address.ts';
+import { measureDisk } from '#server/observability/disk-space.ts';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
 import type { Config } from '#server/config/config.ts';
 import { cacheParts } from '#server/config/memory.ts';
@@ -36,9 +37,10 @@ import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
 import { archiveWarning, openArchive, withArchiving } from './archive/node-archive.ts';
 import { backupNoteFile } from './backup-note-file.ts';
+import { NodeDisks } from './disks/node-disks.ts';
 import { addressOf } from './node-address.ts';
-import { diskOf, meteredStore, usageMeter } from './node-metrics.ts';
-import { openNodeStorage } from './node-storage.ts';
+import { meteredStore, usageMeter } from './node-metrics.ts';
+import { openNodeStorage, type NodeStorage } from './node-storage.ts';
 import { withRemovalNotice } from './removal-notice.ts';
 import { seekLeader } from './seek-leader.ts';
 
@@ -100,7 +102,8 @@ const uncommittedBytesMax = 16 * 1024 * 1024;
 export async function buildNode(config: Config, options: BuildNodeOptions): Promise<BuiltNode> {
   const { log, signal, onAddresses, onWaiting } = options;
   await loadStore(config.databaseUrl);
-  const { identity, recovered, storage } = openNodeStorage(config, options);
+  const disks = new NodeDisks(options.alone?.inMemory ? null : config, log);
+  const { identity, recovered, storage } = await untilOpened(config, options, disks);
   reportLog(recovered, log);
   let opened: Links | undefined;
   try {
@@ -113,7 +116,7 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
       ask: (to) => ask(links, to, config),
       persist: (state, joined) => {
         if (options.alone?.inMemory) return;
-        writeIdentity(config.dataFolder, { ...identity, state, ...(joined === null ? {} : { joined }) });
+        disks.withReserve(() => writeIdentity(config.dataFolder, { ...identity, state, ...(joined && { joined }) }));
       },
       others: () => addresses.all().map(({ id }) => id),
       onAddresses: (received) => received.forEach((each) => addresses.onReceived(each)),
@@ -135,22 +138,22 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
     if (isOnHold(config.dataFolder)) log.warn({ code: 'ON_HOLD' }, holdWarning);
     const archive = options.alone?.inMemory ? null : await openArchive(config, clusterId, log);
     const joinedAt = origin.joined?.lastIndex ?? 0;
-    return joinParts(config, {
-      options,
-      links,
-      addresses,
-      clusterId,
-      initial,
-      joinedAt,
-      storage,
-      bootstrapper,
-      archive,
-    });
+    const parts = { options, links, addresses, clusterId, initial, joinedAt };
+    return joinParts(config, { ...parts, storage, disks, bootstrapper, archive });
   } catch (error) {
     await opened?.close();
     await new Promise<void>((resolve) => storage.close(resolve));
     throw error;
   }
+}
+
+/** On a full disk without a reserve, a node waits for space. A graph in another program fails instead, since its caller waits for the start. */
+async function untilOpened(config: Config, options: BuildNodeOptions, disks: NodeDisks): Promise<NodeStorage> {
+  const { alone, onWaiting, signal } = options;
+  const open = (): NodeStorage => openNodeStorage(config, options, disks);
+  if (alone !== undefined) return disks.withReserve(open);
+  const reason = 'the disk is full: free some space. This node then starts by itself';
+  return disks.untilWritten(open, { signal, onWait: () => onWaiting?.(() => ({ reason })) });
 }
 
 /** The log of a single node must be whole: there is no other node that could send lost entries again. */
@@ -204,15 +207,16 @@ interface Parts {
   readonly initial: RecoveredLog;
   readonly joinedAt: number;
   readonly storage: LogStorage;
+  readonly disks: NodeDisks;
   readonly bootstrapper: Bootstrapper;
   readonly archive: ArchiveWriter | null;
 }
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
-  const { options, links, addresses, clusterId, initial, bootstrapper } = parts;
+  const { options, links, addresses, clusterId, disks, initial, bootstrapper } = parts;
   const { declarations, log, metrics, tracing, version, ended, peerTls } = options;
   const modules = modulesOf(config.schema);
-  const store = storeOf(config, options);
+  const store = storeOf(config, parts);
   const cache = new GraphCache({
     bytesMax: cacheParts(config.limits.cacheBytesMax).values,
     horizon: initial.mark.index,
@@ -224,6 +228,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     links,
     addresses,
     store,
+    disks,
     probeDatabase: options.probeDatabase ?? storeProbe(config.databaseUrl, config.timings.databaseTimeoutMs),
     cache,
     declarations,
@@ -238,7 +243,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     incarnation: randomUUID(),
     metrics,
     tracing,
-    usage: metrics === null ? undefined : usageMeter(metrics, config.dataFolder),
+    usage: metrics === null ? undefined : usageMeter(metrics, options.alone?.inMemory ? null : config.dataFolder),
     bootstrapResponse: () => bootstrapper.answer(),
     backupNoteFile: options.alone?.inMemory ? undefined : backupNoteFile(config.dataFolder, clusterId, log),
     archived: () => parts.archive?.range ?? null,
@@ -251,6 +256,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     ended,
   });
   metrics?.expose(statsOf(service, config, parts));
+  disks.start();
   service.start();
   const stopSeeking = seekLeader({
     address: addressOf(config),
@@ -264,6 +270,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   const close = async (): Promise<void> => {
     stopSeeking();
     await service.stop();
+    disks.stop();
     await parts.archive?.close();
     await links.close();
     await store.close();
@@ -271,18 +278,20 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   return { service, clusterId, links, store, close: () => (closing ??= close()) };
 }
 
-function storeOf(config: Config, { declarations, log, metrics, wrapStore }: BuildNodeOptions): GraphStore {
+function storeOf(config: Config, { disks, options }: Parts): GraphStore {
+  const { declarations, log, metrics, wrapStore } = options;
   const opened = openStore(config.databaseUrl, {
     timeoutMs: config.timings.databaseTimeoutMs,
     log,
     indexes: indexedProperties(declarations),
     searched: searchedTypes(declarations),
+    disk: disks.ofDatabase,
   });
   const wrapped = wrapStore?.(opened) ?? opened;
   return metrics === null ? wrapped : meteredStore(wrapped, metrics.database);
 }
 
-function statsOf(service: InstafaceNode, config: Config, { archive, links, options }: Parts): MetricSources {
+function statsOf(service: InstafaceNode, config: Config, { archive, disks, links, options }: Parts): MetricSources {
   return {
     cache: service.cacheStats,
     cacheFill: service.cacheFill,
@@ -296,7 +305,10 @@ function statsOf(service: InstafaceNode, config: Config, { archive, links, optio
       return links.states().filter(({ to }) => members.has(to));
     },
     certificate: () => ({ endMs: certificateEndMs(options.peerTls?.() ?? config.peerTls) }),
-    disk: () => diskOf(config.dataFolder),
+    disk: () => {
+      const space = options.alone?.inMemory ? null : measureDisk(config.dataFolder);
+      return space && { ...space, isFull: disks.isFull };
+    },
     archive: () => archive?.stats ?? null,
     backup: () => {
       const { ageSeconds = null, logs = [], archives = [] } = service.backupState() ?? {};

@@ -1,7 +1,7 @@
-import { statfsSync } from 'node:fs';
 import type { UsageReport } from '#server/cluster/node-service.ts';
+import { measureDisk } from '#server/observability/disk-space.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import type { Metrics, DiskStats } from '#server/observability/metrics.ts';
+import type { Metrics } from '#server/observability/metrics.ts';
 
 type StatementKind = Parameters<Metrics['database']['error']>[0];
 
@@ -43,27 +43,17 @@ export function meteredStore(store: GraphStore, metrics: Metrics['database']): G
   };
 }
 
-/** Null if the folder is missing, as that of a node that keeps its log in memory. */
-export function diskOf(folder: string): DiskStats | null {
-  try {
-    const { bavail, blocks, bsize } = statfsSync(folder);
-    return { bytes: blocks * bsize, freeBytes: bavail * bsize };
-  } catch {
-    return null;
-  }
-}
-
 const usageEveryMs = 1_000;
 
 /** Returns a function that tells what the node uses. Watchers of the cluster get every change, so the figures are rounded, and hold for a second. */
-export function usageMeter({ queries }: Metrics, folder: string): () => UsageReport {
+export function usageMeter({ queries }: Metrics, folder: string | null): () => UsageReport {
   const rounded = (value: number): number => Number(value.toPrecision(3));
   let last = { atMs: performance.now(), count: 0 };
   let usage: UsageReport | null = null;
   return () => {
     const now = { atMs: performance.now(), count: Atomics.load(queries, 0) };
     if (usage !== null && now.atMs - last.atMs < usageEveryMs) return usage;
-    const disk = diskOf(folder);
+    const disk = folder === null ? null : measureDisk(folder);
     usage = {
       readsPerSecond: rounded(
         (((now.count - last.count) >>> 0) * 1_000) / Math.max(now.atMs - last.atMs, usageEveryMs),

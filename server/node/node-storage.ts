@@ -6,6 +6,7 @@ import { MemoryLog, type LogStorage, type RecoveredLog } from '#consensus/storag
 import { NodeDisk, type Disk } from '#consensus/storage/disk.ts';
 import type { Config } from '#server/config/config.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
+import type { NodeDisks } from './disks/node-disks.ts';
 
 /** A file of the log that has reached this size is followed by a new one. */
 export const segmentBytesMax = 16 * 1024 * 1024;
@@ -29,6 +30,7 @@ interface StorageOptions {
 export function openNodeStorage(
   config: Pick<Config, 'nodeId' | 'members' | 'dataFolder'>,
   { alone, ended, metrics, wrapDisk }: StorageOptions,
+  disks: Pick<NodeDisks, 'onLogFull' | 'onLogWritten'>,
 ): NodeStorage {
   const nodeId = config.nodeId as NodeId;
   const members = config.members as readonly NodeId[];
@@ -40,6 +42,10 @@ export function openNodeStorage(
   const identity = openIdentity({ folder: config.dataFolder, nodeId, members, clusterId: null, logFolder });
   const nodeDisk = new NodeDisk(logFolder);
   const disk = wrapDisk?.(nodeDisk) ?? nodeDisk;
-  const onSynced = metrics?.log.synced.bind(metrics.log);
-  return { identity, ...openFileLog({ disk, onFailure: ended, segmentBytesMax, onSynced }) };
+  const onSynced = (ms: number): void => {
+    metrics?.log.synced(ms);
+    disks.onLogWritten();
+  };
+  const onFull = (retry: () => void): void => disks.onLogFull(retry);
+  return { identity, ...openFileLog({ disk, onFailure: ended, onFull, segmentBytesMax, onSynced }) };
 }

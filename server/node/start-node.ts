@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { NodeId } from '#consensus/core/types.ts';
 import { IdentityError } from '#consensus/driver/identity.ts';
 import type { BootstrapWait } from '#consensus/driver/bootstrapper.ts';
+import { isNoSpace } from '#consensus/storage/disk.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import { writeAddress } from '#server/config/address.ts';
 import type { Config } from '#server/config/config.ts';
@@ -224,7 +225,7 @@ async function buildInFolder(
   const build = async (): Promise<BuiltNode> => {
     // An operator may have emptied the folder of a quarantined node, including its lock file.
     lock?.renew();
-    if (lock !== null) writeFileSync(pidFileOf(config), `${process.pid}\n`);
+    if (lock !== null) writePidFile(config);
     return buildNode(config, {
       ...options,
       declarations: schema.declarations,
@@ -260,6 +261,16 @@ function refuseOthers(service: InstafaceNode, { dataFolder, nodeId }: Config): v
     `${dataFolder} belongs to a cluster of ${members.join(', ')}, which one node cannot run: start it with \`instaface up\`, or remove the ` +
       'other nodes there first',
   );
+}
+
+function writePidFile(config: Config): void {
+  try {
+    writeFileSync(pidFileOf(config), `${process.pid}\n`);
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+    // The file is only a convenience, but an empty one would mislead.
+    rmSync(pidFileOf(config), { force: true });
+  }
 }
 
 function pidFileOf({ dataFolder }: Config): string {

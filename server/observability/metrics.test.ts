@@ -177,7 +177,8 @@ describe('metrics', () => {
 
   it('show how full the disk and the memory may become', async () => {
     const metrics = newMetrics();
-    metrics.expose({ ...quiet, disk: () => ({ bytes: 100, freeBytes: 9 }) });
+    metrics.expose({ ...quiet, disk: () => ({ bytes: 100, freeBytes: 9, isFull: true }) });
+    expect(await valueOf(metrics, 'instaface_disk_full')).toBe(1);
     expect(await valueOf(metrics, 'instaface_disk_bytes')).toBe(100);
     expect(await valueOf(metrics, 'instaface_disk_free_bytes')).toBe(9);
     const [limit, used] = ['instaface_memory_limit_bytes', 'process_resident_memory_bytes'];

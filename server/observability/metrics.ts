@@ -299,6 +299,7 @@ const ofCertificate = {
 const ofDisk = {
   bytes: ['instaface_disk_bytes', 'Size of the disk that holds the data folder'],
   freeBytes: ['instaface_disk_free_bytes', 'Space on that disk which this node may use'],
+  isFull: ['instaface_disk_full', '1 while that disk, or that of the SQLite file, has no space for mutations'],
 } as const satisfies MetricTable;
 
 const ofArchive = {
@@ -325,7 +326,6 @@ const ofPictures = {
 } as const satisfies MetricTable;
 
 export type MemoryBudgetStats = StatsOf<typeof ofMemoryBudget>;
-export type DiskStats = StatsOf<typeof ofDisk>;
 
 export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {
   /** Answers that were outdated when they were requested, because a log entry had touched the data behind them. */
@@ -346,7 +346,7 @@ export interface MetricSources {
   /** The state of the node's certificate. Null if there is no certificate. */
   readonly certificate: () => StatsOf<typeof ofCertificate, number | null>;
   /** The state of the node's disk. Null if the node keeps nothing on a disk. */
-  readonly disk: () => DiskStats | null;
+  readonly disk: () => StatsOf<typeof ofDisk, number | boolean> | null;
   readonly backup: () => StatsOf<typeof ofBackup, number | boolean | null>;
   /** The state of the node's archive. Null if the node keeps no archive. */
   readonly archive: () => StatsOf<typeof ofArchive, number | boolean | null> | null;

@@ -125,6 +125,15 @@ tests:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 10m
         exp_samples: [{ value: 1, labels: '{alertname="InstafaceDiskFull"}' }]
+  - name: a full disk is reported
+    interval: 30s
+    input_series:
+      - { series: 'instaface_disk_full{cluster="c", node="n1", instance="n1"}', values: '0x4 1x36' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceDiskRefusesWrites"}' }]
   - name: a certificate that expires within two weeks is reported
     interval: 30s
     input_series:

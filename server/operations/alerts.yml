@@ -59,7 +59,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The disk of {{ $labels.node }} has {{ $value | humanizePercentage }} left.'
-          action: A node whose disk is full stops. Free some space, or give it a larger disk.
+          action: On a full disk, mutations are refused. Free some space, or give the node a larger disk.
+      - alert: InstafaceDiskRefusesWrites
+        expr: instaface_disk_full == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of {{ $labels.node }} is full.'
+          action: Free some space. The node then goes on by itself. Mutations are refused unless a majority of the nodes has space.
       - alert: InstafaceCertificateExpires
         expr: instaface_certificate_expires_seconds - time() < 14 * 86400
         labels: { severity: warning }

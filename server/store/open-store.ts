@@ -15,7 +15,7 @@ import {
   tagsMigration,
 } from './schema-indexes.ts';
 import { Migrations, type Migration } from './migrations.ts';
-import { SqlGraphStore } from './sql-graph-store.ts';
+import { SqlGraphStore, type StoreDisk } from './sql-graph-store.ts';
 import { MemoryEngine, SqliteEngine } from './sqlite/sqlite-engine.ts';
 import { findPrimary } from './mysql/primary-server.ts';
 
@@ -28,6 +28,7 @@ export interface OpenStoreOptions {
   readonly indexes?: readonly IndexedProperty[];
   readonly searched?: readonly SearchedType[];
   readonly migrations?: readonly Migration[];
+  readonly disk?: StoreDisk | undefined;
 }
 
 /** Loads a database's code before the node joins its cluster: it blocks the event loop for longer than a new leader may be silent. */
@@ -38,7 +39,7 @@ export async function loadStore(url: string): Promise<void> {
 /** The store at a URL: `sqlite:/path/to/file`, `mysql://user:password@host:port/schema` or `memory:`. It connects when `open` is called. */
 export function openStore(url: string, options: OpenStoreOptions): GraphStore {
   const engine = engineAt(url, options);
-  const { indexes = [], searched = [], log } = options;
+  const { indexes = [], searched = [], disk, log } = options;
   const unranked = searched.filter(({ isRanked }) => isRanked !== true);
   const all = [
     ...(options.migrations ?? []),
@@ -48,7 +49,7 @@ export function openStore(url: string, options: OpenStoreOptions): GraphStore {
     ...unranked.map(partsMigration),
     ...unranked.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
   ];
-  return new SqlGraphStore(engine, new Migrations(engine, all, log), { indexes, searched });
+  return new SqlGraphStore(engine, new Migrations(engine, all, log), { disk, indexes, searched });
 }
 
 export function engineAt(url: string, { timeoutMs, log }: OpenStoreOptions): Engine {

@@ -7,7 +7,7 @@ import type { TimeMs, LogIndex, NodeId, Term } from '#server/graph/identifiers.t
 import { type AnyIndexedQuery, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { IndexedProperty } from '#server/graph/query/property-indexes.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
-import { StoreError } from '#server/graph/store-port.ts';
+import { DatabaseFull, StoreError } from '#server/graph/store-port.ts';
 import type { GraphStore, MaterializedMark, StoreAnswer, StoreRead } from '#server/graph/store-port.ts';
 import { recoverSteps } from '#server/graph/cluster-identity.ts';
 import { at, compileBranches, textAt, type BranchTemplates } from './branch-templates.ts';
@@ -39,10 +39,24 @@ const expiredRows = { min: 32, max: 2_000 };
 /** Before a failed step of a migration is repeated. */
 const stepPauses = { firstMs: 100, maxMs: 10_000 };
 
+/** The disk of a database file. */
+export interface StoreDisk {
+  isFull(): boolean;
+  /** Frees some space for a write that has found none. False: there is no more for this purpose. */
+  makeRoom(purpose: 'claim' | 'entries'): boolean;
+}
+
+interface SqlGraphStoreOptions {
+  readonly indexes: readonly IndexedProperty[];
+  readonly searched: readonly SearchedType[];
+  readonly disk?: StoreDisk | undefined;
+}
+
 /** The graph in SQL. The engine covers everything that differs between the databases. */
 export class SqlGraphStore implements GraphStore {
   readonly #lengths: ShortLists;
   readonly #engine: Engine;
+  readonly #disk: StoreDisk | undefined;
   readonly #branches: BranchTemplates;
   readonly #writes: RowWrites;
   readonly #compareAndSet: ReturnType<typeof compareAndSetOf>;
@@ -63,11 +77,8 @@ export class SqlGraphStore implements GraphStore {
   /** The last claim, as long as its migrations may go on. */
   #migrating: Guard | null = null;
 
-  constructor(
-    engine: Engine,
-    migrations: Migrations,
-    { indexes, searched }: { readonly indexes: readonly IndexedProperty[]; readonly searched: readonly SearchedType[] },
-  ) {
+  constructor(engine: Engine, migrations: Migrations, { disk, indexes, searched }: SqlGraphStoreOptions) {
+    this.#disk = disk;
     this.#engine = engine;
     this.#lengths = new ShortLists(engine.flavour);
     this.#migrations = migrations;
@@ -96,8 +107,10 @@ export class SqlGraphStore implements GraphStore {
 
   async open(): Promise<void> {
     try {
-      await this.#engine.open();
-      await this.#ensureTables();
+      await this.#withRoom('claim', async () => {
+        await this.#engine.open();
+        await this.#ensureTables();
+      });
     } catch (error) {
       // Another session holds a lock. The claim waits for it, and knows whether it may end that session.
       if (!(error instanceof LockWait)) throw error;
@@ -106,7 +119,7 @@ export class SqlGraphStore implements GraphStore {
 
   async claim(claim: Guard): Promise<MaterializedMark> {
     this.#migrating = null;
-    const mark = await this.#enqueue(() => this.#claim(claim));
+    const mark = await this.#enqueue(() => this.#withRoom('claim', () => this.#claim(claim)));
     this.#migrating = claim;
     void this.#migrate(claim);
     return mark;
@@ -152,7 +165,7 @@ export class SqlGraphStore implements GraphStore {
       const entries = write.entries.slice(done, done + (this.#needsParts ? 1 : entriesMax));
       const after = (write.after + done) as LogIndex;
       try {
-        await this.#enqueue(() => this.#materialize({ ...write, after, entries }));
+        await this.#enqueue(() => this.#withRoom('entries', () => this.#materialize({ ...write, after, entries })));
         this.#needsParts = false;
         done += entries.length;
       } catch (error) {
@@ -168,7 +181,11 @@ export class SqlGraphStore implements GraphStore {
 
   /** Runs the migrations of a claim. A failed step is repeated: without writes, nobody else notices that the database was away. */
   async #migrate(claim: Guard): Promise<void> {
-    const step = async (): Promise<boolean> => this.#migrating === claim && (await this.#migrations.step(claim));
+    const step = async (): Promise<boolean> => {
+      // A new index would take the space that is left for the log's entries.
+      if (this.#disk?.isFull() === true) throw new DatabaseFull('the disk is full');
+      return this.#migrating === claim && (await this.#migrations.step(claim));
+    };
     const steps = async (): Promise<void> => {
       while (await this.#enqueue(step));
     };
@@ -178,6 +195,19 @@ export class SqlGraphStore implements GraphStore {
       until: () => this.#migrating !== claim,
       pause: (pauseMs) => pause(pauseMs, undefined, { ref: false }),
     }).catch(() => undefined);
+  }
+
+  async #withRoom<Result>(
+    purpose: Parameters<StoreDisk['makeRoom']>[0],
+    write: () => Promise<Result>,
+  ): Promise<Result> {
+    for (;;) {
+      try {
+        return await write();
+      } catch (error) {
+        if (!(error instanceof DatabaseFull) || this.#disk?.makeRoom(purpose) !== true) throw error;
+      }
+    }
   }
 
   async #enqueue<Result>(act: () => Promise<Result>): Promise<Result> {

@@ -116,8 +116,7 @@ export function describeFault(fault: Fault): string {
   ].join(' ');
 }
 
-/** The nodes whose disks cannot write during the fault. */
+/** The nodes that may end because of their disks during the fault. A full disk ends none. */
 export function brokenDisks(fault: Fault): readonly string[] {
-  if (fault.kind === 'hung-disk') return [fault.node];
-  return fault.kind === 'full-disk' ? fault.nodes : [];
+  return fault.kind === 'hung-disk' ? [fault.node] : [];
 }

@@ -49,7 +49,7 @@ export interface FaultRunReport {
   readonly history: readonly RegisterOperation[];
   /** Measurements of a soak run, otherwise empty. */
   readonly samples: readonly NodeSample[];
-  /** Nodes that ended without being killed and without a full or hung disk as the reason. */
+  /** Nodes that ended without being killed and without a hung disk as the reason. */
   readonly unexplainedExits: readonly string[];
   readonly explainedExits: number;
   /** The longest time without an acknowledged mutation of the recording client. */

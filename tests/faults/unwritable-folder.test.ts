@@ -67,25 +67,22 @@ test(
 );
 
 test.runIf(mayMount)(
-  'a cluster reports a full disk, and continues when there is space again',
+  'a cluster reports a full disk, starts on it, and continues when there is space again',
   { timeout: testMsMax },
   async () => {
     const data = newFolder();
-    const { up, url } = await startUp(data);
+    const first = await startUp(data);
     const people = new Acknowledged();
-    await people.add(url);
+    await people.add(first.url);
     fill(data);
-    // Hundreds of writes still fit into the space that the log has reserved.
-    const writeMany = (): Promise<unknown> =>
-      Promise.allSettled(Array.from({ length: 50 }, () => people.renameLast(url)));
-    const isFull = async (): Promise<boolean> => (await writeMany(), up.output.includes('the disk is full'));
-    await waitFor('a node to end for want of space', isFull, endMsMax);
-    up.signal('SIGTERM');
-    await up.ended;
-    const refused = await new CommandProcess((await upArguments(data)).args).ended;
-    expect(refused.output).toContain('the disk is full');
+    await waitFor('the report', () => first.up.output.includes('the disk is full'), endMsMax);
+    await expect(people.renameLast(first.url)).rejects.toThrow('disk is full');
+    first.up.signal('SIGTERM');
+    await first.up.ended;
+    fill(data);
+    await new CommandProcess(first.args).says(/^ready$/m);
+    expect(await people.missingAt(first.url)).toEqual([]);
     rmSync(join(data, 'ballast'));
-    const next = await startUp(data);
-    expect(await people.missingAt(next.url)).toEqual([]);
+    await waitFor('a mutation', () => people.add(first.url).then(() => true), endMsMax);
   },
 );

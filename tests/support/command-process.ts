@@ -145,12 +145,12 @@ export async function runCommand(args: readonly string[], options: CommandOption
 export async function startUp(
   dataFolder: string,
   { demo = false } = {},
-): Promise<{ readonly up: CommandProcess; readonly url: string }> {
+): Promise<{ readonly up: CommandProcess; readonly url: string; readonly args: readonly string[] }> {
   const { args: all, url } = await upArguments(dataFolder);
   const args = demo ? all.filter((word) => word !== '--no-demo') : all;
   const up = new CommandProcess(args);
   await up.says(/^ready$/m);
-  return { up, url };
+  return { up, url, args };
 }
 
 export async function upArguments(

@@ -44,6 +44,7 @@ class Bench {
     { behindEntriesMax: 5, behindBytesMax: 1_000_000, retainedEntries: 10, retainedBytes: 1_000_000 },
     0 as LogIndex,
   );
+  readonly fullDisks = { refusesWrites: false };
   readonly ends: Error[] = [];
   readonly errors: object[] = [];
   /** Whether the database answers, with nothing in it, or is away. */
@@ -74,6 +75,7 @@ class Bench {
       keys: this.keys,
       deduplicator: new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads }),
       retention: this.retention,
+      fullDisks: this.fullDisks,
       // Every key is absent in an empty database.
       fills: { load: this.#load, query: () => Promise.reject(new Error('no command here needs a query')) },
       storeReads: {} as StoreReads,
@@ -404,6 +406,22 @@ describe('the leader queue', () => {
     await bench.clock.settle();
     await bench.commit();
     expect((await answer).kind).toBe('done');
+  });
+
+  test('on full disks refuses new commands at once, but none that is in the log', async () => {
+    const bench = new Bench();
+    const appended = bench.queue.submit(create('a', 'k1'), 1_000);
+    await bench.clock.settle();
+    bench.fullDisks.refusesWrites = true;
+    const copy = bench.queue.submit(create('a', 'k1'), 1_000);
+    const refused = bench.queue.submit(create('b', 'k2'), 1_000);
+    await bench.clock.settle();
+    expect(await refused).toMatchObject({ kind: 'rejected', details: { reason: 'DISK_FULL' } });
+    await bench.commit();
+    const late = bench.queue.submit(create('a', 'k1'), 1_000);
+    await bench.clock.settle();
+    expect(kindsOf(await Promise.all([appended, copy, late]))).toEqual(['done', 'done', 'done']);
+    expect(bench.raft.log).toHaveLength(1);
   });
 
   test('lets commands that need the database fail alone', async () => {

@@ -25,6 +25,7 @@ import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { BackgroundWork } from './background-work.ts';
 import { EntriesInFlight, type EntryInFlight } from './entries-in-flight.ts';
+import { diskFull, type FullDisks } from './full-disks.ts';
 import type { EntryHead } from './log-clock.ts';
 import type { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
@@ -41,6 +42,7 @@ interface LeaderQueueOptions
   readonly deletions: Pick<LargeDeletions, 'isUnderWay' | 'mayHave' | 'noteSender'>;
   readonly indexes?: LeaderState['indexes'];
   readonly retention: LogRetention;
+  readonly fullDisks: Pick<FullDisks, 'refusesWrites'>;
   readonly storeReads: StoreReads;
   readonly limits: {
     readonly batchCommandsMax: number;
@@ -69,6 +71,9 @@ type Evaluated = 'added' | 'full' | 'later' | 'settled';
 const evaluationMsMax = 10;
 /** How many checks of large deletions go on after their deadline. Each takes memory, and turns from other commands. */
 const outlastingMax = 4;
+
+/** While disks are full, the queue looks this often whether its own entries can go on. */
+const fullLookMs = 250;
 
 /** Gets the effects of each command that this node has committed as the leader, and the client that sent it. */
 export type OnCommand = (sender: string, effects: readonly Effect[]) => void;
@@ -210,17 +215,19 @@ export class LeaderQueue {
 
   /** Everything from here to `propose` is one tick: nothing in it may wait. */
   #appendNext(): void {
-    const { background, clock, raft, keys, retention, self } = this.#options;
+    const { background, clock, fullDisks, raft, keys, retention, self } = this.#options;
     const inFlight = this.#inFlight;
     const status = raft.status();
     if (!this.#mayAppend(status)) return;
+    // Commands do not wait for the entries in flight then, which may take until there is space.
+    if (fullDisks.refusesWrites) {
+      this.#refuseReady(diskFull);
+      return this.#scheduleIn(fullLookMs);
+    }
     const waitMs = inFlight.waitMs(this.#ready.length, clock.monotonicMs());
     if (waitMs > 0) return this.#scheduleIn(waitMs);
     const head = { ...inFlight.follow(keys.now), index: (status.lastIndex + 1) as LogIndex, leader: self };
-    if (retention.isFull) {
-      for (const pending of this.#ready.splice(0)) this.#settle(pending, this.#rejection(databaseBehind(retention)));
-      return;
-    }
+    if (retention.isFull) return this.#refuseReady(() => databaseBehind(retention));
     const mayAppendOwn = inFlight.isEmpty && (this.#isOwnNext || this.#ready.length === 0);
     const own = mayAppendOwn ? background.nextEntry(head) : null;
     this.#isOwnNext = own === null;
@@ -229,6 +236,25 @@ export class LeaderQueue {
     const data = batch.size === 0 ? null : this.#encode(batch, commands);
     if (data !== null) this.#propose(data, commands, batch.changes);
     if (inFlight.isEmpty && this.#ready.length > 0) this.schedule();
+  }
+
+  /** A copy of a command may have been committed since the command was prepared. It then gets that outcome. */
+  #refuseReady(refusal: () => GraphError): void {
+    for (const pending of this.#ready.splice(0)) {
+      try {
+        if (this.#isStillNew(pending)) throw refusal();
+      } catch (error) {
+        this.#settle(pending, this.#rejection(error));
+      }
+    }
+  }
+
+  /** Checks the key again in the tick of the append. If it is not new, the command is answered or prepared again. */
+  #isStillNew(pending: PendingCommand): boolean {
+    const decision = this.#preparation.checkAtAppend(pending);
+    if (decision === 'ask-table') this.#prepare(pending);
+    else if (decision !== 'new') this.#settleRecorded(pending, decision);
+    return decision === 'new';
   }
 
   #mayAppend(status: RaftStatus): boolean {
@@ -290,11 +316,8 @@ export class LeaderQueue {
       this.#forget(pending);
       return 'settled';
     }
-    // Checked again in the tick of the append: much may have been committed since the command was prepared.
-    const decision = this.#preparation.checkAtAppend(pending);
-    if (decision === 'ask-table') this.#prepare(pending);
-    else if (decision !== 'new') this.#settleRecorded(pending, decision);
-    if (decision !== 'new') return 'settled';
+    // Much may have been committed since the command was prepared.
+    if (!this.#isStillNew(pending)) return 'settled';
     const { retention, storeReads } = this.#options;
     // While the database is away, the backlog is no client's doing.
     if (!this.#backlog.hasRoomFor(pending.sender) && !storeReads.isUnavailable) throw databaseBehind(retention);

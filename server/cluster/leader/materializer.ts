@@ -7,7 +7,7 @@ import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import { sizeOfPayload, type AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { recoverSteps } from '#server/graph/cluster-identity.ts';
-import { StoreError, type GraphStore, type MaterializedMark } from '#server/graph/store-port.ts';
+import { DatabaseFull, StoreError, type GraphStore, type MaterializedMark } from '#server/graph/store-port.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 
@@ -39,6 +39,8 @@ const preparedAfterMs = 3_000;
 const otherHistory = `they do not belong together, as after a restore of only one of them. To go on from the database: ${recoverSteps}`;
 
 const retryPauses = { firstMs: 100, maxMs: 2_000 };
+/** How often a database on a full disk is offered its entries again. */
+const fullRetryMs = 500;
 /** How often a database that is refused is tried again: an operator may have fixed the cause. */
 const refusedRetryMs = 5_000;
 /** The same for tables that this version needs and may not create. Reads wait during the attempt. */
@@ -254,7 +256,10 @@ export class Materializer {
         await store.materialize({ cluster, epoch: term, after: this.#materialized, entries, entityAt: this.#entityAt });
       } catch (error) {
         this.#entriesMax = Math.ceil(entries.length / 2);
-        throw error;
+        if (!(error instanceof DatabaseFull)) throw error;
+        // The claim stays, so that the database can still be read.
+        await delay(clock, fullRetryMs, over);
+        continue;
       }
       if (over.aborted) return;
       this.#advance(last.index);

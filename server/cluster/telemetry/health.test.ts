@@ -36,6 +36,7 @@ function healthAt(
     isPlugged: true,
     links: [],
     database,
+    disks: { isFull: false, isLogWaiting: false },
     isAdaptingData: false,
     isComparingSchema: false,
     warming: null,

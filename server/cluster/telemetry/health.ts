@@ -2,6 +2,7 @@ import { isMember, membersOf } from '#consensus/core/state/configuration.ts';
 import type { RaftStatus } from '#consensus/core/types.ts';
 import type { LinkState } from '#consensus/transport/links.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
+import type { DiskState } from '../node-core.ts';
 import type { DatabaseReport, NodeHealth } from '../node-service.ts';
 import { nodeRoleOf } from '../raft-status.ts';
 
@@ -31,6 +32,8 @@ const mistakes: ReadonlyMap<string | null, string> = new Map([
   ],
   ...certificateMistakes,
 ]);
+
+const fullDisk = 'the disk is full: free some space. Mutations are refused unless a majority of the nodes has space';
 
 /** What is wrong with the database. `stops`: the node cannot serve before an operator acts. `delays`: it is not known yet whether it can. */
 export interface DatabaseTrouble {
@@ -80,6 +83,9 @@ export function healthOf(node: {
   readonly isPlugged: boolean;
   readonly links: readonly LinkState[];
   readonly database: DatabaseTrouble | null;
+  readonly disks: Pick<DiskState, 'isFull' | 'isLogWaiting'>;
+  /** From the leader's last report. Its heartbeats tell no more than this node has acknowledged. */
+  readonly leaderCommitIndex?: LogIndex | undefined;
   readonly isAdaptingData: boolean;
   readonly isComparingSchema: boolean;
   /** See `WarmWait.reason`. */
@@ -107,6 +113,9 @@ export function healthOf(node: {
   // The node follows and answers like any other, so it stays ready for requests.
   if (status.lost !== undefined)
     degraded.push('its log has lost entries: this node does not vote until a leader has sent them again');
+  if (node.disks.isFull) degraded.push(fullDisk);
+  if (node.disks.isLogWaiting && role !== 'leader' && (node.leaderCommitIndex ?? 0) > lastIndex)
+    reasons.push('the disk is full, so this node cannot follow the log');
   if (database !== null) (database.effect === 'degrades' ? degraded : reasons).push(database.text);
   if (node.warming !== null) reasons.push(node.warming);
   return {

@@ -38,6 +38,7 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly archived: () => IndexRange | null;
   readonly problems: () => readonly string[];
   readonly isWarm: () => boolean;
+  readonly isDiskFull: () => boolean;
 }
 
 /** How many of the newest entries of its log a node reports. */
@@ -91,6 +92,7 @@ export class OwnReport {
       version,
       problems: this.#options.problems(),
       isWarm: this.#options.isWarm(),
+      isDiskFull: this.#options.isDiskFull(),
       schemaDigest: declarations.digest,
       hasFunctions: this.#options.hasFunctions,
       ...(this.#options.appDigests && { appDigests: this.#options.appDigests() }),

@@ -222,6 +222,8 @@ export async function refuseTakenPorts(plan: readonly NodeProcessOptions[]): Pro
 
 /** Writes a file and then renames it to its name, so that nobody finds half of it, not even after a full disk or a kill. */
 export function writeWhole(file: string, content: string): void {
+  // A cluster whose settings are the same also starts on a full disk.
+  if (existsSync(file) && readFileSync(file, 'utf8') === content) return;
   const unfinished = `${file}.new`;
   try {
     writeFileSync(unfinished, content, { mode: 0o600 });

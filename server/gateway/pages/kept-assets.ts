@@ -4,8 +4,9 @@
  */
 import { hash } from 'node:crypto';
 import { copyFile, mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
-import { extname, join } from 'node:path';
+import { dirname, extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { spareBytesIn } from '#server/observability/disk-space.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { findHashedCode, isHashed } from './hashed-files.ts';
 import { findFile, nullIfAbsent, type StaticFile } from './static-files.ts';
@@ -68,12 +69,13 @@ export async function keepAssets({ dataFolder, pages }: Folders, bytesMax = kept
   await removeOldest(folder, bytesMax);
 }
 
-/** Returns the size of the copy, or 0 if the file is too large. */
+/** Returns the size of the copy, or 0 if the file is too large, also for the free space of the disk. */
 async function renewCopy(file: string, copy: string, bytesMax: number): Promise<number> {
   const { ctimeMs, size } = await stat(file);
   if (size > bytesMax) return 0;
   const kept = await stat(copy).catch(nullIfAbsent);
   if (size !== kept?.size || ctimeMs >= kept.mtimeMs) {
+    if (size > spareBytesIn(dirname(copy))) return 0;
     await copyFile(file, `${copy}.new`);
     await rename(`${copy}.new`, copy);
   }

@@ -1,6 +1,6 @@
 import { folderRefusal } from '../folder-lock.ts';
 
-/** Errors that only a person can fix. All others may be temporary: a port that is still taken, an unreachable Redis, a full disk. */
+/** Errors that only a person can fix. All others may be temporary: a port that is still taken, an unreachable Redis, a failing disk. */
 const lastingCodes: ReadonlySet<unknown> = new Set([
   'BAD_CONFIG',
   'SCHEMA_CONTRADICTION',

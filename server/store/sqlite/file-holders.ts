@@ -29,7 +29,10 @@ export class FileHolders {
     const started = startOf(pid);
     if (started === null) return;
     const path = this.#pathOf(pid);
-    writeFileSync(`${path}.new`, JSON.stringify({ pid, started, folder: this.#folder() }));
+    const record = JSON.stringify({ pid, started, folder: this.#folder() });
+    // The database is opened again after a failure, perhaps on a full disk.
+    if (JSON.stringify(readHolder(path)) === record) return;
+    writeFileSync(`${path}.new`, record);
     renameSync(`${path}.new`, path);
   }
 

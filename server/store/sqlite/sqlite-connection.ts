@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { LRUCache } from 'lru-cache';
 import { numberOf } from '#server/graph/query/property-indexes.ts';
+import { measureDisk } from '#server/observability/disk-space.ts';
 import type {
   JoinedSelects,
   RowWrite,
@@ -20,6 +21,9 @@ const rememberedMax = 100_000;
 /** 64 MiB of WAL. So a page that many commits change is written into the file once, not after every few of them. */
 const checkpointPages = 16_384;
 const walBytesMaxUsual = 256 * 1024 * 1024;
+/** On a small disk, the WAL is emptied at this share of the free space, unless it is smaller than `walBytesMin`. */
+const walShareOfFree = 1 / 4;
+const walBytesMin = 256 * 1024;
 /** To empty the WAL, SQLite waits at most this long for its readers. After a failed attempt, it tries again after `emptyingMs`. */
 const readersWaitMs = 100;
 const emptyingMs = 10_000;
@@ -114,15 +118,24 @@ export class SqliteConnection {
   /**
    * Empties a large WAL. SQLite reuses the file from its beginning only when no connection reads from it. A long read, such as a backup,
    * lets the WAL grow, and a large WAL slows down other reads. If there are many, one is then always under way, and the file would grow
-   * without end.
+   * without end. On a small disk, it is also emptied before it takes the space that the database file needs for its pages.
    */
   #boundWal(): void {
     const bytes = statSync(`${this.#file}-wal`, { throwIfNoEntry: false })?.size ?? 0;
-    if (bytes < this.#walBytesMax || performance.now() - this.#lastBusyMs < emptyingMs) return;
+    if (performance.now() - this.#lastBusyMs < emptyingMs || !this.#shouldEmptyWal(bytes)) return;
     this.#database.exec(`pragma busy_timeout = ${readersWaitMs}`);
     const isBusy = this.#database.prepare('pragma wal_checkpoint(truncate)').get()?.['busy'] !== 0;
     this.#database.exec(`pragma busy_timeout = ${this.#lockWaitMs}`);
     if (isBusy) this.#lastBusyMs = performance.now();
+  }
+
+  #shouldEmptyWal(bytes: number): boolean {
+    if (bytes < walBytesMin && bytes < this.#walBytesMax) return false;
+    const freeBytes = measureDisk(this.#file)?.freeBytes ?? Infinity;
+    if (bytes < this.#walBytesMax && bytes < freeBytes * walShareOfFree) return false;
+    const all = this.#prepare('select page_count * page_size as bytes from pragma_page_count, pragma_page_size').get();
+    // If the new pages do not fit into the database file, the attempt would only take the last free space.
+    return Number(all?.['bytes']) - statSync(this.#file).size < freeBytes;
   }
 
   #writeRows({ head, row, tail, width, values }: RowWrite): void {

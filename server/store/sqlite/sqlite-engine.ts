@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Kysely } from 'kysely';
-import { StatementTooLarge, StoreError } from '#server/graph/store-port.ts';
+import { DatabaseFull, StatementTooLarge, StoreError } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { LockWait, kyselyOn } from '../engine.ts';
 import type { Engine, JoinedSelects, SqlRow, Statement, WriteTransaction } from '../engine.ts';
@@ -55,9 +55,8 @@ export class SqliteEngine implements Engine {
       this.#holders.enter();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      // A full disk is a temporary error here too, as it is when SQLite reports it.
-      if (error instanceof Error && 'code' in error && error.code === 'ENOSPC')
-        throw new StoreError('unavailable', `${this.#file}: ${reason}`, { cause: error });
+      if (error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT'))
+        throw new DatabaseFull(`${this.#file}: ${reason}`, { cause: error });
       throw new StoreError('refused', `${this.#file} cannot be written (${reason}): check the path and its rights`, {
         cause: error,
       });

@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { createBirpc, type BirpcReturn } from 'birpc';
 import { afterRunning } from '#consensus/collections/pauses.ts';
-import { StatementTooLarge, StoreError } from '#server/graph/store-port.ts';
+import { DatabaseFull, StatementTooLarge, StoreError } from '#server/graph/store-port.ts';
 import { LockWait } from '../engine.ts';
 import type { JoinedSelects, SessionResult, SqlRow, SqlValue, WriteTransaction } from '../engine.ts';
 import type { SqliteCalls, SqliteFailure } from './sqlite-worker.ts';
@@ -125,10 +125,16 @@ function unavailable(message: string): StoreError {
   return new StoreError('unavailable', message);
 }
 
+/** The low byte of an extended result code is the primary one. */
+const primaryCodeMask = 0xff;
+/** SQLITE_IOERR_SHMSIZE: the index of the WAL, a file that is made when the database is opened, cannot grow. */
+const sharedMemoryFull = 4_874;
+
 /** Converts errors by SQLite's primary result codes (sqlite.org/rescode.html). */
 function errorOf(file: string, { message, resultCode }: SqliteFailure): Error {
   const error = (kind: StoreError['kind'], what: string): StoreError => new StoreError(kind, `${file}${what}`);
-  switch (resultCode) {
+  if (resultCode === sharedMemoryFull) return new DatabaseFull(`${file}: the disk is full (${message})`);
+  switch (resultCode & primaryCodeMask) {
     case 5: // busy
     case 6: // locked
       return new LockWait(`${file} is locked: ${message}`);
@@ -144,8 +150,9 @@ function errorOf(file: string, { message, resultCode }: SqliteFailure): Error {
       return exceededLimit.test(message)
         ? new StatementTooLarge(`${file}: ${message}`)
         : error('refused', `: ${message}`);
-    case 10: // input or output
     case 13: // full
+      return new DatabaseFull(`${file}: ${message}`);
+    case 10: // input or output
       return error('unavailable', `: ${message}`);
     default:
       return error('unavailable', `: ${message} (code ${resultCode})`);

@@ -12,12 +12,9 @@ export type SqliteCalls = typeof calls;
 /** An error as it is sent. A copy of an `Error` would lose its code. */
 export interface SqliteFailure {
   readonly message: string;
-  /** SQLite's primary result code; 0 if the error does not come from SQLite. */
+  /** SQLite's extended result code; 0 if the error does not come from SQLite. */
   readonly resultCode: number;
 }
-
-/** The low byte of an extended result code is the primary one. */
-const resultCodeMask = 0xff;
 
 let connection: SqliteConnection | null = null;
 
@@ -39,7 +36,7 @@ function opened(): SqliteConnection {
 }
 
 function failureOf(error: unknown): SqliteFailure {
-  const resultCode = error instanceof Error && 'errcode' in error ? Number(error.errcode) & resultCodeMask : 0;
+  const resultCode = error instanceof Error && 'errcode' in error ? Number(error.errcode) : 0;
   return { message: error instanceof Error ? error.message : String(error), resultCode };
 }
 

@@ -96,6 +96,21 @@ export class ClusterFaults {
         return world.endThread(this.#random.pick(world.threads));
       case 'thread-hangs':
         return this.#hang(this.#random.pick(world.threads));
+      case 'disk-full':
+        return this.#fill(this.#random.chance(0.3) ? world.nodes : [this.#random.chance(0.5) ? leader : node]);
+    }
+  }
+
+  /** A node learns of it by a measurement, by a write that fails, or by both. */
+  #fill(nodes: readonly ClusterNode[]): void {
+    for (const node of nodes) {
+      const how = this.#random.pick(['measured', 'failing', 'both'] as const);
+      if (how !== 'measured' && node.isUp) node.disk.fill();
+      if (how !== 'failing') node.disks.change({ isFull: true });
+      this.#later(3_000, `${node.id} has space again`, () => {
+        node.disk.freeSpace();
+        node.disks.change({ isFull: false, isLogWaiting: false });
+      });
     }
   }
 

@@ -16,6 +16,7 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { ClusterProfile } from './cluster-profile.ts';
 import type { NodeView } from './checkers/cluster-observation.ts';
+import { SimulatedDiskState } from './simulated-disk-state.ts';
 import type { SimulatedLinks } from './simulated-links.ts';
 import { simulatedFunctions } from './simulated-functions.ts';
 
@@ -44,6 +45,7 @@ export interface ClusterNodeOptions {
 export class ClusterNode {
   readonly id: NodeId;
   readonly disk: SimulatedDisk;
+  readonly disks = new SimulatedDiskState();
   /** Number of starts. */
   life = 0;
   isPaused = false;
@@ -92,7 +94,7 @@ export class ClusterNode {
   start(): void {
     if (this.isEmptied) return;
     this.life += 1;
-    this.#process = startProcess(this.#options, { life: this.life, joined: this.#joined });
+    this.#process = startProcess(this.#options, { life: this.life, joined: this.#joined, disks: this.disks });
     this.#options.onStarted();
   }
 
@@ -112,6 +114,9 @@ export class ClusterNode {
   end(how: 'process' | 'power'): void {
     this.#process = null;
     this.isPaused = false;
+    this.disks.endProcess();
+    // The next start uses the reserve.
+    this.disk.freeSpace();
     if (how === 'power') this.disk.losePower();
     else this.disk.endProcess();
   }
@@ -126,13 +131,21 @@ interface Process {
 
 function startProcess(
   options: ClusterNodeOptions,
-  { joined, life }: { readonly joined: Joining | null; readonly life: number },
+  {
+    disks,
+    joined,
+    life,
+  }: { readonly disks: SimulatedDiskState; readonly joined: Joining | null; readonly life: number },
 ): Process {
   const { declarations, disk, id, log, onEnd, parts, profile } = options;
   const { clock, links, store } = parts();
   const { recovered, storage } = openFileLog({
     disk,
     onFailure: (error) => onEnd(error, 'disk'),
+    onFull: (retry) => {
+      disks.change({ isFull: true, isLogWaiting: true });
+      clock.after(250, retry);
+    },
     segmentBytesMax: profile.segmentBytesMax,
   });
   const founded = initialLog(recovered, { members: options.founders, joined });
@@ -173,6 +186,7 @@ function startProcess(
     links,
     addresses: new AddressBook({ links, clock, log, peers, publicUrls: new Map() }),
     store,
+    disks: disks.watchedBy(clock),
     probeDatabase: () => store.open(),
     cache,
     declarations,

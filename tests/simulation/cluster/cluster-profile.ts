@@ -34,6 +34,7 @@ export const clusterFaultKinds = [
   'leader-sleeps-alone',
   'thread-ends',
   'thread-hangs',
+  'disk-full',
 ] as const;
 export type ClusterFaultKind = (typeof clusterFaultKinds)[number];
 

@@ -21,6 +21,9 @@ const threadsShare = 0.3;
 /** The same for preloading. */
 const beyondThreads = 161 * 2 ** 41;
 const preloadingShare = 0.4;
+/** The same for full disks. */
+const beyondPreloading = 172 * 2 ** 41;
+const fullDisksShare = 0.2;
 
 /**
  * Four in ten seeds use the fault profile `any`. The others use kinds that create rare situations. `random` belongs to the run,
@@ -29,7 +32,14 @@ const preloadingShare = 0.4;
  */
 export function drawClusterProfile(seed: number, random: Random): ClusterProfile {
   const profile = withThreads(new Random(seed + beyondKinds), drawWithoutThreads(seed, random));
-  return withPreloading(new Random(seed + beyondThreads), profile);
+  return withFullDisks(new Random(seed + beyondPreloading), withPreloading(new Random(seed + beyondThreads), profile));
+}
+
+/** Full disks join in any kind of fault profile. */
+function withFullDisks(random: Random, profile: ClusterProfile): ClusterProfile {
+  if (!random.chance(fullDisksShare)) return profile;
+  const sum = Object.values(profile.faults).reduce((all, weight) => all + weight, 0);
+  return { ...profile, faults: { ...profile.faults, 'disk-full': sum * random.next() } };
 }
 
 /** So does preloading. It may take many seconds, and the cache may fill up during it or afterwards. */

@@ -31,6 +31,7 @@ export interface SeedResult {
   readonly hungDisks: number;
   readonly fullDisks: number;
   readonly startsWithoutSpace: number;
+  readonly writesWithoutSpace: number;
   readonly bitFlips: number;
   readonly repairs: number;
   readonly wipes: number;

@@ -31,6 +31,8 @@ export interface SimulatedNodeOptions {
   readonly onApplied: (entries: readonly Entry[]) => void;
   /** A disk operation failed, so the process ends. */
   readonly onDiskFailure: () => void;
+  /** A write has found no space, and waits for `retry`. */
+  readonly onDiskFull: (retry: () => void) => void;
 }
 
 /** One node of the cluster across restarts: the real core, driver and log on a simulated disk. */
@@ -91,6 +93,7 @@ export class SimulatedNode {
       disk,
       segmentBytesMax: profile.segmentBytesMax,
       onFailure: () => this.#options.onDiskFailure(),
+      onFull: (retry) => this.#options.onDiskFull(retry),
     });
     const recovered = this.#initialLog(opened.recovered);
     if (recovered.tornBytes > 0) this.tornTails += 1;

@@ -1,4 +1,5 @@
 import type { Entry, LogIndex, Message, NodeId, SnapshotMark, Term } from '#consensus/core/types.ts';
+import { isNoSpace } from '#consensus/storage/disk.ts';
 import { SimulatedDisk, type DiskWork } from '#consensus/storage/testing/simulated-disk.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedEvent } from '../event-queue.ts';
@@ -42,6 +43,7 @@ export class World {
     crashesInAppend: 0,
     repairs: 0,
     startsWithoutSpace: 0,
+    writesWithoutSpace: 0,
     quarantines: 0,
     newDisks: 0,
   };
@@ -233,6 +235,13 @@ export class World {
         onApplied: (entries) => onApplied(node, entries),
         onDiskFailure: () =>
           this.plan(1, { node: null, label: `${id}: disk failed` }, () => node.isUp && this.crash(node, 'process')),
+        onDiskFull: (retry) => {
+          const { driver } = node;
+          this.seen.writesWithoutSpace += 1;
+          // The process may have ended meanwhile.
+          const again = (): void => void (node.isUp && node.driver === driver && retry());
+          this.plan(3 * profile.tickUs, { node: at, label: 'write is tried again' }, again);
+        },
       });
       return node;
     });
@@ -363,10 +372,6 @@ export class World {
 function emptyLog(configuration: SnapshotMark['configuration']): ConstructorParameters<typeof Witness>[1] {
   const mark: SnapshotMark = { index: 0 as LogIndex, term: 0 as Term, configuration };
   return { hardState: { term: 0 as Term, votedFor: null }, mark, entries: [], tornBytes: 0 };
-}
-
-function isNoSpace(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOSPC';
 }
 
 function describe({ id, status, log, cycle }: Witness): string {

@@ -16,7 +16,7 @@ export function mountSmall(folder: string): void {
 /** Fills the disk completely, even if others write at the same time. The file `ballast` holds the space. */
 export function fill(folder: string): void {
   const { bavail, bsize } = statfsSync(folder);
-  const ballast = openSync(join(folder, 'ballast'), 'w');
+  const ballast = openSync(join(folder, 'ballast'), 'a');
   try {
     for (let written = 0; written <= bavail * bsize;) written += writeSync(ballast, Buffer.alloc(bsize));
   } catch (error) {

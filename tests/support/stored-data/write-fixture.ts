@@ -86,7 +86,7 @@ try {
   await killInDeletion(cluster, [...cluster.nodes, learner], leaving);
   closeDatabase(join(cluster.folder, 'graph.db'));
   rmSync(join(target, 'data'), { recursive: true, force: true });
-  const ofProcesses = /node\.(log|pid)$|graph\.db\.holder|folder\.(lock|holder)/;
+  const ofProcesses = /node\.(log|pid)$|graph\.db\.holder|folder\.(lock|holder)|reserve$/;
   cpSync(cluster.folder, join(target, 'data'), { recursive: true, filter: (file) => !ofProcesses.test(file) });
   rmSync(join(target, 'archive'), { recursive: true, force: true });
   cpSync(archive, join(target, 'archive'), { recursive: true, filter: (file) => !/-n[2-4]\.commits$/.test(file) });

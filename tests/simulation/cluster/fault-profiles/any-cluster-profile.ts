@@ -2,12 +2,13 @@ import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
 import type { Random } from '#tests/simulation/random.ts';
 import { clusterFaultKinds, noClusterFaults, type ClusterFaultKind, type ClusterProfile } from '../cluster-profile.ts';
 
-/** Faults that combine several conditions, and those of threads. */
+/** Faults that combine several conditions, those of threads, and full disks. */
 const others: ReadonlySet<ClusterFaultKind> = new Set([
   'absent-one-leads',
   'leader-sleeps-alone',
   'thread-ends',
   'thread-hangs',
+  'disk-full',
 ]);
 const kindsDrawn = clusterFaultKinds.filter((kind) => !others.has(kind));
 

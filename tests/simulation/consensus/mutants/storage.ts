@@ -18,9 +18,17 @@ export const storageMutants: readonly Mutant[] = [
     checker,
     source: 'fsyncgate, 2018; https://github.com/rostamlabs/rostam/issues/94',
     file,
-    find: 'if (syncError !== null) return this.#fail(syncError);',
+    find: 'if (syncError !== null) return this.#onWriteFailed(syncError, batch, next);',
     replace:
       'if (syncError !== null) return disk.sync(name, () => { this.#durable = position; for (const record of records) this.#note(record); next(); });',
+  }),
+  mutant({
+    name: 'write that found no space left out of the new segment',
+    checker: 'assertion',
+    source: 'none outside this project',
+    file,
+    find: 'this.#roll(records, next);',
+    replace: 'this.#roll([], next);',
   }),
   mutant({
     name: 'segment given up before its truncation is durable',
