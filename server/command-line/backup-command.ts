@@ -11,10 +11,11 @@ import { ConfigSource, readSettings } from '#server/config/config-source.ts';
 import { readOperatorToken } from '#server/config/credentials/token-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { isStandardOutput } from '#server/import-export/transfer/export-target.ts';
+import { graphAt } from '#server/node/backup.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { dailyBackupPath, dailyBackupsIn, isFolder } from './backup-folder.ts';
+import { dailyBackupPath, dailyBackupsIn, isFolder, lastGoodOf } from './backup-folder.ts';
 import { noteBackup } from './cluster-commands.ts';
-import { backupCommand, nodesAt } from './database-commands.ts';
+import { backupCommand, databaseUrlFor, nodesAt } from './database-commands.ts';
 
 type BackupFlags = Parameters<typeof backupCommand>[0] & { readonly json: boolean };
 type Summary = Awaited<ReturnType<typeof backupCommand>>;
@@ -53,7 +54,7 @@ export async function backUpDaily(flags: BackupFlags): Promise<never> {
   }
 }
 
-/** Makes a backup unless the folder has a recent one of the running cluster. Only then does it remove old ones. */
+/** Makes a backup unless the folder has a recent one of the running cluster. It removes expired ones before and after that. */
 export async function backUpIfDue(
   flags: Omit<BackupFlags, 'json' | 'overwrite'>,
   { keptMs, nowMs }: { readonly keptMs: number; readonly nowMs: number },
@@ -67,9 +68,17 @@ export async function backUpIfDue(
   const present = dailyBackupsIn(folder);
   if (present.some(({ clusterPrefix, atMs }) => cluster.startsWith(clusterPrefix) && Math.abs(nowMs - atMs) < everyMs))
     return null;
+  const next = join(folder, 'next.db');
+  const expired = present.filter(({ atMs }) => nowMs - atMs >= keptMs);
+  // The new backup may need their space. But if the database is lost, the old ones are all that is left.
+  if ((await graphAt(databaseUrlFor(flags)))?.cluster === cluster) {
+    rmSync(next, { force: true });
+    const kept = expired.length === 0 ? null : await lastGoodOf(present.filter(({ atMs }) => atMs <= nowMs));
+    for (const { path } of expired) if (path !== kept) rmSync(path, { force: true });
+  }
   // The store keeps removed pictures as long as the archive. A copy of all pictures for each day may fill the disk.
   const pictures = flags.pictures ?? false;
-  const made = await backupCommand({ ...flags, file: join(folder, 'next.db'), overwrite: true, pictures });
+  const made = await backupCommand({ ...flags, file: next, overwrite: true, pictures });
   if (made.attention !== null) {
     // The database may just have been lost, and an empty graph must not become the newest backup.
     rmSync(made.file);
@@ -78,7 +87,7 @@ export async function backUpIfDue(
   const file = dailyBackupPath(folder, { cluster: made.cluster, atMs: nowMs });
   renameSync(made.file, file);
   syncFolderNow(folder);
-  for (const { path, atMs } of present) if (nowMs - atMs >= keptMs) rmSync(path, { force: true });
+  for (const { path } of expired) rmSync(path, { force: true });
   return { ...made, file };
 }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { LogPoint } from '#server/node/archive/replay.ts';
 import { graphAt } from '#server/node/backup.ts';
+import { markOfBackup } from '#server/store/backup-store.ts';
 
 export function dailyBackupPath(
   folder: string,
@@ -22,6 +23,12 @@ export function dailyBackupsIn(folder: string) {
       if (clusterPrefix === undefined) return [];
       return [{ path: join(folder, name), clusterPrefix, atMs: Date.parse(`${hour}:${minute}:${second}`) }];
     });
+}
+
+/** The path of the newest of these backups that is whole. Null if none is. It reads each file that it tries. */
+export async function lastGoodOf(backups: readonly { readonly path: string }[]): Promise<string | null> {
+  for (const { path } of backups.toReversed()) if ((await markOfBackup(path).catch(() => null)) !== null) return path;
+  return null;
 }
 
 export function isFolder(path: string): boolean {

@@ -17,6 +17,7 @@ import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/import-export/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/import-export/transfer/import-source.ts';
 import { backUpFiles, fillStore, fromBackup } from '#server/modules/files/backed-up-files.ts';
+import { checkRoomFor } from '#server/store/backup-room.ts';
 import { propertiesAt } from '#server/store/backup-store.ts';
 import { pictureStoreFor, reportUncopiedFiles, type PictureStoreFlags } from './picture-store.ts';
 
@@ -56,11 +57,13 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
     throw cannotWrite(file, error);
   });
   try {
+    const part = `${target.parts}-database`;
+    // Even the lock needs space. The part that a killed backup has left is removed below, and so counts as free.
+    checkRoomFor(part, -(statSync(part, { throwIfNoEntry: false })?.size ?? 0));
     const lock = new DiskMap(
       `${target.parts}-ids`,
       `Another backup or export to ${file} is running: wait until it has ended.`,
     );
-    const part = `${target.parts}-database`;
     // A signal ends the process without the clean-up below, and the part may hold the whole graph.
     const removeNow = (): void => {
       removePart(part);

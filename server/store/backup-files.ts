@@ -2,6 +2,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { Properties } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { checkRoomFor } from './backup-room.ts';
 
 /** For stored data of 0.5.0: `picture_file` has each picture in one row. */
 const tables = ['picture_part', 'picture_file'] as const;
@@ -28,7 +29,10 @@ export async function addBackupFile(backup: string, name: string, parts: AsyncIt
   );
   const insert = database.prepare('insert into picture_part values (?, ?, ?)');
   let position = 0;
-  for await (const part of parts) insert.run(name, position++, part);
+  for await (const part of parts) {
+    checkRoomFor(backup, part.length);
+    insert.run(name, position++, part);
+  }
   database.exec('commit');
 }
 

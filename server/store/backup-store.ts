@@ -2,8 +2,8 @@
  * A backup is one SQLite file with the tables of the graph as they were at one moment, whichever database it was made of. So it can be restored
  * into any database. Nodes may go on writing while it is made.
  */
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
 import { sql } from 'kysely';
@@ -18,6 +18,7 @@ import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql/mysql-errors.
 import { findPrimary } from './mysql/primary-server.ts';
 import { MysqlSession } from './mysql/mysql-session.ts';
 import { PartlyWritten, selectPartlyWritten, writeAnySize } from './write-in-parts.ts';
+import { checkRoomFor } from './backup-room.ts';
 import { dropFiles } from './backup-files.ts';
 
 /** Null if the database is missing, or if no cluster has written to it. Changes nothing. */
@@ -54,7 +55,10 @@ export async function propertiesAt(
 export async function backUpStore(url: string, backup: string, options: OpenStoreOptions): Promise<GraphMark> {
   const file = sqliteFileOf(url);
   if (file === null) await copyFromServer(url, backup, options);
-  else copyFile(file, backup);
+  else {
+    checkRoomFor(backup, usedBytesOf(file));
+    copyFile(file, backup);
+  }
   removeOrphans(backup);
   return markOfBackup(backup);
 }
@@ -88,14 +92,25 @@ const orphans = {
     where a.from_id = association_value.from_id and a.type = association_value.type and a.to_id = association_value.id)`,
 };
 
+/** The pages of a database that are in use. A copy of its rows takes no more. */
+function usedBytesOf(file: string): number {
+  const query = `select (page_count - freelist_count) * page_size as bytes
+    from pragma_page_count, pragma_freelist_count, pragma_page_size`;
+  return inFile(file, (database) => Number(database.prepare(query).get()?.['bytes']));
+}
+
 function removeOrphans(backup: string): void {
+  // SQLite looks in this order for a folder of temporary files (sqlite.org/tempfiles.html).
+  const temporary = process.env['SQLITE_TMPDIR'] ?? process.env['TMPDIR'] ?? '/var/tmp';
   const database = new DatabaseSync(backup);
   try {
     database.exec('pragma journal_mode = off');
     const removed = Object.entries(orphans)
       .filter(([table]) => database.prepare('select 1 from sqlite_master where name = ?').get(table) !== undefined)
       .map(([table, isOrphan]) => database.prepare(`delete from ${table} where ${isOrphan}`).run().changes);
-    if (removed.some((rows) => rows > 0)) database.exec('vacuum');
+    if (removed.every((rows) => rows === 0)) return;
+    checkRoomFor(join(temporary, 'vacuum'), statSync(backup).size);
+    database.exec('vacuum');
   } catch (error) {
     throw new StoreError('unavailable', `${backup} cannot be written: ${messageOf(error)}`, { cause: error });
   } finally {
@@ -211,8 +226,12 @@ function markOfServer(url: string, { timeoutMs }: OpenStoreOptions): Promise<Gra
 }
 
 /** Reads all tables in one snapshot, page by page, and writes them into an empty or missing SQLite file. */
+/** The size of a server's graph is not known beforehand, so the free space is checked while the copy grows. */
+const rowsPerCheck = 100;
+
 async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenStoreOptions): Promise<void> {
   const target = new DatabaseSync(backup);
+  let rowCount = 0;
   try {
     // Nobody uses the file before it is complete.
     target.exec('pragma journal_mode = off; pragma synchronous = off; begin');
@@ -233,6 +252,7 @@ async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenSt
         );
         await session.query('savepoint done');
         await eachRowOf(session, { name: `${schema}.${name}`, declaration }, (row) => {
+          if (rowCount++ % rowsPerCheck === 0) checkRoomFor(backup, 0);
           try {
             insert.run(...row);
           } catch (error) {

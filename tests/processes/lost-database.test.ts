@@ -1,6 +1,7 @@
 // Goal: a daily backup and the archive bring every write back, and operators see beforehand whether they would.
 // Method: real processes whose logs keep only a few entries.
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { listSegments, pathOf } from '#consensus/storage/archive-format.ts';
@@ -10,9 +11,11 @@ import { backupStateAt } from '#server/command-line/backup-state.ts';
 import { status } from '#server/command-line/cluster-commands.ts';
 import { examine } from '#server/command-line/doctor.ts';
 import { start } from '#server/embedded/start.ts';
+import { spareBytesIn } from '#server/observability/disk-space.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
+import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
 
 const patiently = { timeout: 60_000, interval: 200 };
 const dayMs = 86_400_000;
@@ -106,3 +109,38 @@ test('a backup is due every day and for a new cluster, and only a good one remov
     `${newest?.cluster} up to commit ${newest?.index}.`,
   );
 }, 240_000);
+
+test.runIf(mayMount)(
+  'expired backups make room for a new one, except the last good one, and a node keeps its space',
+  async () => {
+    const site = archiveSite();
+    const [folder, data] = [join(site.folder, 'backups'), join(site.folder, 'data')];
+    mountSmall(folder);
+    onTestFinished(() => void execFileSync('umount', ['--lazy', folder]));
+    await using graph = await start({ data, port: 0 });
+    const onDay = (day: number) =>
+      backUpIfDue({ file: folder, data, urls: [graph.url ?? ''] }, { keptMs: 7 * dayMs, nowMs: (day - 1) * dayMs });
+    const days = () => readdirSync(folder).map((name) => name.slice(0, 10));
+    const made = [];
+    for (const day of [1, 2, 3]) made.push((await onDay(day))?.file ?? '');
+    truncateSync(made[2] ?? '', 8_192);
+    fill(folder);
+    await expect(onDay(20)).rejects.toThrow('too full for the backup');
+    expect(days()).toEqual(['1970-01-02', 'ballast']);
+
+    // The backup would fit, but leave too little.
+    const freeUpTo = (spareBytes: number): void =>
+      truncateSync(join(folder, 'ballast'), statSync(join(folder, 'ballast')).size + spareBytesIn(folder) - spareBytes);
+    const { size } = statSync(made[1] ?? '');
+    freeUpTo(size / 2);
+    await expect(onDay(20)).rejects.toThrow('too full for the backup');
+    expect(days()).toEqual(['1970-01-02', 'ballast']);
+
+    // There is space for two backups. The older one has expired when a third one is due.
+    freeUpTo(size * 1.5);
+    await onDay(8);
+    await onDay(9);
+    expect(days()).toEqual(['1970-01-08', '1970-01-09', 'ballast']);
+  },
+  240_000,
+);
