@@ -70,8 +70,6 @@ async function move({ draws, gateway, people }: World): Promise<void> {
     `batch(input: { operations: [{ updatePerson: { ${id}, ${email} } }] }) { ids }`,
   ]);
   const isTaken = people.some((other) => other.box === box);
-  // Only the names of accounts must differ in more than their spelling.
-  if (isTaken && person.isInvited) return;
   expect(await gateway.codeOf(`mutation { ${field} }`, gateway.operator), field).toBe(isTaken ? 'CONFLICT' : 'done');
   if (!isTaken) Object.assign(person, { box, isConfirmed: field.startsWith('setAccount'), codes: [] });
   if (person.isConfirmed) person.isInvited = false;

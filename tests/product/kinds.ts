@@ -20,6 +20,7 @@ export const kinds = {
     'a required association',
     'a cascade',
     'a private property',
+    'a private property with a default',
     'a computed property',
     'a computed property with a condition',
     'a computed minimum or maximum',

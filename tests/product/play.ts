@@ -258,6 +258,9 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a required association': app.fields.some(({ isRequired }) => isRequired),
     'a cascade': app.fields.some(({ onDelete }) => onDelete === 'CASCADE'),
     'a private property': properties.some(({ read }) => read !== undefined),
+    'a private property with a default': properties.some(
+      (each) => each.read !== undefined && each.default !== undefined,
+    ),
     'a computed property': properties.some(({ computed }) => computed !== undefined),
     'a computed property with a condition': properties.some(({ computed }) => computed?.where !== undefined),
     'a computed minimum or maximum': properties.some(({ computed }) => ['min', 'max'].includes(computed?.by ?? '')),

@@ -35,7 +35,13 @@ const seedsFrom = (first: number, usual: number): readonly number[] =>
   Array.from({ length: Number(count ?? scaled(usual)) }, (_, nth) => first + nth);
 const seeds =
   chosen === undefined
-    ? [...seedsFrom(4_000, 100), ...seedsFrom(6_000, 40), ...seedsFrom(7_000, 40), ...seedsFrom(8_000, 40)]
+    ? [
+        ...seedsFrom(4_000, 100),
+        ...seedsFrom(6_000, 40),
+        ...seedsFrom(7_000, 40),
+        ...seedsFrom(8_000, 40),
+        ...seedsFrom(10_000, 40),
+      ]
     : seedsFrom(Number(chosen), 100);
 
 /** The features that have not decided an answer yet. */
@@ -78,6 +84,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   const rights = await trial.checkRights();
   await trial.checkRankings(draws.aside);
   if (draws.hasListConditions) await trial.checkListsAlongPaths();
+  if (draws.hasPrivateDefaults) await trial.checkPrivateValues(draws.aside);
   const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
   if (fewer === undefined) return;
   trial.deploy(fewer);
@@ -164,11 +171,27 @@ class Trial {
   }
 
   /** A count or an order could tell what the rules hide. */
-  async checkRankings(draws: Draws): Promise<void> {
+  checkRankings(draws: Draws): Promise<void> {
+    return this.#checkForAll((type) => new QueryDraws(draws, this.graph).ranking(type));
+  }
+
+  /** A hidden value is null in a condition, and not its default. */
+  checkPrivateValues(draws: Draws): Promise<void> {
+    const select = { properties: [], fields: [] };
+    return this.#checkForAll((type) => ({
+      kind: 'list',
+      type,
+      select,
+      where: new QueryDraws(draws, this.graph).aboutPrivate(type),
+    }));
+  }
+
+  /** Compares one query of each type for everybody. */
+  async #checkForAll(queryOf: (type: string) => Query): Promise<void> {
     const { graph } = this;
     for (const handle of [null, ...handles])
       for (const { name } of graph.app.types) {
-        const query = new QueryDraws(draws, graph).ranking(name);
+        const query = queryOf(name);
         const request = queryRequest(graph.app, query);
         const expected = this.#withIds(new View(graph, { handle }).answer(query));
         deepStrictEqual(

@@ -12,7 +12,7 @@ const served = schemaWith(`
     "The subject of their token."
     account: String! @unique @index @subject @access(read: ["self"])
     "How they pay."
-    plan: String! @default(value: "free") @was(name: "tariff") @access(read: ["self", "helpers"])
+    plan: String! @default(value: "free") @index @was(name: "tariff") @access(read: ["self", "helpers"])
     "Who may change them."
     helpers: [Person!]! @association(type: "helpedby", inverse: "helps")
   }
@@ -74,6 +74,25 @@ test.each([
   ],
 ])('no look-up, condition or order finds others by it: %s', async (query, found) => {
   expect(await gateway.data(`{ found: ${query} }`)).toEqual({ found });
+});
+
+test.each([
+  ['{ eq: "free" }', 0],
+  ['{ in: ["free", "gold"] }', 0],
+  ['{ startsWith: "f" }', 0],
+  ['{ contains: "re" }', 0],
+  ['{ lt: "z" }', 0],
+  ['{ gte: "a" }', 0],
+  ['{ eq: null }', 1],
+])('of an associated entity, it is null and not its default: %s', async (filter, totalCount) => {
+  gateway.subject = undefined;
+  await gateway.data(
+    `mutation { createPerson(input: { account: "cy", handle: "cy", helpers: ["${bob}"] }) { person { id } } }`,
+  );
+  gateway.subject = 'ada@example.com';
+  const count = (where: string) => `people(where: { helpers: ${where} }) { totalCount }`;
+  const query = `{ some: ${count(`{ some: { plan: ${filter} } }`)} not: ${count(`{ some: { not: { plan: ${filter} } } }`)} }`;
+  expect(await gateway.data(query)).toEqual({ some: { totalCount }, not: { totalCount: 1 - totalCount } });
 });
 
 test('subscriptions do not tell it', async () => {

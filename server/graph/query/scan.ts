@@ -94,10 +94,9 @@ export function meteredValue(
   return comparedForm(form, operator)(stored);
 }
 
-/** Whether an entity of the type meets the condition if it has no value of the property. */
-export function isMetWithoutValue(declarations: IndexDeclarations, type: string, condition: IndexCondition): boolean {
-  const form = declaredIndex(declarations, { type, property: condition.property, isOfAssociation: false })?.form;
-  return isInRange(form && comparedForm(form, condition.operator)(undefined), condition);
+/** Whether null meets the condition. A value that the client may not read is null for it, and not its default. */
+export function isMetByNull(condition: IndexCondition): boolean {
+  return isInRange(operators[condition.operator].needsWholeText ? '' : absentValue, condition);
 }
 
 function comparedForm(

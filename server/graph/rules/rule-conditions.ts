@@ -2,7 +2,7 @@
 import { typesIn, type Declarations } from '../declarations.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { AssociatedCondition, Conditions, IndexCondition } from '../query/indexed-query.ts';
-import { isMetWithoutValue } from '../query/scan.ts';
+import { isMetByNull } from '../query/scan.ts';
 import type { Clause, Rule } from './access-rules.ts';
 import type { MetCallers } from './callers.ts';
 import { conditionsFor, type Situation } from './clause-conditions.ts';
@@ -130,9 +130,7 @@ export class RuleConditions {
     const guard = condition.isOfAssociation === true ? undefined : this.#rights.guardOf(type, condition.property);
     if (guard === undefined) return [condition];
     const readable = this.ofRule(guard);
-    return isMetWithoutValue(this.#declarations, type, condition)
-      ? anyOf([[condition], not(readable)])
-      : [condition, ...readable];
+    return isMetByNull(condition) ? anyOf([[condition], not(readable)]) : [condition, ...readable];
   }
 }
 

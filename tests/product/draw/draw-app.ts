@@ -271,7 +271,7 @@ function drawType(draws: Draws, name: string): EntityType {
     { name: 'title', kind: 'String', isIndexed: true, isSearched: true, searchWeight },
     { name: longText, kind: 'String', maxLength: 100_000, isSearched: searchWeight === 3 },
     ...draws.some<Property>(0.5, [
-      secret,
+      draws.hasPrivateDefaults ? { ...secret, default: draws.aside.maybe(0.8, () => draws.aside.below(10)) } : secret,
       { name: 'slot', kind: 'String', isUnique: true },
       { name: 'cover', kind: 'Picture' },
       { name: 'due', kind: 'DateTime', isIndexed: true },
@@ -336,7 +336,7 @@ function withInterface(draws: Draws, app: App): App {
     properties: [
       { ...tag, inherited: 'silently' },
       { ...secret, inherited: draws.chance(0.3) ? 'repeated' : 'silently' },
-      ...properties.filter((each) => each !== tag && each !== secret),
+      ...properties.filter((each) => each !== tag && each.name !== secret.name),
     ],
   });
   return {

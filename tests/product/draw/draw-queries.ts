@@ -1,4 +1,13 @@
-import { abstractOf, drawnPropertiesOf, readFieldsOf, typeOf, type Condition, type Operator } from '../model/app.ts';
+import {
+  abstractOf,
+  drawnPropertiesOf,
+  hasSecret,
+  propertyOf,
+  readFieldsOf,
+  typeOf,
+  type Condition,
+  type Operator,
+} from '../model/app.ts';
 import type { Graph } from '../model/graph.ts';
 import { measures, type List, type Query, type Selection } from '../model/reads.ts';
 import { drawValue, words } from './draw-changes.ts';
@@ -103,11 +112,14 @@ export class QueryDraws {
     return { properties, fields: lists.slice(0, 2) };
   }
 
-  /** `stepsLeft`: how many associations away it may look. Only the entities of the list itself are filtered by private properties. */
+  /** `stepsLeft`: how many associations away it may look. Apart from `aboutPrivate`, only the entities of the list itself are filtered by private properties. */
   condition(type: string, stepsLeft = 2, isCombined = false): Condition {
     const draws = this.#draws;
     const { app } = this.#graph;
     const fields = readFieldsOf(app, type).filter(({ to }) => !abstractOf(app, to));
+    const asksPrivate = draws.hasPrivateDefaults && !this.#isForRule && stepsLeft > 0 && draws.chance(0.3);
+    const ofPrivate = asksPrivate ? this.aboutPrivate(type) : undefined;
+    if (ofPrivate) return ofPrivate;
     if (!isCombined && draws.chance(0.3)) {
       const [one, other] = [this.condition(type, stepsLeft, true), this.condition(type, stepsLeft, true)];
       return draws.pick<Condition>([
@@ -143,6 +155,20 @@ export class QueryDraws {
     const present = entity && operator === 'eq' ? this.#graph.value(entity, property.name) : undefined;
     const value = present === undefined ? (isText ? draws.pick(words) : drawValue(draws, property)) : present;
     return { kind: 'value', property: property.name, operator, value };
+  }
+
+  /** A condition on the private property of associated entities, which is null where it is hidden. Undefined: none has one. */
+  aboutPrivate(type: string): Condition | undefined {
+    const draws = this.#draws;
+    const { app } = this.#graph;
+    const fields = readFieldsOf(app, type).filter(({ to }) => !abstractOf(app, to) && hasSecret(app, to));
+    if (fields.length === 0) return undefined;
+    const { name: field, isSingle, to } = draws.pick(fields);
+    const operator = draws.pick<Operator>(['eq', 'eq', 'lt', 'gte']);
+    const { default: fallback = null } = propertyOf(app, to, 'secret');
+    const value = operator === 'eq' ? draws.pick([null, fallback, draws.below(10)]) : draws.below(10);
+    const kind = isSingle ? 'leadsTo' : draws.pick(['some', 'none', 'every'] as const);
+    return { kind, field, to: { kind: 'value', property: 'secret', operator, value } };
   }
 
   /** The `where` of a rule. */

@@ -8,6 +8,7 @@ const conditionsAfterSeedMin = 6_000;
 const namedRightsSeedMin = 7_000;
 const listConditionsSeedMin = 8_000;
 const computedConditionsSeedMin = 9_000;
+const privateDefaultsSeedMin = 10_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -72,6 +73,11 @@ export class Draws extends Random {
   /** Whether computed properties may have conditions, and be a minimum or a maximum. */
   get hasComputedConditions(): boolean {
     return this.#seed >= computedConditionsSeedMin;
+  }
+
+  /** Whether private properties may have defaults, and queries ask about those of associated entities. */
+  get hasPrivateDefaults(): boolean {
+    return this.#seed >= privateDefaultsSeedMin;
   }
 
   newTag(): string {
