@@ -151,7 +151,7 @@ describePage('docs/jobs.md', (page) => {
     expect(await listingsAt(machine, atFollower)).toEqual(good.flatMap((listing) => [listing, listing]));
   });
 
-  test('an import halves batches whose triggers are slow, and gives up a file in another encoding', async () => {
+  test('an import halves slow batches, reads the usual forms of a file, and gives up others', async () => {
     const more = 'extend type Person { listings: [Listing!]! @association(of: "seller") }';
     const machine = await newMarket({ hasJobs: true, more, moreFunctions: slow });
     await startMarket(machine);
@@ -167,6 +167,23 @@ describePage('docs/jobs.md', (page) => {
       refused: { totalCount: 0 },
     });
     expect(await listingsAt(machine, ada)).toHaveLength(16);
+    const forms = [
+      'title;cents\r\nRed, old;9000\r\n;\r\nOak;42000\r\n',
+      'sep=;\n"Title";"Cents"\nRed;9000\nOak;42000',
+      'Notes:\n"Some rows, or cents, may be missing.\n\ntitle,note,cents\rRed,a;b,9000\rOak,,42000\r',
+      Buffer.from('\uFEFFcents\ttitle\r\n9000\tRöd\r\n42000\tOak\r\n', 'utf16le'),
+    ];
+    for (const form of forms) expect(await importOf(form)).toMatchObject({ done: 2, refused: { totalCount: 0 } });
+    expect(await listingsAt(machine, ada)).toEqual(
+      expect.arrayContaining([
+        { title: 'Röd', cents: 9000 },
+        { title: 'Red, old', cents: 9000 },
+      ]),
+    );
+    for (const headless of ['Red,9000\nOak,42000\n', 'name,price\nRed,9000\n', 'PK\u0003\u0004'])
+      expect(await importOf(headless)).toMatchObject({
+        refused: { nodes: [{ reason: 'no header names the columns title and cents: nothing was read' }] },
+      });
     expect(await importOf(Buffer.from(`title,cents\n${'Café,1\n'.repeat(1_500)}`, 'latin1'))).toMatchObject({
       done: 1_001,
       refused: {
