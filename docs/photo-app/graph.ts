@@ -3,7 +3,7 @@ import { connect } from 'instaface/client';
 import type { PeopleQuery } from './generated/graphql.ts';
 
 /** Each tab has its own session, so that you can be two people. */
-export const graph = connect('http://127.0.0.1:4000', { storage: sessionStorage });
+export const graph = connect('http://127.0.0.1:4000', { storage: 'session' });
 
 /** Runs a change as a React action, and shows why it was refused. The action ends when the live queries show the change. */
 export const Attempt = createContext((_change: () => Promise<unknown>): void => {});

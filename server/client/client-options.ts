@@ -11,8 +11,11 @@ export interface ClientOptions {
   readonly token?: Token | ((isRefused: boolean) => Token | Promise<Token>);
   /** For operators: the subject of the person with whose rights the client reads and writes. */
   readonly as?: string | undefined;
-  /** Where the session is kept, such as `localStorage` or React Native's AsyncStorage. Default: in memory. */
-  readonly storage?: SessionStore | undefined;
+  /**
+   * Where the session is kept: the browser's `local` or `session` storage, or an object such as React Native's AsyncStorage.
+   * Default: in memory, and so it is if the browser blocks site data.
+   */
+  readonly storage?: 'local' | 'session' | SessionStore | undefined;
   /** How long a query or a mutation is tried, at all nodes together. Default: 30 seconds. */
   readonly patienceMs?: number | undefined;
   /** How long one node may take to answer. Default: 10 seconds. */

@@ -1,4 +1,5 @@
 import { sessionFields } from '#schema/client-documents.ts';
+import type { ClientOptions } from './client-options.ts';
 import { MirroredStore, type SessionStore } from './mirrored-store.ts';
 import { dataOf, GraphError, type GraphResult } from './operations.ts';
 
@@ -38,8 +39,9 @@ export class SessionKeeper {
   #queue: Promise<unknown> = Promise.resolve();
   #endReading = (): void => {};
 
-  constructor(storage: SessionStore | undefined, askRenewal: (renewal: string) => Promise<GraphResult>) {
-    this.#storage = storage && this.#synchronous(storage);
+  constructor(storage: ClientOptions['storage'], askRenewal: (renewal: string) => Promise<GraphResult>) {
+    const found = typeof storage === 'string' ? storageOfBrowser(storage) : storage;
+    this.#storage = found && this.#synchronous(found);
     this.isUsed = storage !== undefined;
     this.#askRenewal = askRenewal;
     this.#load();
@@ -117,7 +119,7 @@ export class SessionKeeper {
     const done = this.#queue.then(() => {
       // On a server, the clients of all people share the locks.
       const person = personOf(this.#load());
-      return hasLocks && person !== undefined ? navigator.locks.request(`${storageKey} ${person}`, act) : act();
+      return hasLocks && person !== undefined ? withLock(`${storageKey} ${person}`, act) : act();
     });
     this.#queue = done.catch(() => undefined);
     return done;
@@ -169,6 +171,22 @@ export class SessionKeeper {
     this.#endReading();
     for (const listener of this.listeners) listener();
   }
+}
+
+/** Undefined outside a browser, and if it blocks site data. Even naming the storage throws then. */
+function storageOfBrowser(name: 'local' | 'session'): SessionStore | undefined {
+  try {
+    return typeof document === 'object' ? globalThis[`${name}Storage`] : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A browser that blocks site data refuses locks too. Its tabs then share no session, and need none. */
+async function withLock<Result>(name: string, act: () => Promise<Result>): Promise<Result> {
+  let acting: Promise<Result> | undefined;
+  await navigator.locks.request(name, () => (acting = act())).catch(() => undefined);
+  return acting ?? act();
 }
 
 function personOf(session: Session | null): string | undefined {

@@ -1,5 +1,5 @@
 import { Observable } from '../parts/observable.ts';
-import { store, stored } from '../parts/stored.ts';
+import { store, stored, tabStorage } from '../parts/stored.ts';
 
 /** The code with which the reader has come back from a provider, and what it is for. */
 export interface Arrival {
@@ -12,16 +12,16 @@ const STORAGE_KEY = 'instaface.arrival';
 export const ATTEMPT_KEY = 'instaface.open-id';
 
 /** The tab keeps it until it is used or dismissed, since signing in loads the page again. */
-export const arrival = new Observable(stored(sessionStorage, STORAGE_KEY) as Arrival | null);
+export const arrival = new Observable(stored(tabStorage, STORAGE_KEY) as Arrival | null);
 
 export function setArrival(next: Arrival | null): void {
-  store(sessionStorage, STORAGE_KEY, next);
+  store(tabStorage, STORAGE_KEY, next);
   arrival.set(next);
 }
 
 /** Takes the code out of the URL, so that it is not bookmarked or shared. */
 export function takeArrival(): void {
-  if (!/[?&]state=/.test(location.search) || stored(sessionStorage, ATTEMPT_KEY) === null) return;
+  if (!/[?&]state=/.test(location.search) || stored(tabStorage, ATTEMPT_KEY) === null) return;
   setArrival({ purpose: 'open-id', code: location.search });
   history.replaceState(history.state, '', location.pathname);
 }

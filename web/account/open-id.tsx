@@ -6,7 +6,7 @@ import { providers } from '../connection/session.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Problem } from '../parts/states.tsx';
-import { store, stored } from '../parts/stored.ts';
+import { store, stored, tabStorage } from '../parts/stored.ts';
 import {
   AccountForm,
   capitalized,
@@ -37,8 +37,9 @@ type Errand =
 async function goToProvider(provider: string, errand: Errand, proof: object = {}): Promise<void> {
   type Data = { readonly request: { readonly url: string; readonly attempt: string } };
   const { request } = await graph.mutate<Data>(REQUEST, { returnTo: `${pageRoot}/`, provider, ...proof });
-  store(sessionStorage, ATTEMPT_KEY, request.attempt);
-  store(sessionStorage, ERRAND_KEY, errand);
+  store(tabStorage, ATTEMPT_KEY, request.attempt);
+  store(tabStorage, ERRAND_KEY, errand);
+  if (!tabStorage.isSaved(ATTEMPT_KEY)) throw new Error('This browser blocks site data. Allow it to use a provider.');
   location.assign(request.url);
 }
 
@@ -96,9 +97,9 @@ export function BackFromProvider({ code }: Pick<Arrival, 'code'>): ReactNode {
 }
 
 async function redeem(answer: string): Promise<void> {
-  const variables = { attempt: stored(sessionStorage, ATTEMPT_KEY) ?? '', answer };
-  sessionStorage.removeItem(ATTEMPT_KEY);
-  const errand = stored(sessionStorage, ERRAND_KEY) as Errand | null;
+  const variables = { attempt: stored(tabStorage, ATTEMPT_KEY) ?? '', answer };
+  tabStorage.removeItem(ATTEMPT_KEY);
+  const errand = stored(tabStorage, ERRAND_KEY) as Errand | null;
   if (errand?.does === 'delete') return deleteAccount({ ...variables, along: errand.along });
   if (errand?.does === 'change email') return changeEmail(errand.email, variables);
   if (errand?.does === 'disconnect') return disconnect(errand.provider, variables);

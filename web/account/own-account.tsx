@@ -9,6 +9,7 @@ import { usePerson } from '../social/people/use-person.ts';
 import { AccountForm, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
 import { EmailForm } from './link-forms.tsx';
 import { ProviderForms } from './open-id.tsx';
+import { reloadPage } from '../parts/stored.ts';
 
 /** What a reader who has signed in can do with their account. */
 export function OwnAccount(): ReactNode {
@@ -56,7 +57,7 @@ function PasswordForm(): ReactNode {
   const [next, setNext] = useState('');
   const change = async (): Promise<void> => {
     await graph.changePassword(password, next);
-    location.reload();
+    reloadPage();
   };
   return (
     <AccountForm does="Change password" act={change}>

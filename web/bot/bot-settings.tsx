@@ -7,6 +7,7 @@ import { BotDocument, SetBotDocument, type SetBotInput, type BotQuery } from '..
 import { urqlClient } from '../connection/page-client.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { showFailure } from '../parts/toasts.ts';
+import { tabStorage } from '../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.bot-rate';
 /** Rate at which a paused bot resumes if it was not paused in this tab. */
@@ -34,8 +35,8 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
   };
   const acts = settings.rate > 0;
   const toggle = (): void => {
-    if (acts) sessionStorage.setItem(STORAGE_KEY, `${settings.rate}`);
-    void setBot({ rate: acts ? 0 : Number(sessionStorage.getItem(STORAGE_KEY) ?? RATE_USUAL) });
+    if (acts) tabStorage.setItem(STORAGE_KEY, `${settings.rate}`);
+    void setBot({ rate: acts ? 0 : Number(tabStorage.getItem(STORAGE_KEY) ?? RATE_USUAL) });
   };
   return (
     <section aria-labelledby="bot-settings">

@@ -1,6 +1,6 @@
 import { memo, useMemo, useRef, type ReactNode } from 'react';
 import { formatCount, formatMs, formatRate } from '../parts/format.ts';
-import { store, stored } from '../parts/stored.ts';
+import { store, stored, tabStorage } from '../parts/stored.ts';
 import { useWidth } from '../parts/use-width.ts';
 import { telemetry, useTelemetry } from './telemetry/cluster-feed.ts';
 import { COMMIT_SAMPLES_MAX, type CommitSample } from './telemetry/telemetry-store.ts';
@@ -13,7 +13,7 @@ const storageKey = (clusterId: string | undefined): string => `instaface.charts.
 
 /** Puts the samples that this tab took before it was loaded again in front of the new ones. */
 function withEarlier(clusterId: string | undefined, samples: readonly CommitSample[]): readonly CommitSample[] {
-  const kept = stored(sessionStorage, storageKey(clusterId));
+  const kept = stored(tabStorage, storageKey(clusterId));
   const earlier: readonly CommitSample[] = Array.isArray(kept) ? kept : [];
   const firstMs = samples[0]?.atMs ?? 0;
   const isShown = ({ atMs }: CommitSample): boolean => atMs < firstMs && atMs > Date.now() - SPAN_MS;
@@ -22,7 +22,7 @@ function withEarlier(clusterId: string | undefined, samples: readonly CommitSamp
 
 export function keepSamples(): void {
   const { cluster, commitSamples } = telemetry.get();
-  if (cluster !== null) store(sessionStorage, storageKey(cluster.id), withEarlier(cluster.id, commitSamples));
+  if (cluster !== null) store(tabStorage, storageKey(cluster.id), withEarlier(cluster.id, commitSamples));
 }
 
 /** Writes and their latency in the last five minutes, as far as this tab has been open. */

@@ -1,6 +1,6 @@
 import type { Session, SessionStore } from '#server/client/client.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
-import { stored } from '../parts/stored.ts';
+import { browserStorage, stored, tabStorage } from '../parts/stored.ts';
 
 /** Whether the cluster signs people in itself. Null until a node has accepted a connection of this page. */
 export const hasAccounts = new Observable<boolean | null>(null);
@@ -20,19 +20,19 @@ export function useHasAccounts(): boolean {
 /** Local storage. For stored data of 0.3.0: the name is called `account` there. */
 export const sessionStore: SessionStore = {
   getItem: (key) => {
-    const session = stored(localStorage, key) as { readonly account: string } | null;
+    const session = stored(browserStorage, key) as { readonly account: string } | null;
     return session && JSON.stringify({ ...session, name: session.account });
   },
   setItem: (key, text) => {
     const { name, ...rest } = JSON.parse(text) as Session;
-    localStorage.setItem(key, JSON.stringify({ ...rest, account: name }));
+    browserStorage.setItem(key, JSON.stringify({ ...rest, account: name }));
   },
-  removeItem: (key) => localStorage.removeItem(key),
+  removeItem: (key) => browserStorage.removeItem(key),
 };
 
 /** The storage beside an app, which has the same origin. The key differs from the app's, and the app's tabs cannot read it. */
 export const operatorSessionStore: SessionStore = {
-  getItem: (key) => sessionStorage.getItem(`${key}.operator`),
-  setItem: (key, text) => sessionStorage.setItem(`${key}.operator`, text),
-  removeItem: (key) => sessionStorage.removeItem(`${key}.operator`),
+  getItem: (key) => tabStorage.getItem(`${key}.operator`),
+  setItem: (key, text) => tabStorage.setItem(`${key}.operator`, text),
+  removeItem: (key) => tabStorage.removeItem(`${key}.operator`),
 };

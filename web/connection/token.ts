@@ -1,9 +1,10 @@
 import { Observable, useObservable } from '../parts/observable.ts';
+import { reloadPage, tabStorage } from '../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.token';
 
 /** The access token of this tab, for clusters that require one. It is sent in headers and at the start of the socket, never in a URL. */
-const token = new Observable<string | null>(sessionStorage.getItem(STORAGE_KEY));
+const token = new Observable<string | null>(tabStorage.getItem(STORAGE_KEY));
 
 export function currentToken(): string | null {
   return token.get();
@@ -47,10 +48,10 @@ export async function waitForToken(): Promise<string | null> {
 
 /** Takes a token that a node has accepted, or forgets the present one. Reloads the page unless refused requests wait for the token. */
 export function takeToken(next: string | null): void {
-  if (next === null) sessionStorage.removeItem(STORAGE_KEY);
-  else sessionStorage.setItem(STORAGE_KEY, next);
+  if (next === null) tabStorage.removeItem(STORAGE_KEY);
+  else tabStorage.setItem(STORAGE_KEY, next);
   token.set(next);
-  if (next === null || goOn === null) location.reload();
+  if (next === null || goOn === null) reloadPage();
   else goOn('none');
 }
 

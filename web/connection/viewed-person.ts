@@ -1,4 +1,4 @@
-import { store, stored } from '../parts/stored.ts';
+import { reloadPage, store, stored, tabStorage } from '../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.view-as';
 
@@ -9,10 +9,10 @@ interface ViewedPerson {
 }
 
 /** The person with whose rights an operator uses this tab. Null: the reader has their own. */
-export const viewedPerson = stored(sessionStorage, STORAGE_KEY) as ViewedPerson | null;
+export const viewedPerson = stored(tabStorage, STORAGE_KEY) as ViewedPerson | null;
 
 /** Loads the page again, so that nothing stays that was read with other rights. */
 export function viewAs(person: ViewedPerson | null): void {
-  store(sessionStorage, STORAGE_KEY, person);
-  location.reload();
+  store(tabStorage, STORAGE_KEY, person);
+  reloadPage();
 }

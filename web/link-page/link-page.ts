@@ -60,6 +60,7 @@ function viewOf(link: AccountLink): View {
   }
   const title = 'Confirm your address';
   if (!needsPassword && graph.session?.name !== name) {
+    if (!canStore()) return blockedView;
     const text = `${email} is confirmed as soon as you are signed in to the app as ${name}.`;
     return { title, text, button: 'Continue', act: async () => handOver(link.code, appPage(link)) };
   }
@@ -79,7 +80,7 @@ function finish(link: AccountLink): void {
 /** Another origin gets an expired session with a short renewal, since the browser's history may keep the URL. */
 async function enterApp(link: AccountLink): Promise<void> {
   const { session } = graph;
-  if (session === null) return location.replace(appPage(link));
+  if (session === null || !canStore()) return location.replace(appPage(link));
   if (appPage(link).origin === location.origin) return handOver(session, appPage(link));
   type Renewed = { readonly renewSession: { readonly shortRenewal: string } };
   const { renewSession } = await graph.mutate<Renewed>(linkDocuments().handOver, { renewal: session.renewal });

@@ -2,6 +2,7 @@ import { useNavigate } from '@tanstack/react-router';
 import { useEffect } from 'react';
 import { Observable } from './observable.ts';
 import { cycleTheme } from './theme.ts';
+import { browserStorage } from './stored.ts';
 
 const STORAGE_KEY = 'instaface.keys';
 const SEQUENCE_MS = 1_000;
@@ -9,11 +10,11 @@ const SEQUENCE_MS = 1_000;
 export const isHelpOpen = new Observable(false);
 export const isPaletteOpen = new Observable(false);
 /** Whether single-key shortcuts are enabled. They can be turned off because some assistive tools send single keys. */
-export const hasKeys = new Observable(localStorage.getItem(STORAGE_KEY) !== 'off');
+export const hasKeys = new Observable(browserStorage.getItem(STORAGE_KEY) !== 'off');
 
 export function setKeys(isOn: boolean): void {
   hasKeys.set(isOn);
-  localStorage.setItem(STORAGE_KEY, isOn ? 'on' : 'off');
+  browserStorage.setItem(STORAGE_KEY, isOn ? 'on' : 'off');
 }
 
 /** When `g` was pressed, which starts a sequence such as `g c`. */

@@ -1,4 +1,5 @@
 import { Observable, useObservable } from './observable.ts';
+import { browserStorage } from './stored.ts';
 
 const THEMES = ['system', 'light', 'dark'] as const;
 export type Theme = (typeof THEMES)[number];
@@ -11,7 +12,7 @@ apply(theme.get());
 export function cycleTheme(): void {
   const next = THEMES[(THEMES.indexOf(theme.get()) + 1) % THEMES.length] ?? 'system';
   theme.set(next);
-  localStorage.setItem(STORAGE_KEY, next);
+  browserStorage.setItem(STORAGE_KEY, next);
   apply(next);
 }
 
@@ -20,7 +21,7 @@ export function useTheme(): Theme {
 }
 
 function remembered(): Theme {
-  const found = localStorage.getItem(STORAGE_KEY);
+  const found = browserStorage.getItem(STORAGE_KEY);
   return THEMES.find((one) => one === found) ?? 'system';
 }
 

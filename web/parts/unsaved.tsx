@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from 'react';
-import { store, stored } from './stored.ts';
+import { store, stored, tabStorage } from './stored.ts';
 
 type Texts<Field extends string> = Readonly<Record<Field, string>>;
 
@@ -39,7 +39,7 @@ export class UnsavedForms {
   }
 }
 
-const forms = new UnsavedForms(sessionStorage);
+const forms = new UnsavedForms(tabStorage);
 
 export interface Unsaved<Field extends string> {
   /** What the fields show. */

@@ -2,12 +2,12 @@ import type { ReactNode } from 'react';
 import { ownRole } from '../connection/token.ts';
 import { viewedPerson } from '../connection/viewed-person.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
-import { store, stored } from '../parts/stored.ts';
+import { store, stored, tabStorage } from '../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.plans';
 
 /** It is kept for the tab, since viewing as a person loads the page again. */
-const wantsPlans = new Observable(stored(sessionStorage, STORAGE_KEY) !== false);
+const wantsPlans = new Observable(stored(tabStorage, STORAGE_KEY) !== false);
 
 /** The `extensions` of an operation. A node ignores the option unless an operator sends it. */
 export function plansOption(): Readonly<Record<string, unknown>> | undefined {
@@ -19,7 +19,7 @@ export function PlansSwitch(): ReactNode {
   const isOn = useObservable(wantsPlans);
   if (useObservable(ownRole) !== 'operate' && viewedPerson === null) return null;
   const turn = (next: boolean): void => {
-    store(sessionStorage, STORAGE_KEY, next);
+    store(tabStorage, STORAGE_KEY, next);
     wantsPlans.set(next);
   };
   return (

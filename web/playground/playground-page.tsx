@@ -8,6 +8,7 @@ import type { Sink } from '#server/client/client.ts';
 import { graph, pagePath } from '../connection/page-client.ts';
 import { loadingPage } from '../chunks.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
+import { browserStorage } from '../parts/stored.ts';
 import { useTheme } from '../parts/theme.ts';
 import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
 import { AnswerSources } from './answer-sources.tsx';
@@ -62,6 +63,7 @@ function Editors(props: { readonly opening: Promise<Opening>; readonly operation
         {...(query === null ? {} : { initialQuery: query })}
         {...(variables === null ? {} : { initialVariables: variables })}
         {...(props.operationName === undefined ? {} : { operationName: props.operationName })}
+        storage={editorStorage}
         forcedTheme={theme}
         showPersistHeadersSettings={false}
         onTabChange={onTabChange}
@@ -76,6 +78,9 @@ function Editors(props: { readonly opening: Promise<Opening>; readonly operation
     </div>
   );
 }
+
+/** GraphiQL asks for the `length` only after a write has failed, which none does here. */
+const editorStorage = { ...browserStorage, length: 0, clear: () => browserStorage.removeAll('graphiql:') };
 
 async function open({ q, v }: { readonly q: string | undefined; readonly v: string | undefined }): Promise<Opening> {
   const [query, variables, shown] = await Promise.all([unpackText(q), unpackText(v), examples()]);

@@ -14,6 +14,7 @@ import { useAvoided } from './people/use-avoided.ts';
 import { Avatar } from './people/person-line.tsx';
 import { useLiveQuery, type LiveQueryOptions } from './use-changes.ts';
 import '../styles/notifications.css';
+import { browserStorage } from '../parts/stored.ts';
 
 const SEEN_KEY = 'instaface.notices-seen';
 const BEGINNING = new Date(0).toISOString();
@@ -135,13 +136,13 @@ function useSeenAt(id: string, latest: string | null): readonly [string | null, 
   const key = `${SEEN_KEY}.${id}`;
   const [, setChanges] = useState(0);
   useEffect(() => {
-    if (latest !== null && localStorage.getItem(key) === null) localStorage.setItem(key, latest);
+    if (latest !== null && browserStorage.getItem(key) === null) browserStorage.setItem(key, latest);
   }, [key, latest]);
   const remember = (time: string): void => {
-    localStorage.setItem(key, time);
+    browserStorage.setItem(key, time);
     setChanges((before) => before + 1);
   };
-  return [localStorage.getItem(key) ?? latest, remember];
+  return [browserStorage.getItem(key) ?? latest, remember];
 }
 
 /** A notification for the reader: another person asks to be or became their friend, liked or answered one of their statuses, or mentioned them. */

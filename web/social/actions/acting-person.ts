@@ -1,5 +1,5 @@
 import { Observable, useObservable } from '../../parts/observable.ts';
-import { store, stored } from '../../parts/stored.ts';
+import { browserStorage, store, stored, tabStorage } from '../../parts/stored.ts';
 import { useMay } from '../../connection/token.ts';
 
 /** The person as whom the reader acts. Graphcache has the name, the handle and the picture (`usePerson`). */
@@ -27,14 +27,14 @@ lookElsewhere();
 
 export function actAs(person: ActingPerson | null): void {
   const chosen = person === null ? null : JSON.stringify({ id: person.id });
-  if (chosen === null) localStorage.removeItem(STORAGE_KEY);
-  else localStorage.setItem(STORAGE_KEY, chosen);
+  if (chosen === null) browserStorage.removeItem(STORAGE_KEY);
+  else browserStorage.setItem(STORAGE_KEY, chosen);
   become(person, chosen);
 }
 
 /** Keeps the person of this tab, whatever other tabs have chosen so far. */
 export function stayHere(): void {
-  become(tab.person, localStorage.getItem(STORAGE_KEY));
+  become(tab.person, browserStorage.getItem(STORAGE_KEY));
 }
 
 /** Also null if the reader's token is read-only, because it does not allow mutations. */
@@ -51,7 +51,7 @@ export function followOtherTabs(): void {
 }
 
 function lookElsewhere(): void {
-  const chosen = localStorage.getItem(STORAGE_KEY);
+  const chosen = browserStorage.getItem(STORAGE_KEY);
   const to = lastChosen();
   const { person, known } = tab;
   if (chosen === known) choiceElsewhere.set(null);
@@ -62,7 +62,7 @@ function lookElsewhere(): void {
 
 function become(person: ActingPerson | null, known: string | null): void {
   tab = { person: person && { id: person.id }, known };
-  store(sessionStorage, STORAGE_KEY, tab);
+  store(tabStorage, STORAGE_KEY, tab);
   choiceElsewhere.set(null);
   actingPerson.set(tab.person);
 }
@@ -88,12 +88,12 @@ export function answerWhoActs(person: ActingPerson | null): void {
 }
 
 function openedTab(): TabState {
-  const opened = stored(sessionStorage, STORAGE_KEY) as TabState | null;
-  return opened ?? { person: lastChosen(), known: localStorage.getItem(STORAGE_KEY) };
+  const opened = stored(tabStorage, STORAGE_KEY) as TabState | null;
+  return opened ?? { person: lastChosen(), known: browserStorage.getItem(STORAGE_KEY) };
 }
 
 /** The person chosen last in any tab. */
 function lastChosen(): ActingPerson | null {
-  const chosen = stored(localStorage, STORAGE_KEY) as ActingPerson | null;
+  const chosen = stored(browserStorage, STORAGE_KEY) as ActingPerson | null;
   return chosen && { id: chosen.id };
 }

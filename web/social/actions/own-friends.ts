@@ -1,4 +1,4 @@
-import { store, stored } from '../../parts/stored.ts';
+import { browserStorage, store, stored } from '../../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.own-friends';
 const KEPT_MAX = 50;
@@ -12,9 +12,9 @@ export function ownFriendsOf(me: string): ReadonlySet<string> {
 }
 
 export function rememberOwnFriend(me: string, friend: string): void {
-  store(localStorage, STORAGE_KEY, [...friendships(), [me, friend]].slice(-KEPT_MAX));
+  store(browserStorage, STORAGE_KEY, [...friendships(), [me, friend]].slice(-KEPT_MAX));
 }
 
 function friendships() {
-  return (stored(localStorage, STORAGE_KEY) ?? []) as readonly (readonly [from: string, to: string])[];
+  return (stored(browserStorage, STORAGE_KEY) ?? []) as readonly (readonly [from: string, to: string])[];
 }

@@ -2,6 +2,7 @@ import { PostStatusDocument } from '../../generated/later/graphql.ts';
 import { actingPerson } from './acting-person.ts';
 import { perform, type Outcome } from './perform.ts';
 import { Posts, type Post } from './posts.ts';
+import { tabStorage } from '../../parts/stored.ts';
 
 const STATUS_MISTAKES = { BAD_INPUT: 'A status needs a text of at most 5,000 characters.' };
 
@@ -24,7 +25,7 @@ export function postStatus({ author, inReplyTo, text, pictures = [], key }: Post
 }
 
 /** The drafts of this tab, separate for each person as whom the reader acts. */
-export const posts = new Posts({ storage: sessionStorage, send: postStatus });
+export const posts = new Posts({ storage: tabStorage, send: postStatus });
 let lastPerson = actingPerson.get();
 actingPerson.subscribe(() => {
   const me = actingPerson.get();
