@@ -107,6 +107,17 @@ export function openIdentity(options: IdentityOptions): Identity {
   return identity.state.kind === 'empty' ? { ...identity, members } : identity;
 }
 
+/** The initial members of the cluster to which a folder belongs. Null if it belongs to none, or if `openIdentity` will refuse its file. */
+export function foundingMembersIn(folder: string): readonly NodeId[] | null {
+  const path = join(folder, fileName);
+  try {
+    const { members, state } = parseIdentity(path, readFileSync(path, 'utf8'));
+    return state.kind === 'founded' ? members : null;
+  } catch {
+    return null;
+  }
+}
+
 /** The file is durable when this returns. After a crash, either the old file or the new one is there. */
 export function writeIdentity(folder: string, identity: Identity): void {
   mkdirSync(folder, { recursive: true });

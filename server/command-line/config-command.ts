@@ -5,8 +5,8 @@ import { ConfigError } from '#server/config/config.ts';
 import { readShared, sharedKeys } from '#server/config/shared-config.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { SharedConfig } from '../config/config-source.ts';
-import { readConfig } from '../config/read-config.ts';
-import { connectRedis } from '../config/redis-connection.ts';
+import { checkSettings } from '../config/shared-copy.ts';
+import { connectRedis, isRefusal } from '../config/redis-connection.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ConfigCommand {
@@ -74,10 +74,18 @@ export async function shareSettings(options: SharedSettingsOptions): Promise<Sha
         else transaction.hset(keys.settings, name, value);
       }
       // Running nodes read the change at once, and log that it takes effect at their next start.
-      await transaction.publish(keys.changes, 'settings').exec();
+      const results = await transaction.publish(keys.changes, 'settings').exec();
+      // A command that fails in a transaction does not fail the whole.
+      for (const [error] of results ?? []) if (error !== null) throw error;
     }
     const { members, addresses, settings } = await readShared(redis, keys);
     return { members, addresses: Object.fromEntries(addresses), settings: Object.fromEntries(settings) };
+  } catch (error) {
+    if (error instanceof ConfigError) throw error;
+    // An aborted transaction has its cause in the answer to one of its commands.
+    const cause = error instanceof Error && 'previousErrors' in error ? error.previousErrors : error;
+    const code = isRefusal(error) ? 'REDIS_REFUSED' : 'REDIS_UNREACHABLE';
+    throw new ConfigError(code, [`a command to Redis has failed: ${String(cause)}`]);
   } finally {
     redis.disconnect();
   }
@@ -87,7 +95,7 @@ export async function shareSettings(options: SharedSettingsOptions): Promise<Sha
 function checkAsNode(shared: SharedConfig, pairs: ReturnType<typeof readChanges>): void {
   const settings = new Map([...shared.settings, ...pairs]);
   for (const [name] of pairs) if (settings.get(name) === '') settings.delete(name);
-  readConfig({ flags: { id: 'n1' }, env: {}, shared: { members: null, addresses: new Map(), settings } });
+  checkSettings(settings);
 }
 
 function readChanges(changes: readonly string[]): readonly (readonly [name: string, value: string])[] {

@@ -3,7 +3,9 @@ import type { Log } from '#server/observability/logger.ts';
 import { readAddress, readOrigin, writeAddress } from './address.ts';
 import { ConfigError, type Config, type PeerAddress } from './config.ts';
 import { refuseForeignData } from './rival-nodes.ts';
-import { sharedKeys, readRegistrations, type SharedKeys, type Registration } from './shared-config.ts';
+import { proposeMembers, readRegistrations, registrationText, sharedKeys, withoutMark } from './shared-config.ts';
+import type { Registration, SharedKeys } from './shared-config.ts';
+import type { SharedCopy } from './shared-copy.ts';
 
 export interface MemberAddress {
   readonly id: string;
@@ -14,6 +16,7 @@ export interface MemberAddress {
 interface DirectoryOptions {
   readonly redis: Redis;
   readonly config: Config;
+  readonly copy: SharedCopy;
   /** The timings and limits in Redis from which `config` was read. */
   readonly settings: ReadonlyMap<string, string>;
   readonly log: Pick<Log, 'info' | 'warn'>;
@@ -48,7 +51,7 @@ export class MemberDirectory {
     this.#of = options;
     this.#keys = sharedKeys(options.config.clusterName);
     this.#renewMs = options.renewMs ?? 10_000;
-    this.#settings = writeSettings(Object.fromEntries(options.settings));
+    this.#settings = writeSettings(options.settings);
     for (const [id, peer] of options.config.peers) {
       const publicUrl = options.config.publicUrls.get(id) ?? '';
       this.#known.set(id, JSON.stringify({ peer: writeAddress(peer), publicUrl }));
@@ -90,12 +93,11 @@ export class MemberDirectory {
     // The main connection reports that Redis is unreachable. The regular checks continue without announcements.
     subscriber.on('error', () => {});
     subscriber.on('message', () => void this.#look());
-    try {
-      await subscriber.connect();
-      await subscriber.subscribe(this.#keys.changes);
-    } catch {
-      // Every renewal checks the others anyway.
-    }
+    const subscribe = (): Promise<unknown> => subscriber.subscribe(this.#keys.changes).catch(() => undefined);
+    subscriber.on('ready', () => void subscribe());
+    // After a failure it reconnects by itself, and every renewal checks the others anyway.
+    const connecting = subscriber.connect().then(subscribe, () => undefined);
+    if (this.#of.redis.status === 'ready') await connecting;
   }
 
   async #renewAndLook(): Promise<void> {
@@ -112,9 +114,11 @@ export class MemberDirectory {
       await this.#of.redis.sadd(this.#keys.nodes, nodeId);
       const address = this.#keys.address(nodeId);
       // Two commands, since `set … get` needs Redis 6.2. Only this node writes this key.
-      const before = await this.#of.redis.get(address);
+      const before = await registrationText(this.#of.redis, this.#keys, nodeId);
       await this.#of.redis.set(address, text, 'PX', this.#renewMs * renewalsMissedMax);
       if (before !== text) await this.#of.redis.publish(this.#keys.changes, nodeId);
+      // Redis may have lost them, and a node without data needs them.
+      if (registration.cluster !== null) await proposeMembers(this.#of.redis, this.#keys, this.#of.config.members);
       this.#refusal = null;
     } catch (error) {
       this.#reportRefusal(error);
@@ -139,18 +143,24 @@ export class MemberDirectory {
       return;
     }
     this.#looking = true;
+    const { copy, redis } = this.#of;
     try {
       do {
         this.#lookAgain = false;
+        // If Redis is unreachable or refuses one of them, what is known of that one stays.
         const [registrations, settings] = await Promise.all([
-          readRegistrations(this.#of.redis, this.#keys),
-          this.#of.redis.hgetall(this.#keys.settings),
+          readRegistrations(redis, this.#keys).catch(() => new Map<string, Registration>()),
+          copy.settingsIn(redis).catch(() => null),
         ]);
+        if (this.#closed) return;
+        copy.keepAddresses(registrations);
+        if (settings !== null) copy.keepSettings(settings);
+        if (settings !== null || registrations.size > 0) copy.save();
+        if (settings !== null) this.#compareSettings(writeSettings(settings));
         for (const [id, registration] of registrations) this.#compare(id, registration);
-        this.#compareSettings(writeSettings(settings));
-      } while (this.#lookAgain && !this.#closed);
-    } catch {
-      // Redis is unreachable: the known addresses stay.
+      } while (this.#lookAgain);
+    } catch (error) {
+      this.#of.log.warn({ error: String(error) }, 'a registration in Redis cannot be used');
     } finally {
       this.#looking = false;
     }
@@ -181,6 +191,6 @@ export class MemberDirectory {
   }
 }
 
-function writeSettings(settings: Readonly<Record<string, string>>): string {
-  return JSON.stringify(settings, Object.keys(settings).toSorted());
+function writeSettings(settings: ReadonlyMap<string, string>): string {
+  return JSON.stringify(Object.fromEntries(settings), [...withoutMark(settings).keys()].toSorted());
 }

@@ -9,13 +9,16 @@ import { MemberDirectory } from './member-directory.ts';
 import { readConfig } from './read-config.ts';
 import { isLoopback, writeAddress } from './address.ts';
 import { refuseRivals } from './rival-nodes.ts';
-import { proposeMembers, readShared, sharedKeys, type SharedKeys } from './shared-config.ts';
+import { proposeMembers, readRegistrations, readShared, sharedKeys, type SharedKeys } from './shared-config.ts';
+import { SharedCopy } from './shared-copy.ts';
 
 export interface OpenConfigOptions extends ConfigInput {
   readonly log: Pick<Log, 'info' | 'warn'>;
   /** How long a start waits for Redis, and for the list of initial members in it. */
   readonly deadlineMs?: number;
   readonly renewMs?: number;
+  /** The initial members according to the data folder. Absent or null: it belongs to no cluster yet. */
+  readonly ownMembers?: readonly string[] | null;
   /** Default: the name resolution of the system. */
   readonly lookUp?: LookUp;
 }
@@ -26,12 +29,15 @@ export interface OpenedConfig {
   readonly directory: MemberDirectory | null;
 }
 
+/** How long a start waits for Redis. A node that has its data needs nothing from it. */
+const deadlinesMs = { withoutData: 10_000, withData: 2_000 };
+
 /**
- * Reads the configuration from flags, environment and, if its URL is given, Redis. Rejects with ConfigError (BAD_CONFIG, REDIS_UNREACHABLE,
- * REDIS_REFUSED, NO_FOUNDING_LIST, ID_TAKEN, ADDRESS_TAKEN).
+ * Reads the configuration from flags, environment and, if its URL is given, Redis. Rejects with ConfigError (BAD_CONFIG, ID_TAKEN,
+ * ADDRESS_TAKEN; without data also REDIS_UNREACHABLE, REDIS_REFUSED, NO_FOUNDING_LIST).
  */
 export async function openConfig(options: OpenConfigOptions): Promise<OpenedConfig> {
-  const { flags, env, log, renewMs, deadlineMs = 10_000 } = options;
+  const { flags, env, log, ownMembers = null, renewMs } = options;
   // Checks flags and variables before waiting for Redis.
   const local = readConfig({ flags, env });
   if (local.redisUrl === null) {
@@ -39,26 +45,107 @@ export async function openConfig(options: OpenConfigOptions): Promise<OpenedConf
     return { config: local, directory: null };
   }
   // A node without Redis does not load its client.
-  const { connectRedis } = await import('./redis-connection.ts');
-  const redis = await connectRedis({ url: local.redisUrl, log, deadlineMs });
+  const { connectRedis, isRefusal } = await import('./redis-connection.ts');
+  const { deadlineMs = ownMembers === null ? deadlinesMs.withoutData : deadlinesMs.withData } = options;
+  const asConfigError = (error: unknown): ConfigError => {
+    if (error instanceof ConfigError) return error;
+    return isRefusal(error)
+      ? new ConfigError('REDIS_REFUSED', [`Redis refuses a command of this node: ${error.message}`])
+      : new ConfigError('REDIS_UNREACHABLE', [`Redis became unavailable during the start: ${String(error)}`]);
+  };
+  const failures: ConfigError[] = [];
+  const onFailure = (error: unknown): void => void failures.push(asConfigError(error));
+  const redis = await connectRedis({ url: local.redisUrl, log, deadlineMs, ...(ownMembers && { onFailure }) });
   try {
-    const keys = sharedKeys(local.clusterName);
-    if (namesMembers(options)) await proposeMembers(redis, keys, local.members);
-    const shared = await untilMemberList(redis, keys, deadlineMs);
-    const config = readConfig({ flags, env, shared });
-    if (namesMembers(options) && config.members.join() !== local.members.join()) {
-      log.warn(
-        { given: local.members, redis: config.members },
-        'Redis has another list of initial members, which takes precedence',
-      );
-    }
+    const start = { ...options, deadlineMs, local, redis, keys: sharedKeys(local.clusterName) };
+    const copy = new SharedCopy(local, log);
+    const { config, settings } =
+      ownMembers === null
+        ? await withoutData(start)
+        : await withData(start, { members: ownMembers, copy, failures, onFailure });
     await refuseSplitDatabase(options, config);
-    await refuseRivals({ redis, keys, config, log });
-    return { config, directory: new MemberDirectory({ redis, config, settings: shared.settings, log, renewMs }) };
+    await refuseRivals({ ...start, config }).catch((error: unknown) => {
+      // Without Redis, no rival can be seen.
+      if (ownMembers === null || error instanceof ConfigError) throw error;
+    });
+    copy.keepSettings(settings);
+    return { config, directory: new MemberDirectory({ redis, config, copy, settings, log, renewMs }) };
   } catch (error) {
     redis.disconnect();
-    if (error instanceof ConfigError) throw error;
-    throw new ConfigError('REDIS_UNREACHABLE', [`Redis became unavailable during the start: ${String(error)}`]);
+    throw asConfigError(error);
+  }
+}
+
+interface Start extends OpenConfigOptions {
+  readonly deadlineMs: number;
+  /** The configuration without Redis. */
+  readonly local: Config;
+  readonly redis: Redis;
+  readonly keys: SharedKeys;
+}
+
+interface SharedStart {
+  readonly config: Config;
+  /** The shared settings from which it was read. */
+  readonly settings: SharedConfig['settings'];
+}
+
+async function withoutData(start: Start): Promise<SharedStart> {
+  const { deadlineMs, env, flags, keys, local, log, redis } = start;
+  if (namesMembers(start)) await proposeMembers(redis, keys, local.members);
+  const shared = await untilMemberList(redis, keys, deadlineMs);
+  const config = readConfig({ flags, env, shared });
+  if (namesMembers(start) && config.members.join() !== local.members.join()) {
+    log.warn(
+      { given: local.members, redis: config.members },
+      'Redis has another list of initial members, which takes precedence',
+    );
+  }
+  return { config, settings: shared.settings };
+}
+
+interface OwnData {
+  readonly members: readonly string[];
+  readonly copy: SharedCopy;
+  /** What has failed in Redis so far. `onFailure` adds to it. */
+  readonly failures: readonly ConfigError[];
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** Takes from Redis what it can, and the rest from the data folder. */
+async function withData(start: Start, { copy, failures, members, onFailure }: OwnData): Promise<SharedStart> {
+  const { env, flags, keys, local, log, redis } = start;
+  const hasCopy = copy.load();
+  const [registered, found] = await Promise.all([
+    readRegistrations(redis, keys).catch(onFailure),
+    copy.settingsIn(redis).catch(onFailure),
+    proposeMembers(redis, keys, members).catch(onFailure),
+  ]);
+  // If Redis works, the other nodes register there. Members that were added later have their addresses in the log.
+  const remembered = [...copy.addresses].filter(
+    ([id]) => failures.length > 0 && members.includes(id) && !local.peers.has(id),
+  );
+  const addresses = new Map([...remembered, ...(registered ?? [])]);
+  const [failure] = failures;
+  if (failure !== undefined) {
+    const instead = hasCopy
+      ? 'what it has last read there'
+      : 'its own settings, since it has no copy of those in Redis';
+    log.warn({ code: failure.code, reason: failure.message }, `Redis cannot be used: this node starts with ${instead}`);
+  }
+  const read = (settings: SharedConfig['settings']): SharedStart => ({
+    config: readConfig({ flags, env, shared: { members, addresses, settings } }),
+    settings,
+  });
+  try {
+    return read(found ?? copy.settings);
+  } catch (error) {
+    if (!hasCopy || !(error instanceof ConfigError)) throw error;
+    log.warn(
+      { code: error.code, reason: error.message },
+      'the settings in Redis are invalid: this node starts with the last valid ones',
+    );
+    return read(copy.settings);
   }
 }
 

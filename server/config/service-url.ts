@@ -134,6 +134,8 @@ function redisUrlProblem(text: string): string | null {
   const cut = `${url.pathname}${url.hash}${[...url.searchParams.keys()].join()}`.includes('@') ? unencoded(text) : null;
   if (cut !== null) return cut;
   if (!/^\/?\d*$/.test(url.pathname)) return 'its path is not the number of a database';
+  // ioredis would take any other text for database 0.
+  if (!/^\d*$/.test(url.searchParams.get('db') ?? '')) return 'its parameter db is not the number of a database';
   const inAddress = {
     db: url.pathname.slice(1),
     username: url.username + url.password,

@@ -1,5 +1,6 @@
 import { flushCompileCache } from 'node:module';
 import { Worker } from 'node:worker_threads';
+import { foundingMembersIn } from '#consensus/driver/identity.ts';
 import { unknownVariables } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { openConfig } from '#server/config/open-config.ts';
@@ -61,7 +62,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   const log = createLogger({ level, node: nodeId, cluster: clusterName });
   await standby?.start;
   const lock = await lockNodeFolder(dataFolder);
-  const { config, directory } = await openConfig({ ...input, log });
+  const { config, directory } = await openConfig({ ...input, log, ownMembers: foundingMembersIn(dataFolder) });
   log.info({ version, config: describeConfig(config) }, 'starting');
   // The variable of fault tests has a line of its own.
   const variables = unknownVariables(process.env).filter((name) => name !== diskFaultsVariable);

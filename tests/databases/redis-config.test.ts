@@ -6,10 +6,12 @@ import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
+import { shareSettings } from '#server/command-line/config-command.ts';
 import { ConfigError } from '#server/config/config.ts';
 import { type MemberAddress } from '#server/config/member-directory.ts';
 import { openConfig, type OpenConfigOptions, type OpenedConfig } from '#server/config/open-config.ts';
 import { sharedKeys } from '#server/config/shared-config.ts';
+import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { describeWithService, isMissing, privateRedis } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -35,7 +37,7 @@ async function open(
     info: (_fields: object, message: string): void => void logged.push(message),
     warn: (_fields: object, message: string): void => void logged.push(message),
   };
-  const all = { redis: redisUrl, cluster, ...flags };
+  const all = { redis: redisUrl, cluster, data: testFolder(), ...flags };
   const opened = await openConfig({ flags: all, env: {}, log, deadlineMs: 15_000, renewMs, ...options });
   onTestFinished(() => opened.directory?.close());
   return { ...opened, received: [], logged };
@@ -308,4 +310,127 @@ describeWithService('a Redis that goes away', service, ({ kill, restart }) => {
     expect(performance.now() - startMs).toBeLessThan(5_000);
     await redis.config('SET', 'requirepass', '');
   });
+});
+
+describeWithService('a node that has its data', service, ({ kill, restart }) => {
+  const ownMembers = ['n1', 'n2', 'n3'];
+  const quiet = { info: () => {}, warn: () => {} };
+  const share = (cluster: string, changes: readonly string[], url = redisUrl) =>
+    shareSettings({ redisUrl: url, clusterName: cluster, log: quiet, changes });
+
+  /** n1 has run beside n2, and a limit was set meanwhile. `again` starts it once more. */
+  async function afterFirstRun() {
+    const cluster = randomUUID();
+    const own = { ...node('n1', 4_000), data: testFolder() };
+    const [n1, n2] = [await open(cluster, { ...own, members }), await open(cluster, node('n2', 4_001))];
+    for (const each of [n2, n1]) await start(each, 'founded');
+    await share(cluster, ['operationsPerSecondMax=7']);
+    await waitFor('n1 to see the limit', () => n1.logged.join().includes('have changed'));
+    for (const each of [n1, n2]) each.directory?.close();
+    const again = (flags = {}) => open(cluster, { ...own, ...flags }, { ownMembers, deadlineMs: 300 });
+    return { cluster, keys: sharedKeys(cluster), again };
+  }
+
+  const empty = async (redis: Redis, cluster: string): Promise<unknown> =>
+    redis.del(await redis.keys(`instaface:${cluster}:*`));
+
+  it('restores the members and the settings of an emptied Redis, but not a setting that was removed', async () => {
+    const { again, cluster, keys } = await afterFirstRun();
+    const redis = client();
+    await empty(redis, cluster);
+    // A node without data comes first.
+    await open(cluster, { ...node('n4', 4_003), members: 'n4' });
+    const n1 = await again();
+    expect(n1.config).toMatchObject({ members: ownMembers, limits: { operationsPerSecondMax: 7 } });
+    await start(n1, 'founded');
+    await empty(redis, cluster);
+    const restored = { members: ownMembers, settings: { operationsPerSecondMax: '7' } };
+    await expect.poll(() => share(cluster, []), { timeout: 20_000 }).toMatchObject(restored);
+    n1.directory?.close();
+    await redis.hdel(keys.settings, 'operationsPerSecondMax');
+    expect((await again()).config.limits.operationsPerSecondMax).toBe(0);
+  });
+
+  type Harm = (redis: Redis, keys: ReturnType<typeof sharedKeys>) => Promise<() => Promise<unknown>>;
+  const setting =
+    (name: string, value: string, usual: string): Harm =>
+    async (redis) => {
+      await redis.config('SET', name, value);
+      return () => redis.config('SET', name, usual);
+    };
+  const harms: Readonly<Record<string, Harm>> = {
+    'is down': async () => {
+      await kill?.();
+      return async () => restart?.();
+    },
+    hangs: async (redis) => {
+      await redis.client('PAUSE', 6_000);
+      return async () => {};
+    },
+    'wants a password': setting('requirepass', 'the password', ''),
+    'is out of memory': setting('maxmemory', '1', '0'),
+    'is read-only': async (redis) => {
+      await redis.replicaof('127.0.0.1', 1);
+      return () => redis.replicaof('NO', 'ONE');
+    },
+    'has keys of other types': async (redis, { members: list, nodes, settings }) => {
+      for (const key of [list, nodes, settings]) await redis.rpush(key, 'something');
+      return () => redis.del(list, nodes, settings);
+    },
+  };
+
+  it.runIf(mayBreak).each(Object.entries(harms))(
+    'starts with its limits and addresses while an emptied Redis %s, and registers afterwards',
+    async (_, harm) => {
+      const { again, cluster, keys } = await afterFirstRun();
+      const redis = client().on('error', () => {});
+      await empty(redis, cluster);
+      const heal = await harm(redis, keys);
+      try {
+        const n1 = await again();
+        await start(n1, 'founded');
+        expect(n1.config).toMatchObject({ members: ownMembers, limits: { operationsPerSecondMax: 7 } });
+        expect(n1.config.peers.get('n2')).toEqual({ host: '127.0.0.1', port: 4_101 });
+        expect(n1.logged.join()).toContain('Redis cannot be used');
+      } finally {
+        await heal();
+      }
+      const restored = { members: ownMembers, addresses: { n1: {} }, settings: { operationsPerSecondMax: '7' } };
+      await expect.poll(() => share(cluster, []), { timeout: 30_000 }).toMatchObject(restored);
+    },
+    60_000,
+  );
+
+  it('starts with the last valid settings if somebody has written an invalid one', async () => {
+    const { again, keys } = await afterFirstRun();
+    await client().hset(keys.settings, { operationsPerSecondMax: 'few' });
+    expect((await again()).config.limits.operationsPerSecondMax).toBe(7);
+  });
+
+  it('never takes database 0 for one that Redis lacks, and neither does `config`', async () => {
+    const { again, cluster } = await afterFirstRun();
+    const redis = client();
+    await empty(redis, cluster);
+    const missing = new URL('/99', redisUrl).href;
+    await expect(share(cluster, ['tickMs=30'], missing)).rejects.toThrow('database 99 cannot be used');
+    expect(await codeOf(open(cluster, { ...node('n1', 4_000), members, redis: missing }))).toBe('REDIS_REFUSED');
+    expect(await codeOf(open(cluster, { id: 'n1', redis: new URL('/?db=one', redisUrl).href }))).toBe('BAD_CONFIG');
+    const connections = async () => Number(/total_connections_received:(\d+)/.exec(await redis.info('stats'))?.[1]);
+    await start(await again({ redis: missing }), 'founded');
+    const before = await connections();
+    await waitFor('further attempts', async () => (await connections()) >= before + 3, 30_000);
+    expect(await redis.keys(`instaface:${cluster}:*`)).toEqual([]);
+  }, 60_000);
+
+  it('is ready after Redis was emptied, without being told its members', async () => {
+    const cluster = await startSteadyCluster({ nodes: 1, redisUrl, env: { INSTAFACE_CLUSTER: randomUUID() } });
+    onTestFinished(() => cluster.stop());
+    const first = await cluster.leader();
+    await first.stop(10_000);
+    await empty(client(), first.options.env?.['INSTAFACE_CLUSTER'] ?? '');
+    const second = new NodeProcess({ ...first.options, peers: '' });
+    onTestFinished(() => second.stop(10_000));
+    second.start();
+    await waitFor('n1 to be ready', async () => (await second.health(1_000))?.ready === true, processMsMax);
+  }, 120_000);
 });
