@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { GraphError } from '#server/client/client.ts';
 import { readSettings } from '#server/config/config-source.ts';
+import { StoreError } from '#server/graph/store-port.ts';
 import { withReplayed } from '#server/node/archive/replay.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
 import { commandOptions, recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
@@ -91,6 +92,8 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       process.off('exit', removeNow);
       removeNow();
     }
+  } catch (error) {
+    throw error instanceof StoreError ? new UsageError(`The backup has failed: ${error.message}.`) : error;
   } finally {
     await target.close();
   }

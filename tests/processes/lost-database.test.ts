@@ -125,6 +125,9 @@ test.runIf(mayMount)(
     for (const day of [1, 2, 3]) made.push((await onDay(day))?.file ?? '');
     truncateSync(made[2] ?? '', 8_192);
     fill(folder);
+    await expect(site.run('backup', join(folder, 'one.db'), '--data', data)).rejects.toThrow(
+      'The backup has failed: the disk',
+    );
     await expect(onDay(20)).rejects.toThrow('too full for the backup');
     expect(days()).toEqual(['1970-01-02', 'ballast']);
 

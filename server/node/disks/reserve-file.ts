@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync, statSync, truncateSync } from 'node:fs';
 
 /** The reserve is freed in parts, because whatever has filled the disk will also take what the node leaves of a part. */
-export const reserveParts = 8;
+export const reserveParts = 16;
 
 /**
  * A file that only holds space on a disk. A node needs some space even to serve reads: at each start, it writes a segment of its log, its
