@@ -1,5 +1,5 @@
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
-import { BriefMap } from '#consensus/collections/brief-map.ts';
+import { MultiMap } from '#consensus/collections/multi-map.ts';
 import { ClientTally, FairQueue, noClient } from '#consensus/collections/fair-queue.ts';
 import type { Clock } from './clock.ts';
 
@@ -13,7 +13,7 @@ export const topicsMax = 1_000_000;
 
 interface Wait<Topic> {
   readonly client?: string | undefined;
-  /** Only these wake the caller. Null: anything does. */
+  /** Only these wake the caller. Null: anything does. An array is not copied, so it must not change. */
   readonly topics?: Iterable<Topic> | null;
   readonly withinMs?: number;
   readonly signal?: AbortSignal | undefined;
@@ -30,8 +30,9 @@ interface Wait<Topic> {
 interface Caller<Topic, News> {
   readonly client: string;
   topics: readonly (Topic | null)[];
-  /** The topics under which it is no longer noted, because they had news. Null: it waits only once. */
-  readonly spent: Set<Topic | null> | null;
+  readonly isRepeated: boolean;
+  /** The topics under which a repeated caller is no longer noted, because they had news. Null: there are none. */
+  spent: Set<Topic | null> | null;
   /** The caller's present wait. Null if it is between two waits. */
   waiter: Waiter<News> | null;
 }
@@ -57,7 +58,7 @@ export class Signal<Topic = never, News = undefined> {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'soon'>;
   readonly #timer: DeadlineTimer;
   /** The callers by topic. Those that wait for anything are under null. */
-  readonly #waiting = new BriefMap<Topic | null, Set<Caller<Topic, News>>>();
+  readonly #waiting = new MultiMap<Topic | null, Caller<Topic, News>>();
   readonly #repeating = new WeakMap<AbortSignal, Caller<Topic, News>>();
   /** Callers that were woken and have not gone on yet. */
   readonly #due = new FairQueue<Waiter<News>>();
@@ -87,13 +88,12 @@ export class Signal<Topic = never, News = undefined> {
     onNews,
   }: Wait<Topic> = {}): Promise<News | undefined> {
     if (signal?.aborted === true) return Promise.resolve(undefined);
-    const given = topics === null ? [null] : [...topics];
-    const caller =
-      isRepeated && signal ? this.#repeatingUntil(signal, client) : { client, topics: [], spent: null, waiter: null };
+    const given = topics === null ? anything : isList(topics) ? topics : [...topics];
+    const caller = isRepeated && signal ? this.#repeatingUntil(signal, client) : newCaller<Topic, News>(client, false);
     const amount = given.length - caller.topics.length;
     const isFitting = amount <= 0 || this.#topics.allows(client, { amount, max: topicsMax });
     // One topic takes no more memory than waiting for anything.
-    const wanted = given.length > 1 && !isFitting ? [null] : given;
+    const wanted = given.length > 1 && !isFitting ? anything : given;
     return new Promise((resolve) => {
       const wake = (): void => {
         waiter.wake = null;
@@ -114,10 +114,11 @@ export class Signal<Topic = never, News = undefined> {
   /** Wakes those who wait for this topic. Null: those who wait for anything. */
   wake(topic: Topic | null, news?: News): void {
     // One entry may be about a topic thousands of times. From the second time on, that costs a look-up.
-    const waiting = this.#waiting.delete(topic);
+    const waiting = this.#waiting.take(topic);
     if (waiting === undefined) return;
-    for (const { client, waiter, spent } of waiting) {
-      spent?.add(topic);
+    for (const caller of waiting) {
+      const { client, waiter } = caller;
+      if (caller.isRepeated) (caller.spent ??= new Set()).add(topic);
       if (waiter === null || waiter.isDue) continue;
       waiter.isDue = true;
       waiter.news = news;
@@ -129,7 +130,7 @@ export class Signal<Topic = never, News = undefined> {
 
   /** Wakes everybody. With `isMeant`, those who wait for topics are woken only for the ones that it accepts. */
   wakeAll(isMeant: (topic: Topic) => boolean = () => true): void {
-    for (const [topic] of this.#waiting) if (topic === null || isMeant(topic)) this.wake(topic);
+    for (const topic of this.#waiting.keys()) if (topic === null || isMeant(topic)) this.wake(topic);
   }
 
   #wakeSome(): void {
@@ -150,7 +151,7 @@ export class Signal<Topic = never, News = undefined> {
   #repeatingUntil(signal: AbortSignal, client: string): Caller<Topic, News> {
     const known = this.#repeating.get(signal);
     if (known !== undefined) return known;
-    const caller: Caller<Topic, News> = { client, topics: [], spent: new Set(), waiter: null };
+    const caller = newCaller<Topic, News>(client, true);
     this.#repeating.set(signal, caller);
     signal.addEventListener('abort', () => this.#forget(caller), { once: true });
     return caller;
@@ -160,7 +161,7 @@ export class Signal<Topic = never, News = undefined> {
     caller.waiter = null;
     this.#size -= 1;
     if (this.#size === 0) this.#timer.stop();
-    if (caller.spent === null) this.#forget(caller);
+    if (!caller.isRepeated) this.#forget(caller);
   }
 
   /** Replaces the topics of a caller. Those that stay are not noted again, and cost almost nothing if they keep their position. */
@@ -169,36 +170,39 @@ export class Signal<Topic = never, News = undefined> {
     const left = new Set(before.filter((topic, position) => topic !== topics[position]));
     topics.forEach((topic, position) => {
       if ((topic === before[position] || left.delete(topic)) && spent?.has(topic) !== true) return;
-      const others = this.#waiting.get(topic);
-      if (others === undefined) this.#waiting.set(topic, new Set([caller]));
-      else others.add(caller);
+      this.#waiting.add(topic, caller);
     });
-    for (const topic of left) this.#leave(caller, topic);
-    spent?.clear();
+    for (const topic of left) this.#waiting.delete(topic, caller);
+    caller.spent = null;
     caller.topics = topics;
     this.#topics.add(caller.client, topics.length - before.length);
   }
 
   #forget(caller: Caller<Topic, News>): void {
-    for (const topic of caller.topics) this.#leave(caller, topic);
+    for (const topic of caller.topics) this.#waiting.delete(topic, caller);
     this.#topics.add(caller.client, -caller.topics.length);
     caller.topics = [];
-  }
-
-  #leave(caller: Caller<Topic, News>, topic: Topic | null): void {
-    const waiting = this.#waiting.get(topic);
-    if (waiting?.delete(caller) === true && waiting.size === 0) this.#waiting.delete(topic);
   }
 
   /** Ends the waits whose time is over, and returns the earliest of the other deadlines. */
   #expire(nowMs: number): number {
     let next = Infinity;
-    for (const [, waiting] of this.#waiting)
-      for (const { waiter } of waiting) {
+    for (const topic of this.#waiting.keys())
+      for (const { waiter } of this.#waiting.get(topic)) {
         if (waiter === null) continue;
         if (waiter.deadline <= nowMs) waiter.wake?.();
         else next = Math.min(next, waiter.deadline);
       }
     return next;
   }
+}
+
+const anything = [null] as const;
+
+function newCaller<Topic, News>(client: string, isRepeated: boolean): Caller<Topic, News> {
+  return { client, topics: [], isRepeated, spent: null, waiter: null };
+}
+
+function isList<Topic>(topics: Iterable<Topic>): topics is readonly Topic[] {
+  return Array.isArray(topics);
 }

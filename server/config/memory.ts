@@ -8,10 +8,12 @@ import { limitSettings } from './number-settings.ts';
 const mebibyte = 2 ** 20;
 /** The share of its memory that a node gives to one cache by default. It has one, and one for each gateway thread. */
 const cacheShare = 1 / 8;
-/** The share for requests and their answers. */
-export const inFlightShare = 1 / 8;
+/** The share for requests and their answers. A small node takes a larger one, up to the bytes that 1,000 live pages need. */
+const inFlightShare = { usual: 1 / 8, ofSmallNode: 1 / 3, smallNodeBytesMax: 128 * mebibyte };
 /** The bounds of that in each thread. The least has room for the largest document. */
-const inFlight = { bytesMin: 16 * mebibyte, heapShareMax: 1 / 5 };
+const inFlight = { bytesMin: 16 * mebibyte, heapShareMax: 1 / 4 };
+/** The cache of documents in each thread, as a share of its memory for requests. It comes on top of that. */
+export const documentCacheBytes = { share: 1 / 8, min: 16 * mebibyte, max: 64 * mebibyte };
 /** The share for the heaps of all gateway threads, so that none takes what the consensus needs. */
 const threadsShare = 1 / 2;
 /** A larger cache makes the pauses of the garbage collector longer, and holds no more small values. So only an operator chooses it. */
@@ -83,6 +85,18 @@ export function heapGrowthPercent(now: { readonly memoryBytes: number; readonly 
   const fits = (percent: number): boolean => residentBytes * (1 + percent / 100) <= memoryBytes * plannedShare;
   // The steps are few, because Node keeps compiled code apart for each value.
   return [mostPercent, 100, 50].find(fits) ?? 20;
+}
+
+/** The default memory of a node for work in flight. */
+export function inFlightBytesFor(memoryBytes: number): number {
+  const { ofSmallNode, smallNodeBytesMax, usual } = inFlightShare;
+  return Math.floor(Math.max(memoryBytes * usual, Math.min(memoryBytes * ofSmallNode, smallNodeBytesMax)));
+}
+
+/** The size of the cache of documents in a thread with this much memory for work in flight. */
+export function documentCacheBytesFor(inFlightBytes: number): number {
+  const { max, min, share } = documentCacheBytes;
+  return Math.floor(Math.min(max, Math.max(min, inFlightBytes * share)));
 }
 
 /** The part of a node's memory for work in flight that this thread gets. Its heap may be smaller than was planned. */

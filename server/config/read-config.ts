@@ -25,7 +25,7 @@ import { readClusterSecret } from './credentials/secret-files.ts';
 import { signingSecretProblem } from './module-settings.ts';
 import { checkDates, readPeerTls } from './credentials/peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
-import { inFlightShare, planMemory } from './memory.ts';
+import { inFlightBytesFor, planMemory } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
 import { readPagesFolder } from './pages-folder.ts';
 import { readTokens } from './credentials/token-file.ts';
@@ -205,7 +205,7 @@ function readLimits(source: ConfigSource, { isOpen }: { readonly isOpen: boolean
   const limits = readNumbers(source, limitSettings);
   const { cores, memoryBytes } = machineShare(limits.nodesPerMachine);
   limits.memoryBytes ||= memoryBytes;
-  limits.inFlightBytesMax ||= Math.floor(limits.memoryBytes * inFlightShare);
+  limits.inFlightBytesMax ||= inFlightBytesFor(limits.memoryBytes);
   const ifSet = (name: keyof typeof limits): number | null => (source.number(name) === null ? null : limits[name]);
   const given = { cacheBytesMax: ifSet('cacheBytesMax'), gatewayThreads: ifSet('gatewayThreads') };
   return {

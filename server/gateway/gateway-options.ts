@@ -24,6 +24,7 @@ export interface GatewayCounters {
   /** Connects the stats of the response cache, which are only read on request. Called once. */
   exposeResponseCache(read: () => ResponseCacheStats): void;
   exposeMemoryBudget(read: () => MemoryBudgetStats): void;
+  exposeDocuments(read: () => { readonly bytes: number }): void;
 }
 
 /** The source of `/metrics`, such as a prom-client registry. */
@@ -48,6 +49,8 @@ export interface GatewayOptions {
   readonly clientFolder: string;
   /** Delivers what a module sends out, such as a mailed link. Absent if the gateway has no port, or nobody takes deliveries. */
   readonly deliver?: ModuleHost['deliver'];
+  /** Called now and then while clients are turned away because the memory for requests is full. */
+  readonly onFull?: () => void;
   /** Shows a line in the terminal of `up`. */
   readonly say?: (line: string) => void;
   /** The app's async fields and routes. Absent if the app has no functions. */

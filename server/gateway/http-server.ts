@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { plainPageDetour, plainPagePath } from '#schema/account-links.ts';
 import { checkPortIsFree } from '#server/config/address.ts';
@@ -10,8 +10,9 @@ import { unexpectedMessage } from './execution/client-errors.ts';
 import { OperationEngine } from './execution/operation-engine.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { answerTypes, takesOneOf, wholeAnswerType, memoized } from './http/accepted-types.ts';
-import { Access, bearerToken, type Credentials } from './http/access.ts';
-import { isPromise } from './context/maybe-promise.ts';
+import { Access, type Credentials } from './http/access.ts';
+import { Admission, isFromForeignLink, type Needs } from './http/admission.ts';
+import { httpConnectionsFor, IdleConnections } from './http/idle-connections.ts';
 import { FunctionRoutes, methodsOf, routesAt } from './http/function-routes.ts';
 import { GraphqlRoute } from './http/graphql-route.ts';
 import { AllowedOrigins } from './http/allowed-origins.ts';
@@ -19,38 +20,41 @@ import { RateLimit } from './http/rate-limit.ts';
 import { ReadyPort } from './http/ready-port.ts';
 import { newClientCounts } from './http/client-counts.ts';
 import { ClientAddresses, clientAt } from './http/client-addresses.ts';
-import { downloadBehindMsMax, SlowConsumers, takenBytes } from './http/slow-consumers.ts';
+import { SlowConsumers } from './http/slow-consumers.ts';
+import { SlowResponses } from './http/slow-responses.ts';
 import { endSocket, PublicPort, replyJson, waitingHandlers, type NotReady } from './http/public-port.ts';
 import {
   refuse,
   refuseEncoding,
-  refuseHaste,
   refuseHost,
-  refuseLarge,
   refuseMethod,
   refuseOrigin,
-  refuseStranger,
   reply,
   replyPreflight,
   clientPolicy,
 } from './http/reply.ts';
 import type { Exchange } from './http/reply.ts';
 import { RequestIds } from './http/request-ids.ts';
-import { dropBody } from './http/dropped-body.ts';
-import { wholeBody } from './http/request-body.ts';
-import { openMemory, reserve } from './http/request-memory.ts';
-import { estimatedBytes } from './memory/estimates.ts';
+import { holdPipelined } from './http/request-memory.ts';
 import { untilAllRead } from './http/request-stages.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
 import { openModules } from './open-modules.ts';
 import { Site } from './pages/site.ts';
-import { lackOfRole } from './rules/roles.ts';
 
 /** How long running requests may still take when the node stops. */
 const drainMs = 3_000;
 const closeIdleMs = 50;
-/** A client that reads too slowly is disconnected. For this long it can still read the reason. */
-const farewellMs = 1_000;
+
+/** What the gateway's own routes need. Health needs nothing, so that it is answered whatever is full. */
+const needsOf = {
+  /** The operation states its role. Its answer is nearly always written at once. */
+  queryInUrl: { client: 'read', operations: 1, body: 'none', answer: 'brief' },
+  operationInBody: { client: 'read', operations: 1, body: 'whole', answer: 'brief' },
+  metrics: { client: 'read', operations: 0, body: 'none', answer: 'brief', isVital: true },
+  /** A page loads dozens of files at once, and a browser does not ask again. */
+  file: { client: 'address', operations: 0, body: 'none', answer: 'download' },
+  openRoute: { client: 'address', operations: 1, body: 'none', answer: 'download' },
+} as const satisfies Record<string, Needs>;
 
 /** Opens the public port before the node is ready. Until a gateway takes over, the port reports why the node is not ready. */
 export async function openPublicPort(
@@ -89,8 +93,8 @@ class Gateway {
   readonly #functionRoutes: FunctionRoutes | undefined;
   readonly #site: Site;
   readonly #webSockets: WebSocketEndpoint;
-  readonly #slowConsumers = new SlowConsumers();
-  readonly #watched = new WeakSet<ServerResponse>();
+  readonly #connections: IdleConnections;
+  readonly #admission: Admission;
   readonly #requestIds: RequestIds;
   readonly #server: PublicPort['server'];
   readonly #readyPort: ReadyPort | undefined;
@@ -109,23 +113,24 @@ class Gateway {
     this.#rate = new RateLimit({ ...config.limits, counts });
     this.engine = new OperationEngine(options, services);
     this.#requestIds = new RequestIds(service.nodeId, { first: position, step: counts.connections.length });
-    this.#graphql = new GraphqlRoute({
-      engine: this.engine,
-      access: this.access,
-      watchPace: (response) => this.#watchPace(response),
-    });
+    const { access, engine } = this;
+    const slowConsumers = new SlowConsumers();
+    const slowResponses = new SlowResponses(slowConsumers, log);
+    this.#connections = new IdleConnections(httpConnectionsFor(engine.budget.stats().bytesMax));
+    const admission = (this.#admission = new Admission({
+      access,
+      addresses: this.#addresses,
+      rate: this.#rate,
+      budget: engine.budget,
+      connections: this.#connections,
+      slowResponses,
+      bodyBytesMax: config.limits.requestBodyBytesMax,
+    }));
+    this.#graphql = new GraphqlRoute({ engine, access, watchPace: (exchange) => slowResponses.watch(exchange) });
     this.#routes = services.flatMap(({ routes = [] }) => routes);
     const { asyncFunctions } = options;
     this.#routesOfApp = options.routes ?? [];
-    this.#functionRoutes =
-      asyncFunctions &&
-      new FunctionRoutes({
-        ...options,
-        asyncFunctions,
-        access: this.access,
-        rate: this.#rate,
-        budget: this.engine.budget,
-      });
+    this.#functionRoutes = asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access, admission });
     this.#site = new Site({
       ...config,
       routes: this.#routes,
@@ -133,17 +138,20 @@ class Gateway {
       clientPolicy: () => clientPolicy(this.#origins.connectSources()),
     });
     this.#webSockets = new WebSocketEndpoint({
-      engine: this.engine,
+      engine,
       log,
-      access: this.access,
+      access,
       rate: this.#rate,
-      slowConsumers: this.#slowConsumers,
+      slowConsumers,
       messageBytesMax: config.limits.requestBodyBytesMax,
       operationsPerConnectionMax: config.limits.subscriptionsPerConnectionMax,
       connections: { max: config.limits.connectionsPerClientMax, counts, kind: 'connections', row: position },
       nextRequestId: () => this.#requestIds.next(),
     });
-    this.#server = port.server;
+    // A proxy bounds its own connections, and would fail a request if one were closed at the wrong moment.
+    this.#server = port.server.on('connection', (socket) => {
+      if (!this.#addresses.isProxy(socket.remoteAddress)) this.#connections.add(socket);
+    });
     port.serve({
       onRequest: (exchange) => this.#onRequest(exchange),
       onUpgrade: (request, socket, head) => this.#onUpgrade(request, socket, head),
@@ -208,6 +216,9 @@ class Gateway {
   /** Passes a request to its route. Null if the request is refused. */
   #route(exchange: Exchange): Promise<void> | null {
     const { request, response } = exchange;
+    const isPipelined = response.socket === null;
+    if (isPipelined && !holdPipelined(exchange, this.engine.budget.open(clientAt(this.#addresses.of(request)))))
+      return null;
     if (this.#isClosing) response.setHeader('connection', 'close');
     if (!this.#origins.isKnownHost(request.headers.host)) {
       refuseHost(exchange);
@@ -266,25 +277,12 @@ class Gateway {
     }
     const encoding = headers['content-encoding'];
     if (encoding !== undefined && encoding !== 'identity') return refuseEncoding(exchange, encoding);
-    const { requestBodyBytesMax } = this.#options.config.limits;
-    if (Number(headers['content-length'] ?? 0) > requestBodyBytesMax) return refuseLarge(exchange, requestBodyBytesMax);
-    const [token, address] = [bearerToken(request), this.#addresses.of(request)];
-    const found = this.access.clientOf(token, address);
-    const early = isPromise(found) ? await found : found;
-    if (request.destroyed) return;
-    const retryAfterSeconds = this.#rate.take(early.name);
-    if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    if (early.role === null) return refuseStranger(exchange, early.problem);
-    if (!openMemory(exchange, this.engine.budget, early.name)) return;
-    const requestId = this.#requestIds.of(request);
-    const arriving = method === 'POST' ? wholeBody(exchange, requestBodyBytesMax) : null;
-    const body = await arriving;
-    if (method === 'POST' && body === null) return;
-    // The token may have been revoked, or its role lowered, while the body was on its way.
-    const present = isPromise(arriving) ? this.access.clientOf(token, address) : early;
-    const client = isPromise(present) ? await present : present;
-    if (client.role === null) return refuseStranger(exchange, client.problem);
-    await this.#graphql.serve(exchange, { body, client, token, address, requestId });
+    const admitted = await this.#admission.admit(
+      exchange,
+      method === 'POST' ? needsOf.operationInBody : needsOf.queryInUrl,
+    );
+    if (admitted !== null)
+      await this.#graphql.serve(exchange, { ...admitted, requestId: this.#requestIds.of(request) });
   }
 
   /** Answers requests of foreign pages, and preflight requests. Returns false for others, whose answer the page may read. */
@@ -312,41 +310,27 @@ class Gateway {
       const message = `only ${route.method} is allowed here`;
       return refuse(exchange, { status: 405, code: 'BAD_INPUT', message, headers: { allow: route.method } });
     }
-    const client = await this.access.clientOf(bearerToken(request), this.#addresses.of(request));
-    if (request.destroyed) return;
-    const retryAfterSeconds = this.#rate.take(client.name, route.operations);
-    const message = client.role && lackOfRole(route.method === 'GET' ? 'read' : 'write', client.role);
-    if (retryAfterSeconds > 0 || client.role === null || message !== null) await dropBody(exchange);
-    if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    if (client.role === null) return refuseStranger(exchange, client.problem);
-    if (message !== null) return refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
-    if (!openMemory(exchange, this.engine.budget, client.name)) return;
-    if (route.method === 'POST' && !(await reserve(exchange, 'body', estimatedBytes.transfer))) return;
+    const { operations } = route;
+    const needs =
+      route.method === 'GET'
+        ? ({ client: 'read', body: 'none' } as const)
+        : ({ client: 'write', body: 'streamed' } as const);
+    const admitted = await this.#admission.admit(exchange, { ...needs, operations, answer: 'download' });
+    if (admitted === null) return;
+    const { client, token } = admitted;
     const requestId = this.#requestIds.of(request);
-    this.#watchPace(exchange.response, downloadBehindMsMax);
     if (route.method === 'POST') return route.serve(exchange, client, requestId);
-    await route.serve(exchange, {
-      client,
-      requestId,
-      refusal: this.access.checkOfDownload(client, bearerToken(request)),
-    });
+    await route.serve(exchange, { client, requestId, refusal: this.access.checkOfDownload(client, token) });
   }
 
   async #onFunctionRoute(exchange: Exchange, routes: readonly FunctionRoute[]): Promise<void> {
-    const { request, response } = exchange;
     if (this.#isOfPage(exchange, methodsOf(routes))) return;
-    this.#watchPace(response, downloadBehindMsMax);
-    const asked = { routes, address: this.#addresses.of(request), requestId: this.#requestIds.of(request) };
-    await this.#functionRoutes?.serve(exchange, asked);
+    await this.#functionRoutes?.serve(exchange, { routes, requestId: this.#requestIds.of(exchange.request) });
   }
 
   async #onOpenRoute(exchange: Exchange, route: Extract<Route, { prefix: string }>, path: string): Promise<void> {
-    const client = clientAt(this.#addresses.of(exchange.request));
-    const retryAfterSeconds = this.#rate.take(client);
-    if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    if (!openMemory(exchange, this.engine.budget, client)) return;
-    this.#watchPace(exchange.response, downloadBehindMsMax);
-    return route.serve(exchange, path, client);
+    const admitted = await this.#admission.admit(exchange, needsOf.openRoute);
+    if (admitted !== null) await route.serve(exchange, path, admitted.client.name);
   }
 
   async #onRead(exchange: Exchange, answer: () => void | Promise<void>): Promise<void> {
@@ -364,29 +348,26 @@ class Gateway {
   }
 
   async #onMetrics(exchange: Exchange): Promise<void> {
-    const { request } = exchange;
-    const address = this.#addresses.of(request);
-    const client = await this.access.clientOf(bearerToken(request), address);
-    if (client.role === null) return refuseStranger(exchange, client.problem);
+    const admitted = await this.#admission.admit(exchange, needsOf.metrics);
+    if (admitted === null) return;
     const hasSubject = Boolean(this.#options.declarations.rules?.subject);
-    if (this.access.isPerson(client, { hasSubject }))
+    if (this.access.isPerson(admitted.client, { hasSubject }))
       return refuse(exchange, { status: 403, code: 'FORBIDDEN', message: 'metrics are for operators' });
-    if (client.role !== 'operate' && !openMemory(exchange, this.engine.budget, client.name)) return;
     const { metrics } = this.#options;
     reply(exchange, { status: 200, headers: { 'content-type': metrics.contentType }, body: await metrics.metrics() });
   }
 
   async #onFile(exchange: Exchange, path: string): Promise<void> {
-    const { request, response } = exchange;
-    if (!openMemory(exchange, this.engine.budget, clientAt(this.#addresses.of(request)))) return;
+    const { response } = exchange;
+    if ((await this.#admission.admit(exchange, needsOf.file)) === null) return;
     // A pipelined request waits for its turn, so a connection holds one file at a time.
     if (response.socket === null) await once(response, 'socket');
-    this.#watchPace(response, downloadBehindMsMax);
     await this.#site.serve(exchange, path);
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
+    this.#connections.remove(socket);
     const isOurs = this.#origins.isKnownHost(request.headers.host) && this.#origins.isAllowed(request.headers);
     if (this.#isClosing) return endSocket(socket, '503 Service Unavailable');
     if (!isOurs) return endSocket(socket, '403 Forbidden');
@@ -395,24 +376,6 @@ class Gateway {
     const address = this.#addresses.of(request);
     if (this.#rate.take(clientAt(address)) > 0) return endSocket(socket, '429 Too Many Requests');
     return this.#webSockets.accept(request, { socket, head, address });
-  }
-
-  /** Disconnects a client that has stopped reading its answer. */
-  #watchPace(response: ServerResponse, patienceMs?: number): void {
-    if (response.destroyed || this.#watched.has(response)) return;
-    this.#watched.add(response);
-    const { socket } = response.req;
-    const consumer = {
-      patienceMs,
-      isBehind: () => response.writableLength > 0 || socket.destroyed,
-      taken: () => takenBytes(socket),
-      cutOff: () => {
-        this.#options.log.warn({}, 'a client that did not read its answer was disconnected');
-        endSlow(response);
-      },
-    };
-    this.#slowConsumers.watch(consumer);
-    response.once('close', () => this.#slowConsumers.forget(consumer));
   }
 }
 
@@ -423,19 +386,6 @@ function answerForAllPages(exchange: Exchange): boolean {
   response.setHeader('access-control-expose-headers', '*');
   if (request.method === 'OPTIONS') replyPreflight(exchange, 'GET, HEAD');
   return request.method === 'OPTIONS';
-}
-
-/**
- * Disconnects a client that has stopped reading. Server-sent events end with the reason, queued behind the unread data. The connection is then
- * closed without waiting for the client.
- */
-function endSlow(response: ServerResponse): void {
-  if (!response.writableEnded && String(response.getHeader('content-type')).startsWith('text/event-stream')) {
-    const errors = [{ message: 'the client reads too slowly', extensions: { code: 'OVERLOADED' } }];
-    response.write(`event: next\ndata: ${JSON.stringify({ errors })}\n\nevent: complete\ndata:\n\n`);
-  }
-  // If the client reads again, it has this long to read the rest.
-  setTimeout(() => response.destroy(), farewellMs).unref();
 }
 
 /** The path of the request line. It is not percent-decoded. */
@@ -455,7 +405,7 @@ function isPageVisit({ method, headers, url }: IncomingMessage): boolean {
 
 /** Whether the request has a foreign type, or a browser would send it for any page without a preflight request (CSRF). */
 function isForgeable({ method, headers }: IncomingMessage): boolean {
-  if (method !== 'POST') return headers['sec-fetch-site'] === 'cross-site' && headers.origin === undefined;
+  if (method !== 'POST') return isFromForeignLink({ headers });
   return isForeign(headers['content-type']);
 }
 

@@ -13,10 +13,21 @@ export function propertiesBytes(properties: Properties): number {
   return bytes;
 }
 
+/** V8 takes two bytes for each character of a string that has one of these. Of any other string it knows that at once. */
+const wideCharacter = /[\u0100-\uffff]/;
+
 export function textBytes(text: string | null): number {
   if (text === null) return 0;
-  // Counts one byte a character. V8 takes two if any character needs them, but finding that out would cost more than it is worth.
-  return 16 + Math.ceil(text.length / 8) * 8;
+  const bytes = text.length > 8 && wideCharacter.test(text) ? 2 * text.length : text.length;
+  return 16 + Math.ceil(bytes / 8) * 8;
+}
+
+/** V8 copies shorter strings when it cuts or joins them. */
+const slicedLengthMin = 13;
+
+/** An equal string that keeps no other in memory. A part that was cut from a long string keeps all of that. */
+export function ownCopy(text: string): string {
+  return text.length < slicedLengthMin ? text : structuredClone(text);
 }
 
 export function heapBytes(value: JsonValue): number {

@@ -84,6 +84,7 @@ const gateway = await startGateway(
     // Without the other thread, this one ends anyway.
     say: (line) => void host.say(line).catch(() => undefined),
     deliver: (delivery) => void host.deliver(delivery).catch(() => undefined),
+    onFull: () => void host.onFull().catch(() => undefined),
     asyncFunctions: host,
     routes,
     thread: { position, clients: shared.clients },

@@ -48,6 +48,7 @@ export interface HostCalls extends MemberCalls, AsyncFunctions {
   metrics(): Promise<string>;
   deliver(delivery: Delivery): void;
   say(line: string): void;
+  onFull(): void;
 }
 
 export interface ThreadCalls extends ReadViewCalls {
@@ -62,12 +63,14 @@ export interface ThreadCalls extends ReadViewCalls {
   stop(): void;
 }
 
-interface GatewayThreadsOptions extends Pick<ThreadStart, 'config' | 'clusterId' | 'version'> {
+interface GatewayThreadsOptions
+  extends
+    Pick<ThreadStart, 'config' | 'clusterId' | 'version' | 'routes'>,
+    Pick<HostCalls, 'deliver' | 'say' | 'onFull'> {
   readonly count: number;
   readonly service: InstafaceNode;
   readonly metrics: Metrics;
-  readonly forGateway: Pick<HostCalls, 'deliver' | 'say'> &
-    Pick<ThreadStart, 'routes'> & { readonly asyncFunctions: AsyncFunctions | undefined };
+  readonly asyncFunctions: AsyncFunctions | undefined;
   readonly log: Log;
   /** Held by this thread until the first gateway thread takes it over. */
   readonly port: PublicPort;
@@ -107,7 +110,7 @@ export class GatewayThreads {
 
   constructor(options: GatewayThreadsOptions) {
     this.#options = options;
-    this.#routes = options.forGateway.routes;
+    this.#routes = options.routes;
     this.#shared = {
       answered: new Float64Array(new SharedArrayBuffer(8 * options.count)),
       clients: newClientCounts(options.count),
@@ -185,7 +188,7 @@ export class GatewayThreads {
     const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
     const { queries } = this.#options.metrics;
-    const { asyncFunctions, deliver, say } = this.#options.forGateway;
+    const { asyncFunctions, deliver, onFull, say } = this.#options;
     const routes = this.#routes;
     const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared, queries, routes };
     const worker = new Worker(threadFile, {
@@ -200,6 +203,7 @@ export class GatewayThreads {
       metrics: () => this.#metrics(),
       deliver,
       say,
+      onFull,
       ...asyncFunctions,
     };
     const calls = callsBetween<ThreadCalls, Partial<HostCalls>>(worker, own, threadEvents);

@@ -13,6 +13,7 @@ import { watchPeerTls } from '#server/config/credentials/peer-certificates.ts';
 import { clientFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/credentials/watch-credentials.ts';
 import type { CurrentFunctions } from '#server/functions/current-functions.ts';
+import { FullNodeWarning } from '#server/gateway/memory/shortages.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { followBuilds } from '#server/gateway/pages/kept-assets.ts';
 import { healthChecks } from '#server/modules/files/health-checks.ts';
@@ -32,7 +33,6 @@ import { operationsAt } from '#server/functions/function-operations.ts';
 import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
 import { buildNode, type BuildNodeOptions, type BuiltNode } from './build-node.ts';
 import type { FolderLock } from './folder-lock.ts';
-import type { GatewayThreads } from './gateway-threads.ts';
 import { untilCaughtUp, untilCompared, untilDatabaseAnswers, untilIndexesAreBuilt } from './until-serving.ts';
 
 interface StartNodeOptions extends Pick<
@@ -117,11 +117,12 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (options.lock !== null) opened.add(() => rmSync(pidFileOf(config), { force: true }));
   const certificates = watchPeerTls({ input, config, log });
   opened.add(certificates.stop);
-  let threads: GatewayThreads | null = null;
   const pictures = new HealthWatch(isServed ? healthChecks(config, schema.declarations) : [], log);
   opened.add(() => pictures.stop());
   metrics.exposePictures(() => pictures.stats());
-  const warnings = (): readonly string[] => [...pictures.warnings(), ...(threads?.warnings() ?? [])];
+  const memory = new FullNodeWarning();
+  const warners: { warnings(): readonly string[] }[] = [pictures, memory];
+  const warnings = (): readonly string[] => warners.flatMap((each) => each.warnings());
   for (const warning of schema.warnings) log.warn({ code: 'SCHEMA_WARNING' }, warning);
   const appLog = functionLog(log, options.say);
   const functions = await openAppFunctions(config.schema, schema, appLog);
@@ -136,7 +137,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const counters = metrics.gateway;
   const { clusterId, service } = node;
   const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);
-  const parts = { ...schema, service, config, log, tracing, counters, ...forGateway };
+  const parts = { ...schema, service, config, log, tracing, counters, onFull: memory.onFull, ...forGateway };
   const stop = () => opened.close();
   if (http === null || port === null) {
     const engine = new OperationEngine(parts);
@@ -148,8 +149,8 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (config.pages && options.lock) opened.add(followBuilds({ ...config, pages: config.pages }, log));
   if (count > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
-    const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port, forGateway });
-    threads = started;
+    const started = new GatewayThreads({ ...parts, clusterId, version, count, metrics, port });
+    warners.push(started);
     opened.add(() => started.stop());
     opened.add(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
     functions?.whenReplaced(() => started.renewFunctions(functions.loaded.routes));

@@ -160,6 +160,7 @@ function gatewayMetrics(registry: Registry, queries: Uint32Array) {
     /** Connects the stats of the cached responses, which are only read on request. Call it once. */
     exposeResponseCache: (read: () => ResponseCacheStats): void => exposeResponseCache(registry, read),
     exposeMemoryBudget: (read: () => MemoryBudgetStats): void => exposeStats(registry, ofMemoryBudget, read),
+    exposeDocuments: (read: () => { readonly bytes: number }): void => exposeStats(registry, ofDocuments, read),
   };
 }
 
@@ -269,6 +270,15 @@ const ofMemoryBudget = {
   bytes: ['instaface_in_flight_bytes', 'Memory of requests, live queries, and answers that are being built or sent'],
   bytesMax: ['instaface_in_flight_limit_bytes', 'The budget of that memory. One request at a time may exceed it'],
   waits: ['instaface_in_flight_waits_total', 'Times that a request has waited for its share of that memory'],
+  evictions: [
+    'instaface_in_flight_evictions_total',
+    'Streams and connections of large holders that were ended for others',
+  ],
+  refusalsWhenFull: ['instaface_in_flight_full_total', 'Requests of modest clients that found that memory full'],
+} as const satisfies MetricTable;
+
+const ofDocuments = {
+  bytes: ['instaface_cached_document_bytes', 'Memory of the compiled documents and persisted queries in the cache'],
 } as const satisfies MetricTable;
 
 const ofLog = {

@@ -222,6 +222,16 @@ tests:
         eval_time: 7m
         exp_samples: [{ value: 1, labels: '{alertname="InstafaceUploadsLackSpace"}' }]
       - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [] }
+  - name: a node that turns clients away for minutes is reported
+    interval: 1m
+    input_series:
+      - { series: 'instaface_in_flight_full_total{cluster="c", node="n1"}', values: '0x9 10+10x9 100x9' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 12m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 18m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceRequestMemoryFull"}' }]
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 27m, exp_samples: [] }
   - name: a growing graph is reported before and after it outgrows the cache
     interval: 1m
     input_series:

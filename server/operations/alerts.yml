@@ -128,6 +128,13 @@ groups:
         annotations:
           summary: '{{ $labels.node }} cannot store large pictures.'
           action: Check that INSTAFACE_PICTURE_STORE is set, is writable and has space. `instaface doctor` and the log name the cause.
+      - alert: InstafaceRequestMemoryFull
+        expr: increase(instaface_in_flight_full_total[5m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.node }} turns clients away, since its memory for requests and live queries is full.'
+          action: Add a node, give this one more memory, or raise INSTAFACE_IN_FLIGHT_BYTES_MAX (docs/scaling.md).
       - alert: InstafaceCacheNearlyFull
         expr: instaface_cache_fill_ratio >= 0.75 < 1
         for: 5m

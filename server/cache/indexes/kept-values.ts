@@ -1,10 +1,13 @@
 import { LRUCache } from 'lru-cache';
 import { bound } from '#server/graph/bound.ts';
+import { ownCopy } from '#server/graph/heap-bytes.ts';
 
 /** Of the lists that one index keeps. `perList`: beside its entities. */
 const listBytes = { max: bound(4_000_000, { small: 2_000 }), perList: 400 };
 /** Of the words of queries whose near words one index keeps. */
 const nearBytes = { max: bound(2_000_000, { small: 2_000 }), perWord: 400, perItem: 16 };
+/** A key holds what a client has sent, such as its conditions. Nothing is kept under a longer one. */
+const keyLengthMax = 2_000;
 
 /**
  * What searches have worked out, for later ones. It keeps the last used values. The _version_ of a value grows whenever it may have
@@ -24,7 +27,7 @@ export class KeptValues<Value> {
   }
 
   set(key: string, version: number | null, value: Value): void {
-    if (version !== null) this.#byKey.set(key, { version, value });
+    if (version !== null && key.length <= keyLengthMax) this.#byKey.set(ownCopy(key), { version, value });
   }
 }
 

@@ -40,7 +40,7 @@ export interface ModuleHost {
 
 export type ModuleService = object & { readonly routes?: readonly Route[]; readonly sessions?: SessionCheck };
 
-/** A URL beside `/graphql`. The gateway checks the host and the client's rate first. */
+/** A URL beside `/graphql`. The gateway admits a request first (`server/gateway/http/admission.ts`). */
 export type Route =
   /** For everybody, without a token and from any origin. So it must change nothing. */
   | {

@@ -12,6 +12,7 @@ import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { toStoredNames, withoutUndeclared } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
+import type { Reservation } from '../memory/reservation.ts';
 import type { Actor } from '../rules/actors.ts';
 import { ExplainGraph } from '../rules/explain-graph.ts';
 import { RecordingGraph } from '../rules/recording-graph.ts';
@@ -41,6 +42,8 @@ export type Settled =
 /** What resolvers may need to know of a request. */
 export interface RequestDetails {
   readonly client?: string;
+  /** The memory of a request over the network. Without it, an answer is counted only while it is built. */
+  readonly memory?: Reservation;
   readonly atLeast?: LogIndex;
   /** A function of the app has sent it, so its document is trusted. */
   readonly isOfFunction?: true;

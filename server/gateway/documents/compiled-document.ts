@@ -6,8 +6,8 @@ import { compileOperation, type OperationProgram } from '../execution/operation-
 import type { FieldTraits } from '../resolvers/resolver.ts';
 import { responseKeyOf, rootFields } from './root-fields.ts';
 import { estimateCost, type CostEstimate } from './operation-cost.ts';
-import { estimatedBytes } from '../memory/estimates.ts';
-import type { SharedMemory } from '../memory/memory-budget.ts';
+import { documentBytes } from '../memory/estimates.ts';
+import { compact, compiledValueBytes, DocumentMemory } from './document-memory.ts';
 
 /** A valid document, with all that is determined once for every request with its text. `DocumentCache` creates and keeps it. */
 export class CompiledDocument {
@@ -16,13 +16,14 @@ export class CompiledDocument {
   /** Whether it contains `@defer` at all. */
   readonly mayDefer: boolean;
   /** Requests keep a document in memory, also if it is not cached. */
-  readonly memory: SharedMemory;
+  readonly memory: DocumentMemory;
   readonly #operations = new Map<OperationDefinitionNode, CompiledOperation>();
 
-  constructor(schema: GraphQLSchema, node: DocumentNode) {
+  /** `memory`: that of the document from which this one is derived. */
+  constructor(schema: GraphQLSchema, node: DocumentNode, memory = new DocumentMemory(compact(node))) {
     this.schema = schema;
     this.node = node;
-    this.memory = { bytes: (node.tokenCount ?? 0) * estimatedBytes.token, users: 0, payer: '' };
+    this.memory = memory;
     let mayDefer = false;
     visit(node, { [Kind.DIRECTIVE]: ({ name }) => void (mayDefer ||= name.value === 'defer') });
     this.mayDefer = mayDefer;
@@ -39,7 +40,7 @@ export class CompiledDocument {
     let operation = this.#operations.get(definition);
     if (operation === undefined) {
       operation = new CompiledOperation(this, definition);
-      this.#operations.set(definition, operation);
+      if (this.memory.keep(operation.bytes)) this.#operations.set(definition, operation);
     }
     return operation;
   }
@@ -67,6 +68,8 @@ export class CompiledOperation {
   /** The number of objects that the answer may hold. */
   readonly cost: CostEstimate;
   readonly program: OperationProgram;
+  /** Its memory before any selection set is compiled. */
+  readonly bytes: number;
   /** The operation without its deferred fragments, by the locations of these fragments (`deferral.ts`). */
   readonly firstParts = new Map<string, CompiledOperation>();
 
@@ -89,7 +92,11 @@ export class CompiledOperation {
     this.neededRole = clientRoles.findLast(needs) ?? 'read';
     this.readsGraph = this.rootFields.some(({ readsGraph }) => readsGraph);
     this.cost = estimateCost({ schema, document: node, operation: definition });
-    this.program = compileOperation(schema, node, definition);
+    this.program = compileOperation(schema, node, definition, document.memory);
+    this.bytes =
+      documentBytes.operation +
+      this.rootFields.length * documentBytes.value +
+      compiledValueBytes(definition.variableDefinitions);
   }
 
   get type(): OperationTypeNode {

@@ -1,5 +1,7 @@
 import { GraphQLError, validate, parse, type GraphQLSchema, type DocumentNode } from 'graphql';
 import { LRUCache } from 'lru-cache';
+import { documentCacheBytes } from '#server/config/memory.ts';
+import { ownCopy } from '#server/graph/heap-bytes.ts';
 import { hashOfText } from '#server/graph/mix.ts';
 import { located } from '../execution/client-errors.ts';
 import { CompiledDocument } from './compiled-document.ts';
@@ -9,8 +11,6 @@ import { literalLimitErrors } from './input-limits.ts';
 import { SeenRequests } from './seen-requests.ts';
 import { validationRules } from './validation-rules.ts';
 
-/** Tokens of all cached documents. With its compiled program, a document takes up to 400 bytes for each: 40 MB in total. */
-const cachedTokensMax = 100_000;
 const cachedTextCharactersMax = 32_768;
 
 /**
@@ -23,15 +23,20 @@ const cachedTextCharactersMax = 32_768;
 export class DocumentCache {
   readonly #schema: GraphQLSchema;
   readonly #depthMax: number;
-  readonly #documents = new LRUCache<string, CompiledDocument>({
-    maxSize: cachedTokensMax,
-    sizeCalculation: ({ node }) => node.tokenCount ?? 1,
-  });
+  readonly #documents: LRUCache<string, CompiledDocument>;
   readonly #seen = new SeenRequests();
 
-  constructor(options: { readonly schema: GraphQLSchema; readonly depthMax: number }) {
+  constructor(options: { readonly schema: GraphQLSchema; readonly depthMax: number; readonly bytesMax?: number }) {
     this.#schema = options.schema;
     this.#depthMax = options.depthMax;
+    this.#documents = new LRUCache({
+      maxSize: options.bytesMax ?? documentCacheBytes.max,
+      sizeCalculation: ({ memory }) => memory.bytes,
+    });
+  }
+
+  get bytes(): number {
+    return this.#documents.calculatedSize;
   }
 
   /** Returns the errors of the document, with code and status 400, if it may not be executed. */
@@ -40,18 +45,31 @@ export class DocumentCache {
     if (known !== undefined) return known;
     const lines = linesOf(text);
     if (lines > documentLinesMax) return [limitExceeded(`The document has more than ${documentLinesMax} lines.`)];
-    const node = parsed(text);
+    const isCacheable = text.length <= cachedTextCharactersMax;
+    // The text may have been cut from a URL.
+    const node = parsed(isCacheable ? ownCopy(text) : text);
     if (node instanceof GraphQLError) return [badInput(node)];
     const limits = [...documentLimitErrors(node, this.#depthMax), ...literalLimitErrors(node)];
     if (limits.length > 0) return limits;
     // For each error, graphql-js counts the lines of the document, and searches the schema for similar names.
-    const maxErrors = lines > 1_000 || text.length > cachedTextCharactersMax ? 5 : 50;
+    const maxErrors = lines > 1_000 || !isCacheable ? 5 : 50;
     const invalid = validate(this.#schema, node, validationRules, { maxErrors });
     const errors = invalid.length > 0 ? invalid : fieldConflicts(this.#schema, node, maxErrors);
     if (errors.length > 0) return errors.map(badInput);
     const document = new CompiledDocument(this.#schema, node);
-    if (text.length <= cachedTextCharactersMax && this.#seen.ask(hashOfText(text))) this.#documents.set(text, document);
+    if (isCacheable && this.#seen.ask(hashOfText(text))) this.#keep(document);
     return document;
+  }
+
+  #keep(document: CompiledDocument): void {
+    const { memory, text } = document;
+    this.#documents.set(text, document);
+    memory.onChange = () => {
+      if (this.#documents.peek(text) !== document) return;
+      // The cache measures only what is added.
+      this.#documents.delete(text);
+      if (!memory.isFull) this.#documents.set(text, document);
+    };
   }
 }
 

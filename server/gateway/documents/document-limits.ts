@@ -13,7 +13,7 @@ import {
 
 /** Tokens of a document. The input of a large batch belongs in variables. */
 export const documentTokensMax = 10_000;
-/** Comments are no tokens, and each one is kept with the document. */
+/** Comments do not count as tokens, but the parser makes an object for each. */
 export const documentLinesMax = 50_000;
 /** Fields of a document, counted where fragments are spread. */
 export const documentFieldsMax = 2_000;

@@ -4,6 +4,7 @@
  */
 import { Kind, visit, type DocumentNode, type GraphQLError, type NameNode } from 'graphql';
 import { longTextBytesMax } from '#server/graph/limits.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { requestError } from '../execution/client-errors.ts';
 
 /** Values in a request, at any depth: each text, number, list and object is one. Texts and numbers in a list cost less, and count half. */
@@ -84,7 +85,7 @@ function checkedLength({ length }: string, field = ''): number {
 }
 
 /** The variables that one field of the document uses several times, with the highest such number. */
-export function repeatedVariables(document: DocumentNode): ReadonlyMap<string, number> {
+export const repeatedVariables = oncePer((document: DocumentNode): ReadonlyMap<string, number> => {
   const most = new Map<string, number>();
   const inField = new Map<string, number>();
   visit(document, {
@@ -98,7 +99,7 @@ export function repeatedVariables(document: DocumentNode): ReadonlyMap<string, n
     },
   });
   return most;
-}
+});
 
 /** The same limits for what is written in a document. Its tokens are limited already, and so the number of its values. */
 export function literalLimitErrors(document: DocumentNode): readonly GraphQLError[] {

@@ -23,7 +23,7 @@ it('forgets the one that was used longest ago, by number and by size', () => {
     false,
     true,
   ]);
-  const long = 'x'.repeat(4 * 1024 * 1024);
+  const long = '語'.repeat(4 * 1024 * 1024 - 200);
   documents.add(hashOf(long), long);
   expect(documents.get(hashOf('{ f0 }'))).toBeUndefined();
   expect(documents.get(hashOf(long))).toBe(long);

@@ -1,8 +1,11 @@
 import { createHash } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
+import { ownCopy, textBytes } from '#server/graph/heap-bytes.ts';
 
 const textsMax = 1_000;
-const charactersMax = 4 * 1024 * 1024;
+const bytesMax = 8 * 1024 * 1024;
+/** An entry with its hash. */
+const entryBytes = 200;
 
 /**
  * Texts that clients have sent with their SHA-256, as Apollo's «automatic persisted queries» do. Afterwards the client can send only the
@@ -11,9 +14,13 @@ const charactersMax = 4 * 1024 * 1024;
 export class RememberedDocuments {
   readonly #texts = new LRUCache<string, string>({
     max: textsMax,
-    maxSize: charactersMax,
-    sizeCalculation: ({ length }) => length,
+    maxSize: bytesMax,
+    sizeCalculation: (text) => entryBytes + textBytes(text),
   });
+
+  get bytes(): number {
+    return this.#texts.calculatedSize;
+  }
 
   get(hash: string): string | undefined {
     return this.#texts.get(hash);
@@ -23,7 +30,7 @@ export class RememberedDocuments {
   add(hash: string, text: string): boolean {
     if (this.#texts.get(hash) === text) return true;
     if (createHash('sha256').update(text).digest('hex') !== hash) return false;
-    this.#texts.set(hash, text);
+    this.#texts.set(ownCopy(hash), ownCopy(text));
     return true;
   }
 }

@@ -26,6 +26,11 @@ export class TrustedDocuments {
     this.#only = trusted?.only ?? false;
   }
 
+  /** The memory of the texts that clients have persisted. */
+  get bytes(): number {
+    return this.#remembered.bytes;
+  }
+
   /** The text of the document; undefined if the request names none. Throws GraphQLError if the document is unknown or not allowed. */
   textOf(asked: AskedDocument, role: ClientRole): string | undefined {
     const id = idOf(asked);

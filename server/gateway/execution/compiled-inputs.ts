@@ -163,7 +163,11 @@ function compileMembers(
   written: readonly (ArgumentNode | ObjectFieldNode)[],
 ): ((variables: Inputs) => Inputs | null) | null {
   const given = new Map(written.map(({ name, value }) => [name.value, value]));
-  const members = declared.map(({ name, type, defaultValue }) => {
+  // A filter may declare hundreds of members.
+  const needed = declared.filter(
+    ({ name, type, defaultValue }) => given.has(name) || defaultValue !== undefined || isNonNullType(type),
+  );
+  const members = needed.map(({ name, type, defaultValue }) => {
     const value = given.get(name);
     const variable = value?.kind === Kind.VARIABLE ? value.name.value : null;
     const isNull = value?.kind === Kind.NULL;

@@ -15,6 +15,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { CompiledDocument, type CompiledOperation } from '../documents/compiled-document.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
+import { documentBytes } from '../memory/estimates.ts';
 import type { OperationRequest } from './operation-plan.ts';
 
 /** A result in the format that Apollo Client, Relay and urql read (the draft of incremental delivery of 2022-08-24). */
@@ -123,19 +124,19 @@ function holds(answer: unknown, sent: unknown, except: ReadonlySet<string> = new
   return isObject(answer) && Object.keys(sent).every((key) => except.has(key) || holds(answer[key], sent[key]));
 }
 
-/** `@defer(if:)` can create many variants of one operation, so only some of them stay compiled. */
-const firstPartsMax = 16;
-
 function withoutFragments(operation: CompiledOperation, fragments: Labels): CompiledOperation {
   const { definition, document, firstParts } = operation;
   const name = [...fragments.keys()].map(({ loc }) => loc?.start).join();
   let first = firstParts.get(name);
   if (first === undefined) {
+    let copiedBytes = documentBytes.operation + name.length;
     const node: DocumentNode = visit(document.node, {
       enter: (each) => (fragments.has(each as Fragment) ? null : undefined),
+      // At most all nodes are copied, but not their locations.
+      leave: () => void (copiedBytes += documentBytes.node / 4),
     });
-    first = new CompiledDocument(document.schema, node).operation(definition.name?.value ?? null);
-    if (firstParts.size < firstPartsMax) firstParts.set(name, first);
+    first = new CompiledDocument(document.schema, node, document.memory).operation(definition.name?.value ?? null);
+    if (document.memory.keep(copiedBytes)) firstParts.set(name, first);
   }
   return first;
 }

@@ -147,6 +147,9 @@ class LiveQuery implements LiveProgress {
 
   /** Aborts at that time, or with the stream. It is kept for all answers of one period, since the node keeps the dependencies of a signal between its waits. */
   #signalUntil(atMs: number | undefined): AbortSignal {
+    // Most queries never need a signal of their own, which takes a kilobyte. Only those with async fields are run again.
+    if (atMs === undefined && this.#period === null && this.#options.request.operation.asyncFields.size === 0)
+      return this.#ended.signal;
     if (this.#period !== null && this.#period.atMs === atMs && !this.#period.ended.signal.aborted)
       return this.#period.ended.signal;
     this.#period?.ended.abort();
@@ -207,10 +210,9 @@ class LiveQuery implements LiveProgress {
   /** Counts the memory of the dependencies. If the client's share has no room for them, the query polls. */
   #keep(read: WhatWasRead): void {
     const { memory } = this.#options.request;
-    const { stream, dependency } = estimatedBytes;
-    if (memory?.tryKeep(stream + dependency * (read.dependencies?.length ?? 0)) !== false) return;
+    if (memory?.tryKeep('watched', estimatedBytes.watched * (read.dependencies?.length ?? 0)) !== false) return;
     this.#read = { ...read, dependencies: null };
-    memory.resize('kept', stream);
+    memory.resize('watched', 0);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
 import type { FairPool } from '#consensus/collections/fair-pool.ts';
-import { cacheParts, inFlightBytesOfThread } from '#server/config/memory.ts';
+import { cacheParts, documentCacheBytesFor, inFlightBytesOfThread } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
@@ -26,7 +26,9 @@ import { OperationExecutor, type RequestErrorResult, type ResponseText } from '.
 import { planOperation, type OperationRequest } from './operation-plan.ts';
 import type { ResponseReport } from './response-report.ts';
 import { estimatedBytes } from '../memory/estimates.ts';
-import { MemoryBudget, noMemory } from '../memory/memory-budget.ts';
+import { MemoryBudget } from '../memory/memory-budget.ts';
+import { evicted } from '../memory/memory-errors.ts';
+import { reportShortages } from '../memory/shortages.ts';
 
 /** An operation as a client has sent it, with the members of GraphQL over HTTP. None of this has been checked. */
 export interface SentOperation extends AskedDocument {
@@ -51,6 +53,7 @@ type EngineOptions = Pick<
   | 'tracing'
   | 'thread'
   | 'asyncFunctions'
+  | 'onFull'
 >;
 
 /** How often the response cache adapts to the memory that the graph leaves. */
@@ -85,7 +88,10 @@ export class OperationEngine {
       modules,
       functions: config.schema.functions !== undefined,
     });
-    this.#documents = new DocumentCache({ schema, depthMax: limits.queryDepthMax });
+    const threads = thread?.clients.connections.length ?? 1;
+    const inFlightBytes = inFlightBytesOfThread(limits.inFlightBytesMax, threads);
+    const bytesMax = documentCacheBytesFor(inFlightBytes);
+    this.#documents = new DocumentCache({ schema, depthMax: limits.queryDepthMax, bytesMax });
     this.#checkDocuments(trustedDocuments?.texts ?? new Map());
     this.#trusted = new TrustedDocuments(trustedDocuments);
     this.#subscribed = new OpenLimit({
@@ -94,10 +100,10 @@ export class OperationEngine {
       kind: 'subscriptions',
       row: thread?.position ?? 0,
     });
-    const threads = thread?.clients.connections.length ?? 1;
     this.#callTurns = callTurnsOf(threads);
-    this.budget = new MemoryBudget(inFlightBytesOfThread(limits.inFlightBytesMax, threads));
+    this.budget = new MemoryBudget(inFlightBytes, reportShortages(log, options.onFull));
     counters.exposeMemoryBudget(() => this.budget.stats());
+    counters.exposeDocuments(() => ({ bytes: this.#documents.bytes + this.#trusted.bytes }));
     const { answers } = cacheParts(limits.cacheBytesMax);
     this.#responseCache = new ResponseCache(limits.responseCache === 0 ? 0 : answers.max);
     const resize = (): void => this.#responseCache.resize(answers.min + service.freeCacheBytes());
@@ -148,7 +154,7 @@ export class OperationEngine {
       if (text === undefined) throw badRequest('the request has no document: send `query` or `documentId`');
       const document = this.#documents.compile(text);
       if (!(document instanceof CompiledDocument)) return this.refused(document);
-      if (from.memory?.tryShare(document.memory) === false) throw noMemory;
+      if (from.memory?.tryShare(document.memory) === false) throw from.memory.refusal();
       const request = { ...from, operation: document.operation(operationName), variableValues: variables };
       if (!asksForPlans(sent.extensions)) return request;
       // Nothing may be cached under the bytes of this request. An operator who views as the same person would get it, without plans.
@@ -198,7 +204,7 @@ export class OperationEngine {
     return andThen(result, (made) => andThen(beforeResult(), () => made));
   }
 
-  async #subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | RequestErrorResult> {
+  async #subscribe(request: OperationRequest): Promise<Results | RequestErrorResult> {
     const { client, subscriptions } = request;
     const refusal = this.#admitStream(request);
     if (refusal !== null) return refusal;
@@ -237,6 +243,7 @@ export class OperationEngine {
   #opened(stream: ResultStream<ExecutionResult>, request: OperationRequest): ResultStream<ExecutionResult> {
     const { client, subscriptions } = request;
     this.#streams.add(stream);
+    request.memory?.belongsTo({ evict: () => stream.fail(this.refused(evicted)) });
     this.#options.counters.subscriptionOpened();
     stream.onEnd(() => {
       this.#options.counters.subscriptionClosed();
@@ -258,7 +265,7 @@ export class OperationEngine {
 
   /** Counts a subscription or a live query. Returns its errors if the client may not have another one. */
   #admitStream(request: OperationRequest): RequestErrorResult | null {
-    if (request.memory?.tryKeep(estimatedBytes.stream) === false) return this.refused(noMemory);
+    if (request.memory?.tryKeep('kept', estimatedBytes.stream) === false) return this.refused(request.memory.refusal());
     if (this.#subscribed.take(request.client)) {
       request.subscriptions?.add(request);
       return null;
@@ -305,10 +312,7 @@ function maySeePlans({ role, isOfOperator }: Pick<RequestOrigin, 'role' | 'isOfO
 }
 
 /** The same events, each of which waits for `beforeResult`. */
-function heldBack(
-  events: ResultStream<ExecutionResult>,
-  { beforeResult }: OperationRequest,
-): ResultStream<ExecutionResult> {
+function heldBack(events: Results, { beforeResult }: OperationRequest): Results {
   if (beforeResult === undefined) return events;
   return takenWith(events, (take) => take().then((event) => andThen(beforeResult(), () => event)));
 }

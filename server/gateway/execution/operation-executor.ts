@@ -31,7 +31,9 @@ import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { cacheKeyFor, type CachedResponse, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 import { AnswerMemory } from '../memory/answer-memory.ts';
-import { noMemory, unanswered, type MemoryBudget, type Reservation } from '../memory/memory-budget.ts';
+import type { MemoryBudget } from '../memory/memory-budget.ts';
+import { noMemory, unanswered } from '../memory/memory-errors.ts';
+import type { Reservation } from '../memory/reservation.ts';
 import { MemoryRetries } from '../memory/memory-retries.ts';
 import { sentBytes } from '../memory/estimates.ts';
 
@@ -122,11 +124,11 @@ export class OperationExecutor {
   ): Promise<ExecutionResult> {
     reservation.resize(isMutation(request) ? 'payload' : 'answer', 0);
     if (isMutation(request)) return this.#withoutData(unanswered);
-    if (request.operation.asyncFields.size > 0) return this.#withoutData(noMemory);
+    if (request.operation.asyncFields.size > 0) return this.#withoutData(reservation.refusal());
     const attempt = (memory: AnswerMemory) => this.#attempt(request, rootValue, memory);
     try {
       const result = await this.#retries.run({ reservation, wantedBytes, signal: request.signal, attempt });
-      return result ?? this.#withoutData(noMemory);
+      return result ?? this.#withoutData(request.signal.aborted ? noMemory : reservation.refusal());
     } catch (error) {
       return this.refused(error);
     }
@@ -425,8 +427,11 @@ export class OperationExecutor {
 
   /** A mutation still tells of its commits. For other operations it throws `noMemory`, so that they begin again. */
   #outOfMemory(execution: Execution): MaybePromise<ExecutionResult> {
-    // Another instance of the error fails single fields, and does not end the run.
-    if (isMutation(execution.request)) return this.#giveUp(execution, new GraphError(noMemory.code, noMemory.message));
+    if (isMutation(execution.request)) {
+      const { code, details, message } = execution.request.memory?.refusal() ?? noMemory;
+      // Another instance of the error fails single fields, and does not end the run.
+      return this.#giveUp(execution, new GraphError(code, message, details));
+    }
     execution.reader.fail(noMemory);
     throw noMemory;
   }

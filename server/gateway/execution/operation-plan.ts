@@ -12,7 +12,6 @@ import { checkRole } from '../rules/roles.ts';
 import { requestError } from './client-errors.ts';
 import type { ResponseCacheKey } from './response-cache.ts';
 import type { Reuse } from '../context/reuse.ts';
-import type { Reservation } from '../memory/memory-budget.ts';
 
 /** An operation counts once in the rate of its client, however many functions it calls. */
 const asyncFieldsMax = 8;
@@ -29,8 +28,6 @@ export interface OperationRequest extends RequestDetails {
   readonly isLive?: boolean;
   /** The key under which the client's subscriptions are counted. */
   readonly client: string;
-  /** The memory of a request over the network. Without it, an answer is counted only while it is built. */
-  readonly memory?: Reservation;
   readonly role: ClientRole;
   /** An operator has sent it with the rights of a person. */
   readonly isOfOperator?: true | undefined;

@@ -40,6 +40,8 @@ import { oncePer } from '#server/graph/once-per.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
+import { compiledValueBytes, type DocumentMemory } from '../documents/document-memory.ts';
+import { documentBytes } from '../memory/estimates.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
@@ -80,28 +82,34 @@ const fieldBytes = 32;
 const itemBytes = 16;
 const uncountedArgumentBytesMax = 1_024;
 
-/** How many variants of an operation are cached that differ in what `@skip` and `@include` leave out. */
-const variantsMax = 16;
-
-/** The document must be valid. */
+/** The document must be valid. `memory`: that of the document, which counts what is compiled. */
 export function compileOperation(
   schema: GraphQLSchema,
   document: DocumentNode,
   operation: OperationDefinitionNode,
+  memory: Pick<DocumentMemory, 'keep'> = { keep: () => true },
 ): OperationProgram {
   const readVariables = compileVariables(schema, operation.variableDefinitions ?? [], repeatedVariables(document));
   const conditions = conditionsIn(document);
+  /** They differ in what `@skip` and `@include` leave out. */
   const variants = new Map<string, Selected>();
-  const selectedBy = (variables: Inputs): Selected => {
+  const keep = (bytes: number): boolean => {
+    const isKept = memory.keep(bytes);
+    if (!isKept) variants.clear();
+    return isKept;
+  };
+  const selectedBy = (variables: Inputs, context: OperationContext): Selected => {
     const variant =
       conditions.length === 0 ? '' : conditions.map((name) => (variables[name] === true ? 1 : 0)).join('');
     let selected = variants.get(variant);
     if (selected !== undefined) return selected;
     const root = schema.getRootType(operation.operation);
     if (!root) throw new GraphQLError(`The schema has no ${operation.operation}.`, { nodes: operation });
-    selected = new Compiler(schema, document, variables).select(root, [operation.selectionSet]);
-    if (variants.size === variantsMax) variants.clear();
-    variants.set(variant, selected);
+    // The compiler outlives the request, so it gets no other variables.
+    const deciding = Object.fromEntries(conditions.map((name) => [name, variables[name]]));
+    const compiler = new Compiler({ schema, document, variables: deciding, keep });
+    selected = compiler.select(root, [operation.selectionSet], context);
+    if (keep(documentBytes.operation + conditions.length * documentBytes.value)) variants.set(variant, selected);
     return selected;
   };
   return {
@@ -109,7 +117,7 @@ export function compileOperation(
     start: ({ rootValue, variableValues, context, parts }) => {
       const { coerced: variables, errors } = readVariables(variableValues ?? nothing);
       if (errors !== undefined) return errors;
-      return new StartedProgram(selectedBy(variables), rootValue ?? nothing, {
+      return new StartedProgram(selectedBy(variables, context), rootValue ?? nothing, {
         context,
         variables,
         args: [],
@@ -120,7 +128,7 @@ export function compileOperation(
 }
 
 /** The variables on which `@skip` and `@include` depend. */
-function conditionsIn(document: DocumentNode): readonly string[] {
+const conditionsIn = oncePer((document: DocumentNode): readonly string[] => {
   const names = new Set<string>();
   visit(document, {
     [Kind.DIRECTIVE]: ({ name, arguments: given = [] }) => {
@@ -129,7 +137,7 @@ function conditionsIn(document: DocumentNode): readonly string[] {
     },
   });
   return [...names];
-}
+});
 
 let lastSelection = 0;
 
@@ -140,19 +148,27 @@ export function newSelection(): number {
 
 /** Parts are not cached if the JSON of their variables is longer. */
 const partVariablesLengthMax = 128;
+/** For how many sets of values a selection set remembers its number. */
+const partVariantsMax = 16;
 
 /** A selection set has one number for each set of values of these variables. Null: its parts are not cached. */
-function selectionsBy(names: readonly string[]): (variables: Inputs) => number | null {
+function selectionsBy(names: readonly string[], keep: Keep): (variables: Inputs) => number | null {
   if (names.length === 0) {
     const selection = newSelection();
     return () => selection;
   }
   const selections = new Map<string, number | null>();
+  keep(documentBytes.field + names.length * documentBytes.value);
+  let paidFor = 0;
   return oncePer((variables: Inputs) => {
     const text = JSON.stringify(Object.fromEntries(names.map((name) => [name, variables[name]])));
     if (text.length > partVariablesLengthMax) return null;
     const known = selections.get(text);
-    if (known === undefined && selections.size === variantsMax) selections.clear();
+    if (known === undefined && selections.size === partVariantsMax) selections.clear();
+    if (known === undefined && selections.size === paidFor) {
+      if (!keep(documentBytes.value)) return null;
+      paidFor += 1;
+    }
     // Values that differ in each request, such as the id of the client, get no number.
     const selection = known === undefined ? null : (known ?? newSelection());
     selections.set(text, selection);
@@ -259,24 +275,43 @@ function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonl
   return answer;
 }
 
+/** Counts memory that stays with the document. False: the document is full. */
+type Keep = DocumentMemory['keep'];
+
+interface CompilerOptions {
+  readonly schema: GraphQLSchema;
+  readonly document: DocumentNode;
+  /** Those of `@skip` and `@include`. */
+  readonly variables: Inputs;
+  readonly keep: Keep;
+}
+
 class Compiler {
   readonly #schema: GraphQLSchema;
   readonly #document: DocumentNode;
   readonly #variables: Inputs;
+  readonly #keep: Keep;
   /** By type and selection sets. Without it, an interface within an interface would be compiled for each pair of types. */
   readonly #objects = new Map<string, Selected>();
   readonly #numbers = new Map<SelectionSetNode, number>();
   #slots = 0;
 
-  constructor(schema: GraphQLSchema, document: DocumentNode, variables: Inputs) {
+  constructor({ schema, document, variables, keep }: CompilerOptions) {
     this.#schema = schema;
     this.#document = document;
     this.#variables = variables;
+    this.#keep = keep;
   }
 
-  select(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[]): Selected {
+  /** The operation that needs the selection pays for it until it ends. Throws `noMemory`. */
+  select(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[], context: OperationContext): Selected {
     const fields = new Map<string, FieldNode[]>();
     for (const selectionSet of selectionSets) this.#collect(type, selectionSet, fields);
+    let compiledBytes = documentBytes.selection;
+    for (const nodes of fields.values())
+      compiledBytes += documentBytes.field + nodes.length * itemBytes + compiledValueBytes(nodes[0]?.arguments);
+    context.unfiltered.memory?.addLoaded(compiledBytes);
+    this.#keep(compiledBytes);
     const steps = [...fields].flatMap(([responseName, nodes]) => this.#step(type, responseName, nodes) ?? []);
     // The names count as well, since they are written for each object.
     const bytes = steps.reduce((sum, { responseName }) => sum + fieldBytes + responseName.length, objectBytes);
@@ -351,7 +386,13 @@ class Compiler {
   #read(field: GraphQLField<unknown, unknown>, node: FieldNode, key: string): Step['read'] {
     const { name } = field;
     const path = { prev: undefined, key, typename: undefined };
-    const info: FieldInfo = { schema: this.#schema, path, fieldNodes: [node], variableValues: nothing };
+    const info: FieldInfo = {
+      schema: this.#schema,
+      path,
+      fieldNodes: [node],
+      variableValues: nothing,
+      keep: this.#keep,
+    };
     const resolve = field.resolve as Resolver | undefined;
     if (resolve === undefined) return (source, { context }) => memberOf(source, name, context);
     if (field.args.length === 0) return (source, { context }) => resolve(source, nothing, context, info);
@@ -397,7 +438,7 @@ class Compiler {
     }
     let selected: Selected | undefined;
     return (value, run) =>
-      isAbsent(value) ? absent(value) : answerOf((selected ??= this.#object(type, selectionSets)), value, run);
+      isAbsent(value) ? absent(value) : answerOf((selected ??= this.#object(type, selectionSets, run)), value, run);
   }
 
   /** Entities with lists of their own are parts of many answers (`answer-parts.ts`). */
@@ -406,7 +447,7 @@ class Compiler {
     const isEntity = isCompositeType(named) && !isUnionType(named) && named.getFields()['version'] !== undefined;
     const variables = isEntity ? this.#variablesOfPart(selectionSets) : null;
     if (variables === null) return complete;
-    const selectionOf = selectionsBy(variables);
+    const selectionOf = selectionsBy(variables, this.#keep);
     return (value, run) => {
       if (run.parts === null || typeof (value as Partial<Entity> | null)?.id !== 'number') return complete(value, run);
       const selection = selectionOf(run.variables);
@@ -433,10 +474,10 @@ class Compiler {
     return hasLists ? [...variables] : null;
   }
 
-  #object(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[]): Selected {
+  #object(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[], run: ProgramRun): Selected {
     const name = `${type.name} ${selectionSets.map((set) => this.#numberOf(set)).join()}`;
     let selected = this.#objects.get(name);
-    if (selected === undefined) this.#objects.set(name, (selected = this.select(type, selectionSets)));
+    if (selected === undefined) this.#objects.set(name, (selected = this.select(type, selectionSets, run.context)));
     return selected;
   }
 
@@ -454,7 +495,7 @@ class Compiler {
       if (selected === undefined) {
         const possible = this.#schema.getPossibleTypes(type).find((each) => each.name === name);
         if (possible === undefined) throw new Error(`a value of ${type.name} has none of its types`);
-        objects.set(name, (selected = this.#object(possible, selectionSets)));
+        objects.set(name, (selected = this.#object(possible, selectionSets, run)));
       }
       return selected;
     };

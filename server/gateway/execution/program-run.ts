@@ -9,7 +9,7 @@ import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import type { FieldInfo } from '../resolvers/resolver.ts';
 import type { Inputs } from './compiled-inputs.ts';
 import type { AnswerMemory } from '../memory/answer-memory.ts';
-import { noMemory } from '../memory/memory-budget.ts';
+import { noMemory } from '../memory/memory-errors.ts';
 import { heapBytes } from '#server/graph/heap-bytes.ts';
 
 /** Errors in one answer. Of the others, only the first of each code is listed. */

@@ -4,6 +4,7 @@ import { LRUCache } from 'lru-cache';
 import type { Consistency, ReadSession } from '#server/cluster/node-service.ts';
 import type { ClientRole } from '#server/config/config.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { textBytes } from '#server/graph/heap-bytes.ts';
 import { hashOfText, mix } from '#server/graph/mix.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
@@ -135,14 +136,15 @@ function hashOfPart({ selection, id, variant }: PartKey): number {
 type Entry = CachedResponse | CachedPart | CachedIds;
 
 function bytesOf(cached: Entry, key: string | number): number {
-  const ofKey = 'variant' in cached ? (cached.variant?.length ?? 0) : String(key).length;
-  const ofData = 'ids' in cached ? 8 * cached.ids.length : cached.data.length;
+  const ofKey = textBytes('variant' in cached ? cached.variant : String(key));
+  const ofData = 'ids' in cached ? idBytes * cached.ids.length : textBytes(cached.data);
   const ofDecisions = 'decisions' in cached ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, 0) : 0;
   return bytesOfEach + ofKey + ofData + ofDecisions + 8 * cached.dependencies.length;
 }
 
 /** The memory of an answer without its texts and dependencies. */
-const bytesOfEach = 300;
+const bytesOfEach = 400;
+const idBytes = 8;
 /** The memory of a usual part. */
 const usualBytes = 1_000;
 /** The largest answer, as a share of all. A larger one would displace too many others. */

@@ -1,4 +1,5 @@
 import type { ExecutionResult } from 'graphql';
+import { assert } from '#server/graph/errors.ts';
 
 /** The results of an operation that has several. */
 export type Results = AsyncGenerator<ExecutionResult, void, void>;
@@ -10,12 +11,18 @@ export type Results = AsyncGenerator<ExecutionResult, void, void>;
  * This is a class and not a generator function, because a generator that waits cannot be ended from outside.
  */
 export class ResultStream<Result> implements AsyncGenerator<Result, void, void> {
-  readonly #ended: AbortController;
+  readonly #ended: AbortController | null;
   readonly #make: () => Promise<Result | null>;
   readonly #release: () => unknown;
+  #isOver = false;
+  /** The result with which it was ended from outside, until the client takes it. */
+  #last: Result | null = null;
 
-  /** `ended`: ends the stream when it is aborted. `make`: makes the next result; null: there is none. `release`: ends what `make` waits for. */
-  constructor(ended: AbortController, make: () => Promise<Result | null>, release: () => unknown = () => undefined) {
+  /**
+   * `ended`: ends the stream when it is aborted. It is null for a stream that only passes on the results of another.
+   * `make`: makes the next result; null: there is none. `release`: ends what `make` waits for.
+   */
+  constructor(ended: AbortController | null, make: () => Promise<Result | null>, release: () => unknown = nothing) {
     this.#ended = ended;
     this.#make = make;
     this.#release = release;
@@ -23,19 +30,29 @@ export class ResultStream<Result> implements AsyncGenerator<Result, void, void> 
 
   /** The listener is called once, when the stream has ended for any reason. */
   onEnd(listener: () => void): void {
+    assert(this.#ended !== null, 'only the stream at the source knows when it ends');
     const { signal } = this.#ended;
     // The client may have disconnected while the stream was starting.
     if (signal.aborted) listener();
     else signal.addEventListener('abort', listener, { once: true });
   }
 
+  /** Ends the stream with a last result, which says why. */
+  fail(last: Result): void {
+    this.#last = last;
+    this.#ended?.abort();
+  }
+
   async next(): Promise<IteratorResult<Result, void>> {
-    const value = this.#ended.signal.aborted ? null : await this.#make();
+    const made = this.#isOver || this.#ended?.signal.aborted === true ? null : await this.#make();
+    const value = this.#last ?? made;
+    this.#last = null;
     return value === null ? this.return() : { done: false, value };
   }
 
   async return(): Promise<IteratorResult<Result, void>> {
-    this.#ended.abort();
+    this.#isOver = true;
+    this.#ended?.abort();
     await this.#release();
     return { done: true, value: undefined };
   }
@@ -53,14 +70,16 @@ export class ResultStream<Result> implements AsyncGenerator<Result, void, void> 
   }
 }
 
-/** The same results, each passed through `around`. Unlike a loop in a generator, this keeps none while it waits for the next. */
+function nothing(): void {}
+
+/** The results of a stream, each passed through `around`. Unlike a loop in a generator, this keeps none while it waits for the next. */
 export function takenWith(
   results: Results,
   around: (take: () => Promise<ExecutionResult | null>) => Promise<ExecutionResult | null>,
 ): ResultStream<ExecutionResult> {
   const next = () => results.next().then(({ value }) => value ?? null);
   return new ResultStream(
-    new AbortController(),
+    null,
     () => around(next),
     () => results.return(),
   );

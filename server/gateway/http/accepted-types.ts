@@ -64,6 +64,7 @@ function isWithin(type: string, range: string): boolean {
 }
 
 const valuesMax = 100;
+const valueLengthMax = 256;
 
 /** Caches the results for the latest header values. Clients repeat them, and parsing one can cost as much as a small query. */
 export function memoized<Result>(read: (value: string | undefined) => Result): (value: string | undefined) => Result {
@@ -72,6 +73,7 @@ export function memoized<Result>(read: (value: string | undefined) => Result): (
     const known = results.get(value);
     if (known !== undefined) return known;
     const result = read(value);
+    if ((value?.length ?? 0) > valueLengthMax) return result;
     if (results.size >= valuesMax) results.clear();
     results.set(value, result);
     return result;

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
+import { ownCopy } from '#server/graph/heap-bytes.ts';
 
 /** At most this many entries of `X-Forwarded-For` are examined, from the last one backwards. */
 const proxiesMax = 32;
@@ -28,7 +29,7 @@ export class ClientAddresses {
    */
   of({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): string | undefined {
     const peer = socket.remoteAddress;
-    if (this.#proxies === null || peer === undefined || !this.#isProxy(peer)) return peer;
+    if (this.#proxies === null || peer === undefined || !this.isProxy(peer)) return peer;
     const forwarded = headers['x-forwarded-for'];
     const named = (Array.isArray(forwarded) ? forwarded.join(',') : (forwarded ?? '')).split(',').slice(-proxiesMax);
     let from = peer;
@@ -36,14 +37,15 @@ export class ClientAddresses {
       const address = withoutPort(text.trim());
       // An entry that is not an IP address cannot be trusted, and neither can the entries before it.
       if (isIP(address) === 0) return from;
-      from = address;
-      if (!this.#isProxy(address)) return from;
+      // Queues and counts keep it long after the request.
+      from = ownCopy(address);
+      if (!this.isProxy(address)) return from;
     }
     return from;
   }
 
-  #isProxy(address: string): boolean {
-    return this.#proxies?.check(address, familyOf(address)) ?? false;
+  isProxy(address: string | undefined): boolean {
+    return address !== undefined && (this.#proxies?.check(address, familyOf(address)) ?? false);
   }
 }
 

@@ -10,27 +10,23 @@ import type { Caller, SentToken } from '../context/caller.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
 import { Actors } from '../rules/actors.ts';
 import { admitCaller } from '../rules/admit-caller.ts';
-import { lackOfRole } from '../rules/roles.ts';
-import { bearerToken, stranger, type Access } from './access.ts';
+import type { Access } from './access.ts';
+import type { Admission } from './admission.ts';
 import { clientAt } from './client-addresses.ts';
 import type { Client } from './client.ts';
-import type { RateLimit } from './rate-limit.ts';
-import { commonHeaders, refuse, refuseHaste, refuseLarge, refuseStranger, refuseWith, type Exchange } from './reply.ts';
-import { wholeBody } from './request-body.ts';
-import { noMemory, unanswered, type MemoryBudget } from '../memory/memory-budget.ts';
-import { memoryOf, openMemory } from './request-memory.ts';
+import { commonHeaders, refuse, refuseWith, type Exchange } from './reply.ts';
+import { unanswered } from '../memory/memory-errors.ts';
+import { memoryOf } from './request-memory.ts';
 
 interface RoutesOptions extends Pick<GatewayOptions, 'config' | 'declarations' | 'service'> {
   readonly asyncFunctions: AsyncFunctions;
   readonly access: Access;
-  readonly rate: RateLimit;
-  readonly budget: MemoryBudget;
+  readonly admission: Admission;
 }
 
 interface Asked {
   /** Those of its path, the most exact one first. */
   readonly routes: readonly FunctionRoute[];
-  readonly address: string | undefined;
   readonly requestId: string;
 }
 
@@ -68,7 +64,7 @@ export class FunctionRoutes {
 
   async serve(exchange: Exchange, asked: Asked): Promise<void> {
     const { request, response } = exchange;
-    const { budget, config, rate } = this.#options;
+    const { admission, config } = this.#options;
     const route = asked.routes.find(({ method }) => method === routeMethod(request));
     if (route === undefined) {
       const allow = methodsOf(asked.routes);
@@ -79,21 +75,16 @@ export class FunctionRoutes {
         headers: { allow },
       });
     }
-    const early = await this.#clientOf(request, asked);
-    if (request.destroyed) return;
-    const retryAfterSeconds = rate.take(early.name);
-    if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    if (isRefused(exchange, route, early) || !openMemory(exchange, budget, early.name)) return;
-    const bytesMax = config.limits.requestBodyBytesMax;
-    if (Number(request.headers['content-length'] ?? 0) > bytesMax) return refuseLarge(exchange, bytesMax);
-    const body = await wholeBody(exchange, bytesMax);
-    if (body === null) return;
-    // The token may have been revoked while the body was on its way.
-    const client = await this.#clientOf(request, asked);
-    if (isRefused(exchange, route, client)) return;
+    // Other services send tokens of their own, so an open route also takes an unknown one.
+    const needed = route.visitors ? 'anybody' : 'write';
+    const needs = { client: needed, operations: 1, body: 'whole', answer: 'download', isLinked: true } as const;
+    const admitted = await admission.admit(exchange, needs);
+    if (!admitted?.body) return;
+    const { address, body, client, token } = admitted;
     response.setHeader('x-request-id', asked.requestId);
+    const memory = memoryOf(exchange).retain();
     try {
-      const caller = await this.#admit({ ...client, token: bearerToken(request) }, route, asked);
+      const caller = await this.#callerOf({ ...client, token }, route, { ...asked, address });
       const identity = [caller.owner, route.function, request.url, hash('sha256', body)];
       const key = callKey(request.headers['idempotency-key']?.toString() ?? null, identity);
       const sent = sentRequest(request, body, config.siteUrl ?? config.publicUrl);
@@ -104,17 +95,16 @@ export class FunctionRoutes {
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
       refuseWith(exchange, error, defaultHeaders);
+    } finally {
+      memory.release();
     }
   }
 
-  /** Without tokens every client is an operator. A link or an image in a foreign page must not get these rights. */
-  async #clientOf(request: IncomingMessage, { address }: Asked): Promise<Client> {
-    const client = await this.#options.access.clientOf(bearerToken(request), address);
-    const isForeign = request.headers['sec-fetch-site'] === 'cross-site' && request.headers.origin === undefined;
-    return isForeign && client.role === 'operate' ? stranger(address, 'TOKEN_MISSING') : client;
-  }
-
-  #admit(client: Client & SentToken, route: FunctionRoute, { address, requestId }: Asked): Promise<Caller> {
+  #callerOf(
+    client: Client & SentToken,
+    route: FunctionRoute,
+    { address, requestId }: Asked & { readonly address: string | undefined },
+  ): Promise<Caller> {
     const { access, declarations, service } = this.#options;
     const { name, owner, role, session, subject, token } = client;
     const actor = client.role === null ? undefined : this.#actors.of(client);
@@ -136,18 +126,6 @@ export class FunctionRoutes {
       route.method === 'GET' || (route.visitors && subject === null) ? null : anyChange,
     );
   }
-}
-
-/** Answers a client that may not use the route. Other services send tokens of their own, so an open route also takes an unknown one. */
-function isRefused(exchange: Exchange, { visitors }: FunctionRoute, client: Client): boolean {
-  if (visitors && !(client.problem instanceof GraphError)) return false;
-  if (client.role === null) {
-    refuseStranger(exchange, client.problem);
-    return true;
-  }
-  const message = lackOfRole('write', client.role);
-  if (message !== null) refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
-  return message !== null;
 }
 
 /** HEAD is answered like GET (RFC 9110, 9.3.2). Node leaves the body out. */
@@ -173,8 +151,8 @@ function sentRequest(request: IncomingMessage, body: Buffer, site: string): Sent
 function respond(exchange: Exchange, { status, headers: given, body }: SentResponse): void {
   const { request, response } = exchange;
   if (request.socket.destroyed) return;
-  if (!memoryOf(exchange).tryResize('payload', body.length))
-    throw routeMethod(request) === 'GET' ? noMemory : unanswered;
+  const memory = memoryOf(exchange);
+  if (!memory.tryResize('payload', body.length)) throw routeMethod(request) === 'GET' ? memory.refusal() : unanswered;
   const headers = new Headers(withoutHopByHop(given));
   // Node adds the length only if it sends the body.
   if (request.method === 'HEAD' && status !== 204 && status !== 304) headers.set('content-length', String(body.length));

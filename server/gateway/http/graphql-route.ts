@@ -11,7 +11,7 @@ import type { OperationEngine, SentOperation, RequestOrigin } from '../execution
 import type { OperationRequest } from '../execution/operation-plan.ts';
 import { eventStream, namesOneOf, takesOneOf, wholeAnswerType, memoized } from './accepted-types.ts';
 import type { Access, Held } from './access.ts';
-import type { KnownClient } from './client.ts';
+import type { Admitted } from './admission.ts';
 import { clientAt } from './client-addresses.ts';
 import { tagAnswer } from './entity-tags.ts';
 import { operationInBody } from './request-body.ts';
@@ -20,20 +20,16 @@ import { traceparentOf } from './request-ids.ts';
 import { nextStage } from './request-stages.ts';
 import { commonHeaders, refuseStranger, type Exchange, reply } from './reply.ts';
 import { yogaServer } from './yoga-server.ts';
-import { memoryOf } from './request-memory.ts';
-import { shortTextLengthMax } from '../memory/estimates.ts';
+import { memoryOf, reserve } from './request-memory.ts';
+import { estimatedBytes, shortTextLengthMax } from '../memory/estimates.ts';
 import { joinedBytes } from './result-text.ts';
 
 const largeResultBytes = 256 * 1024;
 
 const isJson = memoized((type = '') => /^application\/json *(;|$)/i.test(type));
 
-interface GraphqlRequest {
-  /** The whole body of a POST request; null: the operation is in the URL. */
-  readonly body: Buffer | null;
-  readonly client: KnownClient;
-  readonly token: string | undefined;
-  readonly address: string | undefined;
+/** Without a body, the operation is in the URL. */
+interface GraphqlRequest extends Admitted {
   readonly requestId: string;
 }
 
@@ -41,7 +37,7 @@ interface GraphqlRouteOptions {
   readonly engine: OperationEngine;
   readonly access: Access;
   /** Disconnects a client that has stopped reading its answer. */
-  readonly watchPace: (response: ServerResponse) => void;
+  readonly watchPace: (exchange: Exchange) => void;
 }
 
 /**
@@ -115,6 +111,7 @@ export class GraphqlRoute {
     const { request, response } = exchange;
     const { body, client, requestId } = asked;
     const { accept } = request.headers;
+    if (!(await reserve(exchange, 'request', memoryOf(exchange).bytesOf('request') + estimatedBytes.yoga))) return;
     const prepare = (sent: SentOperation): ReturnType<OperationEngine['prepare']> => {
       const atLeast = atLeastOf(request.headers['instaface-at-least']);
       const actor = engine.actorOf(client);
@@ -134,7 +131,7 @@ export class GraphqlRoute {
       return engine.answer({ ...prepared, asText: true, ...held }, takes);
     };
     response.setHeaders(new Map(Object.entries({ ...commonHeaders, 'x-request-id': requestId })));
-    watchPace(response);
+    watchPace(exchange);
     await this.#yoga.handle(request, response, { exchange, client: client.name, body, prepare, execute });
   }
 
@@ -185,7 +182,7 @@ export class GraphqlRoute {
       // If each character is one byte, both encodings give the same bytes. `latin1` is faster, since it need not look for longer characters.
       response.writeHead(200, headers).end(text, length === text.length ? 'latin1' : encoding);
     }
-    if (!response.destroyed && response.writableLength > 0) this.#options.watchPace(response);
+    if (!response.destroyed && response.writableLength > 0) this.#options.watchPace(exchange);
   }
 
   /** The status follows from the errors, by Yoga's rules. */
@@ -193,7 +190,7 @@ export class GraphqlRoute {
     const answer = processRegularResult(result, this.#yoga.fetchAPI, type.slice(0, type.indexOf(';')));
     const body = Buffer.from(await answer.text());
     if (exchange.response.destroyed) return;
-    this.#options.watchPace(exchange.response);
+    this.#options.watchPace(exchange);
     reply(exchange, { status: answer.status, headers: { 'content-type': type, 'x-request-id': requestId }, body });
   }
 

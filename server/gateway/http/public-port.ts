@@ -12,6 +12,10 @@ const timeouts = {
   connectionsCheckingInterval: 5_000,
 };
 
+/** Each header is two strings while a request is still arriving. Proxies and other servers allow about 100. */
+export const headersMax = 200;
+const tooManyHeaders = { status: 431, code: 'TOO_LARGE', message: `a request may have ${headersMax} headers` } as const;
+
 export interface PortHandlers {
   onRequest(exchange: Exchange): void;
   onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
@@ -37,12 +41,21 @@ export class PublicPort {
 
   private constructor(handlers: PortHandlers, changes: Partial<typeof timeouts>) {
     this.#handlers = handlers;
-    /** The current or latest response on each socket. */
+    /** The latest response on each socket, until both it and its request are complete. */
     const answers = new WeakMap<Duplex, ServerResponse>();
+    // An idle connection would keep the whole last request in memory.
+    function forget(this: ServerResponse): void {
+      const { complete, socket } = this.req;
+      if (complete && answers.get(socket) === this) answers.delete(socket);
+    }
     this.server = createServer({ ...timeouts, ...changes }, (request, response: ServerResponse) => {
       answers.set(request.socket, response);
-      this.#handlers.onRequest({ request, response });
+      response.on('finish', forget);
+      if (request.rawHeaders.length > 2 * headersMax) refuse({ request, response }, tooManyHeaders);
+      else this.#handlers.onRequest({ request, response });
     });
+    // Node drops further headers without a word.
+    this.server.maxHeadersCount = headersMax + 1;
     this.server.on('clientError', (error: Error & { readonly code?: string }, socket) => {
       const answer = answers.get(socket);
       const hasMoreTime = answer !== undefined && slowBodies.has(answer.req) && !answer.req.complete;

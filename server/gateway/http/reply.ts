@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorCode, GraphError } from '#server/graph/errors.ts';
 import { rateLimitedMessage } from './rate-limit.ts';
 import { originAdvice } from './refused-origins.ts';
-import type { Reservation } from '../memory/memory-budget.ts';
+import type { Reservation } from '../memory/reservation.ts';
 
 const headerNamesCharactersMax = 1_000;
 

@@ -6,8 +6,8 @@ import { roundedNumber } from '#schema/exact-numbers.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
 import { badRequest } from '../execution/client-errors.ts';
 import type { SentOperation } from '../execution/operation-engine.ts';
-import { estimatedBytes, parsedRequestBytes } from '../memory/estimates.ts';
-import { memoryOf, refuseForMemory, reserve } from './request-memory.ts';
+import { estimatedBytes, parsedJsonBytes } from '../memory/estimates.ts';
+import { allowEviction, memoryOf, refuseForMemory, reserve } from './request-memory.ts';
 
 /** Node.js reads this much of a body before anybody asks for it. */
 const readAheadBytes = 128 * 1024;
@@ -23,11 +23,11 @@ export function wholeBody(exchange: Exchange, bytesMax: number): MaybePromise<Bu
   const read = andThen(mayWait && reserve(exchange, 'body', bytes), (hasRoom) =>
     hasRoom ? readBody(exchange, bytesMax) : null,
   );
-  return andThen(
-    read,
-    (body) =>
-      body && andThen(reserve(exchange, 'request', parsedRequestBytes(body)), (hasRoom) => (hasRoom ? body : null)),
-  );
+  return andThen(read, (body) => {
+    if (body === null) return null;
+    const parsedBytes = memoryOf(exchange).bytesOf('request') + parsedJsonBytes(body);
+    return andThen(reserve(exchange, 'request', parsedBytes), (hasRoom) => (hasRoom ? body : null));
+  });
 }
 
 function readBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | null> {
@@ -43,31 +43,34 @@ function readBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | n
   return body;
 }
 
-function bodyInParts(exchange: Exchange, bytesMax: number): Promise<Buffer | null> {
+/** A body without a stated length gets its memory while it arrives. It is not read on while it waits for that. */
+async function bodyInParts(exchange: Exchange, bytesMax: number): Promise<Buffer | null> {
   const { request } = exchange;
-  const memory = memoryOf(exchange);
-  return new Promise((resolve) => {
-    // The parts are copied at once, since each takes a hundred bytes, however short it is.
-    let body = Buffer.allocUnsafe(Math.min(Number(request.headers['content-length'] ?? 0), bytesMax));
-    let bytes = 0;
-    const take = (part: Buffer): void => {
+  allowEviction(exchange);
+  // The parts are copied at once, since each takes a hundred bytes, however short it is.
+  let body = Buffer.allocUnsafe(Math.min(Number(request.headers['content-length'] ?? 0), bytesMax));
+  let bytes = 0;
+  try {
+    for await (const part of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
       const needed = bytes + part.length;
-      const length = Math.min(2 * needed, bytesMax);
-      if (needed > body.length && memory.tryResize('body', length * estimatedBytes.perBodyByte))
+      if (needed > bytesMax) break;
+      if (needed > body.length) {
+        const length = Math.min(2 * needed, bytesMax);
+        if (!(await reserve(exchange, 'body', length * estimatedBytes.perBodyByte))) return null;
         body = Buffer.concat([body], length);
-      if (needed <= body.length) return void (bytes += part.copy(body, bytes));
-      // What still comes is read and dropped.
-      request.off('data', take);
-      request.resume();
-      if (needed > bytesMax) refuseLarge(exchange, bytesMax);
-      else refuseForMemory(exchange);
-      resolve(null);
-    };
-    request.on('data', take);
-    request.on('end', () => resolve(body.subarray(0, bytes)));
-    request.on('error', () => resolve(null));
-    request.on('close', () => resolve(null));
-  });
+      }
+      bytes += part.copy(body, bytes);
+    }
+  } catch {
+    // The client has disconnected.
+    return null;
+  } finally {
+    // What still comes is read and dropped.
+    request.resume();
+  }
+  if (request.readableEnded) return body.subarray(0, bytes);
+  refuseLarge(exchange, bytesMax);
+  return null;
 }
 
 /** Reads the operation from the body of a POST request. Throws GraphQLError. */

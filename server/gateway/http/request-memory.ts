@@ -2,21 +2,34 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { assert } from '#server/graph/errors.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
-import { estimatedBytes, shortTextLengthMax } from '../memory/estimates.ts';
-import { noMemory, type MemoryBudget, type MemoryUse, type Reservation } from '../memory/memory-budget.ts';
+import { requestHeadBytes, shortTextLengthMax } from '../memory/estimates.ts';
+import type { MemoryUse, Reservation } from '../memory/reservation.ts';
 import { dropBody } from './dropped-body.ts';
 import { refuseWith, type Exchange } from './reply.ts';
 
+/** Counts a request in a new reservation of its client. Returns false if the client has left, or the request was refused. */
+export function openMemory(exchange: Exchange, memory: Reservation): boolean {
+  if (!releaseWithResponse(exchange, memory)) return false;
+  exchange.memory = memory;
+  return memory.tryResize('request', requestHeadBytes(exchange.request)) || refuseForMemory(exchange);
+}
+
 /**
- * Counts a request for its client until the response has been sent, or the connection is closed. Returns false if the
- * client has left, or the request was refused.
+ * Counts a request that waits behind another on its connection, whatever its route. Even refusals would pile up there,
+ * so without room it ends the connection, and returns false.
  */
-export function openMemory(exchange: Exchange, budget: MemoryBudget, client: string): boolean {
-  const { request, response } = exchange;
-  const { socket } = request;
-  if (socket.destroyed) return false;
-  const memory = (exchange.memory = budget.open(client));
-  if (response.socket === null) {
+export function holdPipelined(exchange: Exchange, memory: Reservation): boolean {
+  const { request } = exchange;
+  const hasRoom = releaseWithResponse(exchange, memory) && memory.tryResize('request', requestHeadBytes(request));
+  if (hasRoom) memory.evictBy(() => request.socket.destroy());
+  else request.socket.destroy();
+  return hasRoom;
+}
+
+/** Releases the memory when the response has been sent, or the connection is closed. False: it is closed already. */
+function releaseWithResponse({ request: { socket }, response }: Exchange, memory: Reservation): boolean {
+  if (socket.destroyed) memory.release();
+  else if (response.socket === null) {
     // A response that waits behind another on its connection is not told when that closes.
     let isReleased = false;
     const release = (): void => {
@@ -27,13 +40,19 @@ export function openMemory(exchange: Exchange, budget: MemoryBudget, client: str
     socket.setMaxListeners(0).on('close', release);
     response.on('close', release);
   } else response.on('close', () => memory.release());
-  return memory.tryResize('request', estimatedBytes.request) || refuseForMemory(exchange);
+  return !socket.destroyed;
+}
+
+/** Lets a full node end the connection. Call it when the request begins to wait for its client, or for memory. */
+export function allowEviction({ memory, request }: Exchange): void {
+  memory?.evictBy(() => request.socket.destroy());
 }
 
 /** Sets the memory of one use, and waits for it if need be. False: it has not come, and the request was refused. */
 export function reserve(exchange: Exchange, use: MemoryUse, bytes: number): MaybePromise<boolean> {
   const memory = memoryOf(exchange);
   if (memory.tryResize(use, bytes)) return true;
+  allowEviction(exchange);
   return memory.waitToResize(use, bytes).then((isGranted) => isGranted || refuseForMemory(exchange));
 }
 
@@ -58,6 +77,7 @@ export function memoryOf({ memory }: Exchange): Reservation {
 }
 
 export function refuseForMemory(exchange: Exchange): false {
-  void dropBody(exchange).then(() => refuseWith(exchange, noMemory, { 'retry-after': '1' }));
+  const error = memoryOf(exchange).refusal();
+  void dropBody(exchange).then(() => refuseWith(exchange, error, { 'retry-after': '1' }));
   return false;
 }

@@ -2,18 +2,20 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { setImmediate as nextTick, setTimeout as pause } from 'node:timers/promises';
 import { GraphQLError, OperationTypeNode } from 'graphql';
-import type { ExecutionArgs, ExecutionResult, GraphQLErrorExtensions, GraphQLFormattedError } from 'graphql';
+import type { ExecutionArgs, ExecutionResult, GraphQLErrorExtensions } from 'graphql';
 import { GRAPHQL_TRANSPORT_WS_PROTOCOL, handleProtocols, makeServer, type Server } from 'graphql-ws';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { roundedNumber } from '#schema/exact-numbers.ts';
-import { assert, type GraphError } from '#server/graph/errors.ts';
+import { assert, GraphError } from '#server/graph/errors.ts';
+import { ownCopy } from '#server/graph/heap-bytes.ts';
 import type { Log } from '#server/observability/logger.ts';
-import { jsonTextError } from '../documents/input-limits.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationEngine, SentOperation } from '../execution/operation-engine.ts';
+import type { OperationEngine } from '../execution/operation-engine.ts';
 import type { RequestErrorResult } from '../execution/operation-executor.ts';
 import type { LiveProgress, OperationRequest } from '../execution/operation-plan.ts';
 import { takenWith, type Results } from '../execution/result-stream.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
+import { nodeIsFull } from '../memory/memory-errors.ts';
+import type { Reservation } from '../memory/reservation.ts';
 import { bearerToken, type Access, type Held } from './access.ts';
 import type { KnownClient } from './client.ts';
 import { rateLimitedMessage, type RateLimit } from './rate-limit.ts';
@@ -21,30 +23,16 @@ import { clientAt } from './client-addresses.ts';
 import { OpenLimit } from './open-limit.ts';
 import { takenBytes, type Consumer, type SlowConsumers } from './slow-consumers.ts';
 import { optionsIn } from './request-options.ts';
-import { joinedBytes, resultPieces } from './result-text.ts';
 import { endSocket } from './public-port.ts';
 import { tokenProblems, type TokenProblem } from './reply.ts';
 import { countUnfinishedMessages } from './unfinished-messages.ts';
-import { estimatedBytes, parsedRequestBytes, shortTextLengthMax } from '../memory/estimates.ts';
-import { noMemory, type Reservation } from '../memory/memory-budget.ts';
+import { closeCodes, end, WebSocketTransport, withoutHttp, type Arrived } from './web-socket-transport.ts';
 
 const connectionsMax = 10_000;
 /** How long running queries and mutations may still take when the node stops. */
 const answersMs = 2_000;
 /** The interval of pings. A client that disappears without closing its connection is noticed after twice this time. */
 const keepAliveMs = 12_000;
-/**
- * Close codes of RFC 6455 and IANA. Those from 4400 on belong to graphql-transport-ws. Its clients connect again after 4403, with a new
- * token if they have one, but never after 4401.
- */
-const closeCodes = {
-  goingAway: 1001,
-  tooLarge: 1009,
-  tryAgainLater: 1013,
-  forbidden: 4403,
-  wrongSubprotocol: 4406,
-  internalError: 4500,
-} as const;
 /** The subprotocol of subscriptions-transport-ws, which Apollo's clients spoke before graphql-transport-ws. */
 const formerProtocol = 'graphql-ws';
 
@@ -62,7 +50,7 @@ export interface WebSocketOptions {
 }
 
 interface Extra {
-  readonly socket: WebSocket;
+  readonly transport: WebSocketTransport;
   /** Null until the client has identified itself. */
   client: KnownClient | null;
   /** Assigns the connection to a client. Returns false if the connection is closed, for example because the client has too many. */
@@ -83,20 +71,12 @@ interface Extra {
   readonly signal: AbortSignal;
   readonly subscriptions: Set<OperationRequest>;
   readonly liveQueries: Set<LiveProgress>;
-  /**
-   * The error message if the current message contains a whole number that JSON.parse would round. The protocol library passes an operation
-   * on in the same tick of the event loop in which it arrived, so this value belongs to it.
-   */
-  roundedNumber: string | null;
-  /** The memory of the current message, likewise. Null if the client's share has no room for it. */
-  memory: Reservation | null;
 }
 
 /** The context that the protocol library passes on with an operation. */
 interface Prepared {
-  readonly id: string;
-  /** False once the client has ended the operation. */
-  readonly isWanted: () => boolean;
+  /** The transport's name for the operation. */
+  readonly key: string;
   readonly request: OperationRequest;
   readonly extra: Extra;
 }
@@ -144,23 +124,20 @@ export class WebSocketEndpoint {
         extra.refuse(client.problem);
         return false;
       },
-      onSubscribe: (context, id, payload) => {
-        const { client, roundedNumber: rounded } = context.extra;
-        assert(client !== null, 'an operation before the connection was acknowledged');
+      onSubscribe: ({ extra }, key) => {
+        const { client, transport } = extra;
+        const { arrived } = transport;
+        assert(client !== null && arrived !== null, 'an operation before the connection was acknowledged');
         const retryAfterSeconds = rate.take(client.name);
         if (retryAfterSeconds > 0)
           return refused(rateLimitedMessage(retryAfterSeconds), { code: 'RATE_LIMITED', retryAfterSeconds });
-        if (rounded !== null) return refused(rounded, { code: 'BAD_INPUT' });
+        if (arrived.roundedNumber !== null) return refused(arrived.roundedNumber, { code: 'BAD_INPUT' });
         const { operationsPerConnectionMax } = options;
-        if (Object.keys(context.subscriptions).length > operationsPerConnectionMax)
+        if (transport.operations > operationsPerConnectionMax)
           return refused(`a connection may have at most ${operationsPerConnectionMax} operations at once`, {
             code: 'LIMIT_EXCEEDED',
           });
-        return this.#prepare(
-          payload,
-          { id, isWanted: () => id in context.subscriptions, extra: context.extra },
-          client,
-        );
+        return this.#prepare(arrived, { key, extra }, client);
       },
       execute: (args) => this.#answer(args),
       subscribe: (args) => this.#answer(args),
@@ -206,13 +183,12 @@ export class WebSocketEndpoint {
 
   #answer({ contextValue }: ExecutionArgs): Promise<ExecutionResult | Results> {
     // `#prepare` has created it.
-    const { extra, id, isWanted, request } = contextValue as Prepared;
+    const { extra, key, request } = contextValue as Prepared;
     const { type } = request.operation;
     const execution = Promise.resolve(this.#options.engine.answer(request, 'stream'));
     if (type !== OperationTypeNode.SUBSCRIPTION) track(execution, this.#running);
     if (type === OperationTypeNode.MUTATION) track(execution, extra.mutations);
-    const sent = (result: ExecutionResult): MaybePromise<ExecutionResult> =>
-      isWanted() ? sendResult(result, id, extra.socket).then(empty) : {};
+    const sent = (result: ExecutionResult) => extra.transport.sendResult(key, result).then(empty);
     return execution.then((answer): MaybePromise<ExecutionResult | Results> =>
       Symbol.asyncIterator in answer
         ? takenWith(answer, (take) => take().then((result) => result && sent(result)))
@@ -222,15 +198,15 @@ export class WebSocketEndpoint {
 
   /** Returns the arguments for `execute` and `subscribe`, or the errors of the operation. */
   #prepare(
-    sent: SentOperation,
+    { sent, memory }: Arrived,
     message: Omit<Prepared, 'request'>,
     client: KnownClient,
   ): ExecutionArgs | readonly GraphQLError[] {
     const { access, engine, nextRequestId } = this.#options;
     const { extra } = message;
     const { name, owner, role, session, subject } = client;
-    const { address, beforeResult, liveQueries, memory, origin, signal, subscriptions } = extra;
-    if (memory === null) return engine.refused(noMemory).errors;
+    const { address, beforeResult, liveQueries, origin, signal, subscriptions } = extra;
+    if (memory instanceof GraphError) return engine.refused(memory).errors;
     let prepared: OperationRequest | RequestErrorResult;
     try {
       prepared = engine.prepare(sent, {
@@ -268,22 +244,23 @@ export class WebSocketEndpoint {
     const { address } = from;
     const { engine, log, access, slowConsumers } = this.#options;
     const left = new AbortController();
+    let holder = clientAt(address);
+    const open = (): Reservation => engine.budget.open(holder, clientAt(address));
+    const transport = new WebSocketTransport(socket, open, log);
     const consumer: Consumer = {
       isBehind: () => socket.bufferedAmount > 0,
       taken: () => takenBytes(connection),
-      cutOff: () => cutOff(socket, log),
+      cutOff: () => transport.cutOff(),
     };
     const token = new HeldToken({ access, engine, socket });
-    let holder = clientAt(address);
+    const memory = new ConnectionMemory(socket, transport);
     const extra: Extra = {
       ...from,
-      socket,
+      transport,
       client: null,
       signal: left.signal,
       subscriptions: new Set(),
       liveQueries: new Set(),
-      roundedNumber: null,
-      memory: null,
       mutations: new Set(),
       beforeResult: () => token.beforeResult(),
       refuse: (problem) => refuse(socket, problem),
@@ -297,30 +274,27 @@ export class WebSocketEndpoint {
           this.#connected.giveBack(holder);
           holder = client.name;
         }
-        extra.client = client;
         extra.token = given;
+        if (!memory.moveTo(open(), extra)) return false;
+        extra.client = client;
         token.hold(extra, client, given);
         return true;
       },
     };
-    const open = (): Reservation => engine.budget.open(holder);
-    countUnfinishedMessages({
-      socket,
-      connection,
-      open,
-      onRefused: () => end(socket, closeCodes.tryAgainLater, 'no memory left for this client'),
-    });
-    const transport = transportOf(extra, open, log);
+    // What the visitors at its address hold must not keep a person from saying who they are.
+    memory.moveTo(engine.budget.open(`connecting ${holder}`, holder), extra);
+    countUnfinishedMessages({ socket, connection, open, evict: transport.evict, onRefused: refuseForMemory });
     // A subscription on a node that is cut off from the cluster is silent, as if nothing happened. The pong shows the difference.
-    const onPing = (payload: unknown = pongOf(engine, extra)): Promise<void> =>
-      transport.send(JSON.stringify({ type: 'pong', payload })) as Promise<void>;
-    const closed = this.#protocol.opened({ ...transport, onPing }, extra);
+    const onPing = (payload: unknown = pongOf(engine, extra)) =>
+      transport.send(JSON.stringify({ type: 'pong', payload }));
+    const closed = this.#protocol.opened(Object.assign(transport, { onPing }), extra);
     const stopPinging = keepAlive(socket);
     slowConsumers.watch(consumer);
     socket.on('error', (error) => log.debug({ err: error }, 'a WebSocket connection broke'));
     socket.once('close', (code, reason) => {
       stopPinging();
       token.letGo();
+      memory.release();
       slowConsumers.forget(consumer);
       this.#connected.giveBack(holder);
       left.abort();
@@ -395,105 +369,46 @@ function track(execution: Promise<unknown>, running: Set<Promise<unknown>>): voi
   void execution.finally(() => running.delete(execution));
 }
 
-/** How the message of an empty result ends. Such a message is dropped. */
-const emptyResult = '"type":"next","payload":{}}';
-
 const empty = (): ExecutionResult => ({});
 
-/**
- * Results are sent from here, and the protocol library gets empty ones. It takes no JSON text, and would keep each result
- * of a stream in memory until the next one.
- */
-function sendResult(result: ExecutionResult, id: string, socket: WebSocket): Promise<void> {
-  const [before, data, after] = resultPieces(result) ?? [
-    '',
-    JSON.stringify({ ...result, errors: result.errors?.map(withoutHttp) }),
-    '',
-  ];
-  const head = `{"id":${JSON.stringify(id)},"type":"next","payload":${before}`;
-  return send(
-    socket,
-    data.length > shortTextLengthMax ? joinedBytes([head, data, after, '}'], 'utf8') : `${head}${data}${after}}`,
-  );
+/** The memory of a connection itself. It counts for the IP address until the client has identified itself. */
+class ConnectionMemory {
+  readonly #socket: WebSocket;
+  readonly #transport: WebSocketTransport;
+  #reservation: Reservation | null = null;
+
+  constructor(socket: WebSocket, transport: WebSocketTransport) {
+    this.#socket = socket;
+    this.#transport = transport;
+  }
+
+  /** Closes the connection, and returns false, if there is no room for it. */
+  moveTo(reservation: Reservation, { headerToken, origin, token }: Extra): boolean {
+    this.release();
+    this.#reservation = reservation;
+    const characters = (headerToken?.length ?? 0) + (origin?.length ?? 0) + (token?.length ?? 0);
+    const hasRoom = reservation.tryKeep(
+      'connection',
+      estimatedBytes.webSocket + characters * estimatedBytes.perCharacter,
+    );
+    if (hasRoom) reservation.evictBy(this.#transport.evict);
+    else refuseForMemory(this.#socket, reservation);
+    return hasRoom;
+  }
+
+  release(): void {
+    this.#reservation?.release();
+  }
 }
 
-/** A connection as the protocol library sees it. Each message holds its memory until all answers to it have been sent. */
-function transportOf(extra: Extra, open: () => Reservation, log: Log): Parameters<Server<Extra>['opened']>[0] {
-  const { socket } = extra;
-  return {
-    protocol: socket.protocol,
-    send: (text) => (text.endsWith(emptyResult) ? undefined : sendCounted(socket, text, open)),
-    close: (code, reason) => socket.close(code, reason),
-    onMessage: (take) => {
-      socket.on('message', (data) => {
-        // Messages on a connection that is being closed are ignored.
-        if (socket.readyState !== socket.OPEN) return;
-        // `ws` delivers text and binary messages as Buffers by default.
-        const bytes = Buffer.isBuffer(data) ? data : Buffer.alloc(0);
-        const text = bytes.toString('utf8');
-        const tooLarge = jsonTextError(text);
-        if (tooLarge !== null) return socket.close(closeCodes.tooLarge, tooLarge.message);
-        extra.roundedNumber = roundedNumber(text, 'payload', 'variables');
-        const memory = open();
-        const hasRoom =
-          memory.tryResize('body', bytes.length * estimatedBytes.perBodyByte) &&
-          memory.tryResize('request', parsedRequestBytes(bytes));
-        extra.memory = hasRoom ? memory : null;
-        if (!hasRoom) memory.release();
-        // Even the refusals would pile up.
-        if (!hasRoom && socket.bufferedAmount > 0) return cutOff(socket, log);
-        void take(text)
-          .catch((error: unknown) => {
-            log.error({ err: error }, 'a WebSocket message could not be handled');
-            socket.close(closeCodes.internalError, 'Internal server error');
-          })
-          .finally(() => memory.release());
-      });
-    },
-  };
-}
-
-/** An error as clients see it. The HTTP status does not exist over WebSocket. */
-function withoutHttp(error: GraphQLError): GraphQLFormattedError {
-  const { http: _http, ...extensions } = error.extensions;
-  return { ...error.toJSON(), extensions };
-}
-
-/** Resolves when the operating system has accepted the data. So the next result of a stream waits for a client that reads slowly. */
-function send(socket: WebSocket, text: string | Buffer): Promise<void> {
-  return new Promise((resolve) => {
-    if (socket.readyState !== socket.OPEN) return resolve();
-    // An error closes the connection, which ends its operations.
-    return socket.send(text, { binary: false }, () => resolve());
-  });
-}
-
-/** The same for a message that is no result. The errors of a document may be far longer than the document. */
-function sendCounted(socket: WebSocket, text: string, open: () => Reservation): Promise<void> {
-  const sending = send(socket, text);
-  if (socket.bufferedAmount === 0) return sending;
-  const memory = open();
-  memory.resize('answer', text.length * estimatedBytes.perBodyByte);
-  return sending.finally(() => memory.release());
-}
-
-/**
- * Disconnects a client that does not read. The close frame with the reason is queued behind the unsent data, so the connection is ended
- * without waiting for the client's response.
- */
-function cutOff(socket: WebSocket, log: Log): void {
-  log.warn({ unsentBytes: socket.bufferedAmount }, 'a WebSocket client that did not read was disconnected');
-  end(socket, closeCodes.tryAgainLater, 'too slow');
+function refuseForMemory(socket: WebSocket, memory: Reservation): void {
+  const isFull = memory.refusal() === nodeIsFull;
+  end(socket, closeCodes.tryAgainLater, isFull ? 'this node is full' : 'no memory left for this client');
 }
 
 function refuse(socket: WebSocket, problem: TokenProblem | GraphError): void {
   if (typeof problem === 'string') end(socket, closeCodes.forbidden, tokenProblems[problem]);
   else end(socket, closeCodes.tryAgainLater, `the token could not be checked: ${problem.code}`);
-}
-
-function end(socket: WebSocket, code: number, reason: string): void {
-  socket.close(code, reason);
-  setTimeout(() => socket.terminate(), 1_000).unref();
 }
 
 /** Tells a client that speaks another subprotocol, or none, which one to use. */
@@ -545,5 +460,5 @@ function socketToken(parameters: Readonly<Record<string, unknown>> = {}): string
   const given = sources
     .flatMap((source) => tokenNames.map((name) => source[name]))
     .find((value) => typeof value === 'string');
-  return typeof given === 'string' ? given.replace(/^Bearer +/i, '').trim() : undefined;
+  return typeof given === 'string' ? ownCopy(given.replace(/^Bearer +/i, '').trim()) : undefined;
 }

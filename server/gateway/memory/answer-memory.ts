@@ -1,6 +1,7 @@
 import { bound } from '#server/graph/bound.ts';
 import { estimatedBytes } from './estimates.ts';
-import { noMemory, type Reservation } from './memory-budget.ts';
+import { noMemory } from './memory-errors.ts';
+import type { Reservation } from './reservation.ts';
 
 /** An answer takes its memory in steps of at least this size. The first needs no permission. */
 const stepBytes = { first: bound(8 * 1024, { small: 128 }), later: bound(32 * 1024, { small: 256 }) };
@@ -48,7 +49,7 @@ export class AnswerMemory {
     const [reservation, bytes] = [this.#reservation, commandBytes * estimatedBytes.perBodyByte];
     if (bytes <= reservation.bytesOf('body') + uncountedCommandBytesMax || reservation.tryResize('body', bytes)) return;
     return reservation.waitToResize('body', bytes).then((isGranted) => {
-      if (!isGranted) throw noMemory;
+      if (!isGranted) throw reservation.refusal();
     });
   }
 

@@ -1,7 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MemoryBudget, type MemoryUse } from './memory-budget.ts';
+import { MemoryBudget } from './memory-budget.ts';
 import { MemoryRetries } from './memory-retries.ts';
+import type { MemoryUse } from './reservation.ts';
+import { SharedMemory } from './shared-memory.ts';
 
 const mb = 2 ** 20;
 
@@ -31,8 +33,8 @@ test('one request at a time may be larger than the budget, and takes nothing fro
 
 test('a stream keeps neither the overdraft nor the reserve', () => {
   const { budget, take } = budgetOf(16);
-  expect(take('ada', 7, 'body')?.tryKeep(1)).toBe(false);
-  expect([budget.open('bob').tryKeep(6 * mb), budget.open('bob').tryKeep(1)]).toEqual([true, false]);
+  expect(take('ada', 7, 'body')?.tryKeep('kept', 1)).toBe(false);
+  expect([budget.open('bob').tryKeep('kept', 6 * mb), budget.open('bob').tryKeep('kept', 1)]).toEqual([true, false]);
 });
 
 test('a wait ends when memory is given back, or when its signal aborts', async () => {
@@ -60,7 +62,7 @@ test('requests whose bodies fill the share get the overdraft one after the other
 
 test('a document counts once, until its last request has ended', () => {
   const { budget } = budgetOf(16);
-  const document = { bytes: mb, users: 0, payer: '' };
+  const document = new SharedMemory(mb);
   const requests = ['ada', 'bob'].map((client) => budget.open(client));
   expect(requests.map((each) => each.tryShare(document))).toEqual([true, true]);
   const left = requests.map((each) => {
@@ -68,6 +70,34 @@ test('a document counts once, until its last request has ended', () => {
     return budget.stats().bytes;
   });
   expect(left).toEqual([mb, 0]);
+});
+
+test('the users of a document pay for it in similar parts, whoever comes and goes, and however it grows', () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.nat(40), fc.nat(1_000)), { size: 'large' }), (steps) => {
+      const { budget } = budgetOf(64);
+      const document = new SharedMemory(mb);
+      const users = new Map<number, ReturnType<MemoryBudget['open']>>();
+      for (const [nth, growth] of steps) {
+        users.get(nth)?.release();
+        if (!users.delete(nth))
+          users
+            .set(nth, budget.open(`client ${nth}`))
+            .get(nth)
+            ?.tryShare(document);
+        document.grow(growth);
+        expect(budget.stats().bytes).toBe(users.size === 0 ? 0 : document.bytes);
+        for (const { bytes } of users.values())
+          expect(bytes).toBeLessThanOrEqual((4 * document.bytes) / users.size + 2_048);
+      }
+    }),
+  );
+});
+
+test('watched values leave room for streams', () => {
+  const { budget } = budgetOf(24);
+  for (let nth = 0; nth < 1_000; nth++) budget.open(`client ${nth}`).tryKeep('watched', 10_000);
+  expect(budget.stats().bytes / mb).toBeCloseTo(4, 1);
 });
 
 test('all requests but the largest stay within the budget, and nothing is left when they have ended', () => {

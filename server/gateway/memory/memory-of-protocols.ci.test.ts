@@ -6,7 +6,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { clientAt } from '../http/client-addresses.ts';
 import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
-import { memoryWaitMsMax } from './memory-budget.ts';
+import { estimatedBytes } from './estimates.ts';
+import { memoryWaitMsMax } from './reservation.ts';
 
 const mb = 2 ** 20;
 
@@ -49,9 +50,10 @@ async function served(statuses = 1) {
     return { socket, ask: (query: string) => ask({ id: '1', type: 'subscribe', payload: { query } }) };
   };
   const unread = (request: string) => {
-    const socket = connect(gateway.port, '127.0.0.1');
+    const socket = connect(gateway.port, '127.0.0.1').on('error', () => {});
     onTestFinished(() => void socket.destroy());
     socket.write(request);
+    return socket;
   };
   return { gateway, stats: () => budget.stats(), occupy, post, unread, webSocket };
 }
@@ -69,6 +71,13 @@ test.each<[string, (node: Served) => Promise<string>]>([
   ['an answer over WebSocket', async ({ webSocket }) => (await webSocket()).ask(texts(1))],
   ['a live query', async ({ webSocket }) => (await webSocket()).ask(`query @live ${texts(1)}`)],
   ['a body', async ({ gateway }) => (await gateway.post(padded)).text],
+  [
+    'a body without a length',
+    async ({ gateway }) => {
+      const [headers, body] = [{ 'content-type': 'application/json' }, JSON.stringify({ query: padded })];
+      return (await gateway.fetch('/graphql', { method: 'POST', headers, body, chunked: true })).text;
+    },
+  ],
   ['a message', async ({ webSocket }) => (await webSocket()).ask(padded)],
 ])('%s waits until the share of its client has room', async (_, ask) => {
   const node = await served();
@@ -152,4 +161,19 @@ test('a command that is much larger than its request waits until the share has r
   await expect.poll(() => stats().waits).toBe(1);
   occupied.release();
   expect((await answer).text).toContain('"ids":["');
+});
+
+test('requests that wait behind others on a connection count, also those that need no memory of their own', async () => {
+  const { occupy, stats, unread } = await served(20);
+  const health = 'GET /health/live HTTP/1.1\r\nhost: localhost\r\n\r\n';
+  const socket = unread(get(texts(2)));
+  await expect.poll(() => stats().bytes).toBeGreaterThan(19e6);
+  const before = stats().bytes;
+  socket.write(health.repeat(100));
+  await expect.poll(() => stats().bytes - before).toBeGreaterThan(100 * estimatedBytes.request);
+  occupy(8);
+  unread(health.repeat(2))
+    .resume()
+    .on('close', () => socket.destroy());
+  await once(socket, 'close');
 });

@@ -2,7 +2,8 @@ import { FairPool } from '#consensus/collections/fair-pool.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { endedWith } from '../execution/result-stream.ts';
 import { AnswerMemory } from './answer-memory.ts';
-import { memoryWaitMsMax, noMemory, type Reservation } from './memory-budget.ts';
+import { noMemory } from './memory-errors.ts';
+import { memoryWaitMsMax, type Reservation } from './reservation.ts';
 
 interface Attempts<Result> {
   readonly reservation: Reservation;
@@ -38,7 +39,7 @@ export class MemoryRetries {
     };
     reservation.setQueued(true);
     try {
-      return await this.#turns.run(reservation.client, () => repeat(wantedBytes), ended.signal);
+      return await this.#turns.run(reservation.holder.client, () => repeat(wantedBytes), ended.signal);
     } finally {
       reservation.setQueued(false);
       clearTimeout(timer);

@@ -13,6 +13,7 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { associationTypeName } from '#server/graph/schema-names.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
+import { estimatedBytes } from '../memory/estimates.ts';
 import { boundedList, declaredAssociation, declaredEntity } from './arguments.ts';
 import { StreamEnd, type ResolverMap, type StreamEvent } from './resolver.ts';
 
@@ -118,33 +119,84 @@ function follow<Followed extends EntityChange | AssociationChange>(
   args: { readonly fromCommit?: number | null },
   wanted: Wanted<Followed>,
 ): AsyncIterable<StreamEvent<Followed>> {
+  const { memory } = context.request;
+  // The ids are in a set, and the node notes the subscription under each.
+  const bytes = estimatedBytes.changes + 2 * estimatedBytes.watched * (wanted.topics?.size ?? 0);
+  if (memory?.tryKeep('kept', memory.bytesOf('kept') + bytes) === false) throw memory.refusal();
   // Commits are counted from 1, and a client that has received none may count from 0.
   const first = args.fromCommit ?? context.fromCommit;
   const fromCommit = first === null ? null : (Math.max(1, first) as LogIndex);
-  const changes = context.service.changes({ fromCommit, topics: wanted.topics, signal: context.signal });
-  return chosen(changes, wanted, context);
+  const { service, signal } = context;
+  return chosen(
+    (from) => service.changes({ fromCommit: from ?? fromCommit, topics: wanted.topics, signal }),
+    wanted,
+    context,
+  );
 }
 
+/** A subscription takes this many changes of a commit at once. It reads the commit again for more. */
+export const changesAtOnceMax = 1_000;
+
+/**
+ * It keeps only the changes that are still to be sent, and not their commit. Slow clients would otherwise keep commits
+ * in memory that the node has dropped. `open`: follows the log from a commit, or without one from the client's.
+ */
 async function* chosen<Followed extends EntityChange | AssociationChange>(
-  changes: AsyncIterable<ChangeEvent>,
-  { read, isWanted }: Wanted<Followed>,
-  context: Pick<OperationContext, 'visibleChanges'>,
+  open: (from?: LogIndex) => AsyncIterable<ChangeEvent>,
+  wanted: Wanted<Followed>,
+  context: Pick<OperationContext, 'request' | 'visibleChanges'>,
 ): AsyncGenerator<StreamEvent<Followed>> {
-  for await (const event of changes) {
-    if (event.kind === 'gone')
-      throw new StreamEnd(
-        'HISTORY_GONE',
-        `changes from commit ${event.index} on are no longer available: read the data again and subscribe from there`,
-      );
-    const { commit, effects } = event;
-    const visible = context.visibleChanges();
-    for (const effect of effects) {
-      const value = read(effect, commit, effects);
-      if (value === null || !isWanted(value)) continue;
-      const change = { about: value, isRemoval: value.kind === 'REMOVED' };
-      if (visible === null || (await visible.isVisible(change, commit.index))) yield { value, atLeast: commit.index };
+  const { memory } = context.request;
+  let rest: Position | null = null;
+  do {
+    const from: Position | null = rest;
+    rest = null;
+    for await (const event of open(from?.commit)) {
+      const taken: Taken<Followed> = take(event, wanted, from);
+      const [visible, keptBytes] = [context.visibleChanges(), memory?.bytesOf('kept') ?? 0];
+      memory?.resize('kept', keptBytes + taken.changes.length * estimatedBytes.change);
+      for (const value of taken.changes) {
+        const [change, { index }] = [{ about: value, isRemoval: value.kind === 'REMOVED' }, value.commit];
+        if (visible === null || (await visible.isVisible(change, index))) yield { value, atLeast: index };
+      }
+      memory?.resize('kept', keptBytes);
+      if ((rest = taken.rest) !== null) break;
     }
+  } while (rest !== null);
+}
+
+/** An effect in the log. */
+interface Position {
+  readonly commit: LogIndex;
+  readonly effect: number;
+}
+
+interface Taken<Followed> {
+  readonly changes: readonly Followed[];
+  /** Where the commit goes on. Null: it has no more wanted changes. */
+  readonly rest: Position | null;
+}
+
+function take<Followed>(
+  event: ChangeEvent,
+  { read, isWanted }: Wanted<Followed>,
+  from: Position | null,
+): Taken<Followed> {
+  if (event.kind === 'gone')
+    throw new StreamEnd(
+      'HISTORY_GONE',
+      `changes from commit ${event.index} on are no longer available: read the data again and subscribe from there`,
+    );
+  const { commit, effects } = event;
+  const first = from?.commit === commit.index ? from.effect : 0;
+  const changes: Followed[] = [];
+  for (const [position, effect] of effects.entries()) {
+    const value = position < first ? null : read(effect, commit, effects);
+    if (value === null || !isWanted(value)) continue;
+    if (changes.length === changesAtOnceMax) return { changes, rest: { commit: commit.index, effect: position } };
+    changes.push(value);
   }
+  return { changes, rest: null };
 }
 
 function entityChange(effect: Effect, commit: Commit): EntityChange | null {

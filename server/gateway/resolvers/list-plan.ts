@@ -15,6 +15,7 @@ import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/whe
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { OperationContext } from '../context/operation-context.ts';
+import { documentBytes } from '../memory/estimates.ts';
 import type { ConnectionArguments } from './connections.ts';
 import { filterableOf, hasShortenedBound } from './filterable.ts';
 import { isForLoop, planLoop, type LoopPlan } from './loop-plan.ts';
@@ -62,6 +63,8 @@ interface SharedPlan {
   readonly plan: Omit<ListPlan, 'withForm'>;
   /** Its conditions compare with more of a text than an index holds. */
   readonly isPartial: boolean;
+  /** What the document has counted for the plans of this field: the size of the largest. */
+  readonly paidBytes: number;
   /** It holds while the following members stay the same. */
   readonly key: string;
   readonly association: FilteredList['association'];
@@ -70,7 +73,7 @@ interface SharedPlan {
   readonly formOf: FormOf;
 }
 
-/** The cache of documents bounds these plans. */
+/** These plans count as memory of their documents. */
 const sharedPlans = new WeakMap<FieldNode, SharedPlan>();
 /** A plan is not kept if the JSON of its arguments is longer. */
 const keyLengthMax = 2_000;
@@ -92,12 +95,16 @@ export function planList(
       shared.stored !== context.storedSchema() ||
       shared.formOf !== formOf
     ) {
+      const paidBytes = shared?.paidBytes ?? 0;
+      const unpaidBytes = Math.max(0, documentBytes.plan + key.length * documentBytes.planCharacter - paidBytes);
       shared = {
+        paidBytes: paidBytes + unpaidBytes,
         key,
         association: list.association,
         ...newPlan(context, filterableOf(context, info, list), list, args, formOf),
       };
-      if (node && key.length <= keyLengthMax) sharedPlans.set(node, shared);
+      const isKept = key.length <= keyLengthMax && (unpaidBytes === 0 || info.keep?.(unpaidBytes) === true);
+      if (node && isKept) sharedPlans.set(node, shared);
     }
     if (shared.isPartial) context.markPartial('where');
     return { withForm, ...shared.plan };
@@ -117,7 +124,7 @@ function newPlan(
   { type, association }: FilteredList,
   args: ListArguments,
   formOf: FormOf,
-): Omit<SharedPlan, 'key' | 'association'> {
+): Omit<SharedPlan, 'paidBytes' | 'key' | 'association'> {
   const { inForce } = context;
   const { since = null, until = null } = args;
   const hasTimes = association !== null && (since !== null || until !== null);

@@ -9,7 +9,10 @@ import type { OperationContext } from '../context/operation-context.ts';
 
 /** What a resolver learns of its field. Compiled operations (`operation-program.ts`) give no more, a whole path only to root fields, and the variables
  * only to fields whose arguments have some. */
-export type FieldInfo = Pick<GraphQLResolveInfo, 'schema' | 'path' | 'fieldNodes' | 'variableValues'>;
+export type FieldInfo = Pick<GraphQLResolveInfo, 'schema' | 'path' | 'fieldNodes' | 'variableValues'> & {
+  /** Counts memory that the resolver keeps for the field's node. False: it must not be kept. */
+  readonly keep?: (bytes: number) => boolean;
+};
 
 /**
  * The resolver of one field. The type is declared as a method, so that TypeScript lets each resolver declare narrower types for its parent

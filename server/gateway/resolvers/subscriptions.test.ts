@@ -5,6 +5,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { Results } from '../execution/result-stream.ts';
 import { at, TestGateway, type Data } from '../testing/test-gateway.ts';
+import { changesAtOnceMax } from './changes.ts';
 
 /** The next result of a stream, as a client sees it. */
 async function next(stream: Results): Promise<Data> {
@@ -36,6 +37,27 @@ test('a read that does not get as far as its event says so, and leaves nothing o
 });
 
 describe('changes', () => {
+  test('of one commit are all sent, each once, although they are not all taken at once', async () => {
+    const gateway = new TestGateway();
+    const ada = await gateway.user('ada');
+    const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+    const users = Array.from({ length: 600 }, (_, nth) => ({ createUser: { handle: `u${nth}`, name: 'U' } }));
+    const others = at(await gateway.data(batch, { operations: users }), 'batch', 'ids') as readonly string[];
+    const query = 'subscription ($from: [ID!]!) { associationsChanged(from: $from) { kind from to } }';
+    const stream = await gateway.subscribe(query, { from: [ada, ...others] });
+    const first = next(stream);
+    await gateway.data(batch, {
+      operations: others.map((friend) => ({ addAssociation: { from: ada, type: 'friend', to: friend } })),
+    });
+    await gateway.data(batch, { operations: [{ removeAssociation: { from: ada, type: 'friend', to: others[0] } }] });
+    const added: string[] = [];
+    for (let event = await first; JSON.stringify(event).includes('ADDED'); event = await next(stream))
+      added.push(JSON.stringify(event));
+    expect([added.length, new Set(added).size]).toEqual([1_200, 1_200]);
+    expect(added.length).toBeGreaterThan(changesAtOnceMax);
+    await stream.return();
+  });
+
   test('of an entity are sent in order, with what it is by then, and its removal', async () => {
     const gateway = new TestGateway();
     const ada = await gateway.user('ada');

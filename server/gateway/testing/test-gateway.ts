@@ -50,6 +50,7 @@ export const noCounters: GatewayCounters = {
   liveQueryPolled: () => {},
   exposeResponseCache: () => {},
   exposeMemoryBudget: () => {},
+  exposeDocuments: () => {},
 };
 
 /** A log that records its messages. */

@@ -9,6 +9,7 @@ import type { Session } from '#server/graph/evaluation/command.ts';
 import { nameOfPerson } from '#server/graph/person-names.ts';
 import { accountOf, isCurrentSession, sessionEnded } from './account.ts';
 import type { Entity } from '#server/graph/entity.ts';
+import { ownCopy } from '#server/graph/heap-bytes.ts';
 import { createdIn, type EntityId } from '#server/graph/identifiers.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
@@ -115,7 +116,7 @@ export class Sessions implements SessionCheck {
     if (known !== undefined && known.expiresAtMs > Date.now()) return this.#currentClient(known);
     return this.#read(token, 'requests').then(async (read) => {
       if (read === null) return (await this.#options.tokens.read(token, 'operator')) && operator;
-      this.#known.set(token, read);
+      this.#known.set(ownCopy(token), read);
       return this.#currentClient(read);
     });
   }

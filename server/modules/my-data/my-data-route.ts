@@ -26,7 +26,6 @@ import { fileLines } from './file-lines.ts';
 import type { DataLine } from './lines.ts';
 import { omissionsOf, PersonWalk, type ReadAsPerson } from './person-walk.ts';
 import { memoryOf } from '#server/gateway/http/request-memory.ts';
-import { noMemory } from '#server/gateway/memory/memory-budget.ts';
 
 const name = 'my-data';
 const perHourMax = 10;
@@ -190,7 +189,7 @@ async function send(exchange: Exchange, parts: AsyncIterable<readonly DataLine[]
     if (lines.length > 0 || performance.now() - writtenAtMs > silentMsMax) {
       const part = Buffer.from(lines.map(jsonLine).join('') || ' ');
       if (!memory.tryResize('answer', part.length) && !(await memory.waitToResize('answer', part.length)))
-        throw noMemory;
+        throw memory.refusal();
       if (!response.write(part)) await once(response, 'drain', { signal });
       writtenAtMs = performance.now();
     }
