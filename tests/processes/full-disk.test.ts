@@ -2,11 +2,12 @@
 // Method: real processes. The output of one goes to /dev/full; the folders of the others are small file systems that are filled.
 import { execFileSync } from 'node:child_process';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
+import { keepAssets } from '#server/gateway/pages/kept-assets.ts';
 import {
   ask,
   askForData,
@@ -176,6 +177,17 @@ describe.runIf(mayMount)('on a full disk', { timeout: 120_000 }, () => {
     free(node);
     await cluster.waitUntilReady(patiently.timeout);
     await people.expectAt(node);
+  });
+
+  test('copies of the pages leave the space that the node needs', async () => {
+    const [dataFolder, pages] = [testFolder(), testFolder()];
+    mountSmall(dataFolder);
+    onTestFinished(() => void execFileSync('umount', ['--lazy', dataFolder]));
+    mkdirSync(join(pages, 'assets'));
+    for (const name of ['one-Bx7kQ2mP.js', 'two-C9aLr4Zt.js'])
+      writeFileSync(join(pages, 'assets', name), Buffer.alloc(23 * 2 ** 20));
+    await keepAssets({ dataFolder, pages });
+    expect(readdirSync(join(dataFolder, 'pages'))).toHaveLength(1);
   });
 
   test('jobs wait, and then run once', async () => {
