@@ -55,6 +55,8 @@ export async function buildProgram(outDir: string): Promise<void> {
           instaface: 'server/command-line/instaface.ts',
           // The exports of the package.
           library: 'server/embedded/library.ts',
+          // What runs on a server of `deploy`.
+          'small-server': 'server/small-server/server-program.ts',
           // A thread or process is started by the name of its file.
           'gateway-thread': 'server/node/gateway-thread.ts',
           'function-thread': 'server/functions/function-thread.ts',

@@ -3,7 +3,7 @@ import { existsSync, accessSync, constants } from 'node:fs';
 import { mkdtemp, open, rm, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { randomBytes } from 'node:crypto';
-import { isWildcard, writeAddress, listenError } from '#server/config/address.ts';
+import { localUrl, writeAddress, listenError } from '#server/config/address.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { ConfigError, type Config, type PeerAddress } from '#server/config/config.ts';
 import { unknownVariables, type ConfigInput } from '#server/config/config-source.ts';
@@ -114,12 +114,6 @@ async function checkPort(
     advice: `the address must be one of this machine: 127.0.0.1, one that \`ip address\` shows, or 0.0.0.0`,
   };
   return problem('PORT', subject, remedies[code] ?? other);
-}
-
-/** The address at which this machine reaches a node that listens there. */
-function localUrl({ host, port }: PeerAddress): string {
-  const loopback = host === '::' ? '::1' : '127.0.0.1';
-  return `http://${writeAddress({ host: isWildcard(host) ? loopback : host, port })}`;
 }
 
 /** Only running nodes know how far their logs reach, so there is no finding without one. */

@@ -1,7 +1,7 @@
 /** `init`: writes the files of `docs/starter-app`, their types and new secrets into the folder of an app. It replaces no file. */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { functionFiles, functionTypesFile, queryTypesFile, usualPathIn } from '#server/config/own-schema.ts';
 import { isProgram, programFolder } from '#server/config/program-folder.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -13,17 +13,16 @@ import { secretFiles } from './start/development-secrets.ts';
 
 const starterFolder = join(programFolder, 'docs', 'starter-app');
 const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts', 'tsconfig.json'];
+const deployScript = 'small-server/deploy.sh';
 const deploymentFiles = [
   'Dockerfile',
   'docker-compose.yml',
   'defaults.env',
   'nginx.conf',
   'small-server/Caddyfile',
-  'small-server/deploy.sh',
-  'small-server/install.sh',
+  deployScript,
   'small-server/instaface-backup.service',
   'small-server/instaface.service',
-  'small-server/instaface.sh',
   'small-server/node.env',
   '.dockerignore',
   '.gitignore',
@@ -39,7 +38,9 @@ export function initCommand(folder: string): string {
   const manifest = readManifest(folder);
   // The sample functions would keep a node with another schema from starting, and the other way round.
   const hasApp = usualPathIn(folder) !== null || functionFiles.some((name) => existsSync(join(folder, name)));
-  const templates = [...(hasApp ? [] : sampleFiles), ...deploymentFiles].map((name) => [name, template(name)] as const);
+  const templates = [...(hasApp ? [] : sampleFiles), ...deploymentFiles].map(
+    (name) => [name, name === deployScript ? deployScriptFor(folder) : template(name)] as const,
+  );
   const made = { ...(!hasApp && sampleTypes()), ...newSecrets() };
   const keepsTsconfig = !hasApp && existsSync(join(folder, 'tsconfig.json'));
   mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
@@ -78,6 +79,16 @@ function isObject(value: unknown): value is Members {
 /** Templates have no dot in front, since npm does not pack a `.gitignore`. */
 function template(name: string): string {
   return readFileSync(join(starterFolder, name.replace(/^\./, '')), 'utf8');
+}
+
+/** In a workspace, under Plug'n'Play or beside a clone, the package is not in the app's `node_modules`. The script then also looks where it is now. */
+function deployScriptFor(folder: string): string {
+  const text = template(deployScript);
+  if (existsSync(join(folder, 'node_modules', 'instaface'))) return text;
+  const path = relative(folder, programFolder)
+    .replaceAll(sep, '/')
+    .replaceAll("'", String.raw`'\''`);
+  return text.replace(/^package=.*\n/m, (line) => `${line}[ -e "$package" ] || package='${path}'\n`);
 }
 
 /** What `types` and `schema` write for the sample, so that an editor knows its types before the first start. */

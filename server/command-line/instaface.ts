@@ -41,6 +41,16 @@ program
   });
 
 program
+  .command('deploy')
+  .description('build the app in this folder, and install it on Debian servers, one after the other')
+  .argument('<servers...>', 'as ssh takes them, such as root@app.example.org')
+  .option('--wait <seconds>', 'how long a node may take to become ready', wholeNumber(10, 86_400), 600)
+  .action(async (servers: readonly string[], { wait }) => {
+    const { deploy } = await import('#server/small-server/deploy.ts');
+    await deploy({ folder: workingFolderOf(process.env), servers, waitSeconds: wait });
+  });
+
+program
   .command('test')
   .description('run the tests of an app with the Node that Instaface uses')
   .argument('[arguments...]', 'options and files for `node --test`')

@@ -38,6 +38,12 @@ export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::' || host === '';
 }
 
+/** The address at which this machine reaches a node that listens there. */
+export function localUrl({ host, port }: PeerAddress): string {
+  const loopback = host === '::' ? '::1' : '127.0.0.1';
+  return `http://${writeAddress({ host: isWildcard(host) ? loopback : host, port })}`;
+}
+
 /** Reads `id=value,id=value` as a map; null if an item is invalid or an id occurs twice. */
 export function readPairs(text: string): ReadonlyMap<string, string> | null {
   const pairs = new Map<string, string>();

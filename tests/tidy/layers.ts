@@ -143,6 +143,10 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [...engine, 'server/client', 'server/modules', 'server/node'],
     packages: ['node:', 'graphql'],
   },
+  'server/small-server': {
+    imports: ['consensus/storage', 'server/client', 'server/import-export/text', 'server/config', 'server/node'],
+    packages: ['node:', '@balena/dockerignore'],
+  },
   'server/command-line': {
     imports: [
       ...engine,
@@ -152,6 +156,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'bot',
       'server/import-export/transfer',
       'server/node',
+      'server/small-server',
     ],
     packages: ['node:', 'commander', 'cli-progress', 'graphql-ws', 'ws'],
   },

@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readEnvFile, type EnvFile } from '#server/config/env-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { readEnvFile, type EnvFile } from './env-file.ts';
 
 export const secretFiles = { development: 'secrets/development.env', containers: 'secrets/app.env' } as const;
 
