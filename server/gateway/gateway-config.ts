@@ -21,6 +21,8 @@ type Settings =
   | 'publicUrls';
 
 type Limits =
+  | 'memoryBytes'
+  | 'gatewayThreads'
   | 'cacheBytesMax'
   | 'inFlightBytesMax'
   | 'responseCache'

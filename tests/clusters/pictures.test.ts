@@ -49,7 +49,7 @@ const storage = (service: InstafaceNode) => ({
   service,
   declarations,
   unusedBytesMax: 2 ** 30,
-  ...storageOf({}, { warn: () => undefined }),
+  ...storageOf({ limits: { gatewayThreads: 0, memoryBytes: 2 ** 30 } }, { warn: () => undefined }),
 });
 const addPicture = (node: InstafaceNode, file: Buffer): Promise<string> =>
   new FileUploads(storage(node)).add(ReadableStream.from([file]).values(), upload);

@@ -29,6 +29,8 @@ export const gatewayConfig: GatewayConfig = {
   timings: { slowOperationMs: 0, keepAliveMs: 65_000 },
   limits: {
     responseCache: 1,
+    memoryBytes: 2 ** 32,
+    gatewayThreads: 0,
     inFlightBytesMax: 2 ** 30,
     cacheBytesMax: 2 ** 23,
     requestBodyBytesMax: bodyBytesMax,

@@ -1,8 +1,10 @@
 /** The process that decodes pictures. See `decoder.ts`. */
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import type { Metadata, Sharp } from 'sharp';
 import { callsOver } from '#consensus/collections/process-calls.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
+import { lackOfMemory, outOfMemorySignal } from './decoder-limits.ts';
+import { decodingBytes, type Work } from './decoding-memory.ts';
 import { picturePixelsMax, scaledTo, type CopySize, type Dimensions, type PictureSize } from './picture-sizes.ts';
 import { stripMetadata, withOrientation, withPngColours } from './strip-metadata.ts';
 
@@ -11,6 +13,10 @@ export interface DecoderTask {
   readonly input: Uint8Array | string;
   /** The size of the copy. If it is null, only the header is read, and the result has no bytes. */
   readonly size: CopySize | null;
+  /** The copies that may be asked for later. A picture is refused if one of them could not be made. */
+  readonly laterSizes?: readonly CopySize[];
+  /** By how much the process may grow. */
+  readonly bytesMax: number;
 }
 
 export interface Decoded {
@@ -21,11 +27,16 @@ export interface Decoded {
 type DecoderAnswer = Decoded | { readonly code: ErrorCode; readonly message: string };
 
 export interface DecoderCalls {
-  decode(task: DecoderTask): Promise<DecoderAnswer>;
+  /** `isSwollen`: the process keeps memory that it no longer needs, so it must be replaced. */
+  decode(task: DecoderTask): Promise<{ readonly answer: DecoderAnswer; readonly isSwollen: boolean }>;
 }
 
 /** To turn a picture, all its pixels must be in memory. A larger JPEG file leaves that to its viewer. */
 const turnedPixelsMax = 16_000_000;
+
+/** How much a process may keep from earlier pictures. The libraries do not return all of it to the system. */
+const keptBytesMax = 32 * 2 ** 20;
+const watchMs = 2;
 
 const loading = import('sharp').then(
   ({ default: sharp }) => {
@@ -39,7 +50,25 @@ const loading = import('sharp').then(
   () => null,
 );
 
-async function answerTo({ input, size }: DecoderTask): Promise<DecoderAnswer> {
+const idleBytes = loading.then(() => process.memoryUsage.rss());
+
+/**
+ * Ends the process if it grows beyond its limit. The header of a file may understate what it holds, and then the estimate is wrong. This thread is free
+ * to watch, since sharp works in another.
+ */
+async function watched(task: DecoderTask): ReturnType<DecoderCalls['decode']> {
+  const keptMax = (await idleBytes) + keptBytesMax;
+  const residentMax = process.memoryUsage.rss() + task.bytesMax;
+  // `process.exit` would wait for sharp.
+  const watch = setInterval(() => {
+    if (process.memoryUsage.rss() > residentMax) process.kill(process.pid, outOfMemorySignal);
+  }, watchMs);
+  const answer = await answerTo(task).finally(() => clearInterval(watch));
+  return { answer, isSwollen: process.memoryUsage.rss() > keptMax };
+}
+
+async function answerTo(task: DecoderTask): Promise<DecoderAnswer> {
+  const { input } = task;
   const bytes = typeof input === 'string' ? await readFile(input).catch(() => null) : Buffer.from(input);
   if (bytes === null)
     return { code: 'PICTURES_UNAVAILABLE', message: 'this node cannot read the picture from its disk' };
@@ -49,10 +78,11 @@ async function answerTo({ input, size }: DecoderTask): Promise<DecoderAnswer> {
   const message = isAnimatedAvif
     ? 'this animated AVIF file has no still image that can be read'
     : 'the file of the picture is damaged or incomplete';
-  return decode(bytes, size).catch(() => ({ code: 'BAD_INPUT', message }));
+  return decode(bytes, task).catch(() => ({ code: 'BAD_INPUT', message }));
 }
 
-async function decode(input: Buffer, size: DecoderTask['size']): Promise<DecoderAnswer> {
+async function decode(input: Buffer, task: DecoderTask): Promise<DecoderAnswer> {
+  const { bytesMax, laterSizes = [], size } = task;
   const sharp = await loading;
   if (sharp === null)
     return { code: 'PICTURES_UNAVAILABLE', message: 'this node cannot load the optional package sharp: install it' };
@@ -67,6 +97,13 @@ async function decode(input: Buffer, size: DecoderTask['size']): Promise<Decoder
   }
   const original = { width, height };
   if (size === null) return { original, copy: Buffer.alloc(0) };
+  const workOfFull = isEncodedAgain(input, metadata, bytesMax) ? 'encode' : 'strip';
+  const refusalOf = (works: readonly Work[]): DecoderAnswer | null => {
+    const bytes = Math.max(...works.map((work) => decodingBytes(input, metadata, work)));
+    return bytes > bytesMax ? lackOfMemory(`this picture of ${width} × ${height} pixels`, bytesMax) : null;
+  };
+  const refusal = refusalOf([size, ...laterSizes].map((each) => (each === 'full' ? workOfFull : each)));
+  if (refusal !== null) return refusal;
   // sharp writes no metadata unless it is asked to.
   const resize = (to: PictureSize) =>
     image
@@ -74,21 +111,28 @@ async function decode(input: Buffer, size: DecoderTask['size']): Promise<Decoder
       .webp({ effort: 2 })
       .toBuffer();
   if (size !== 'full') return { original, copy: await resize(size) };
-  const copy = losslessCopy(input, metadata);
+  const copy = workOfFull === 'strip' ? losslessCopy(input, metadata) : null;
   if (copy === null) {
     const whole = sharp(input, { ...options, ignoreIcc: metadata.format === 'png' });
-    return { original, copy: await encodeAgain(whole, input, metadata) };
+    return refusalOf(['encode']) ?? { original, copy: await encodeAgain(whole, input, metadata) };
   }
   // Only decoding shows whether a file is damaged.
   await resize('tiny');
   return { original, copy };
 }
 
-/** The file without its metadata. Null: it must be encoded again. */
-function losslessCopy(file: Buffer, { format, space, width, height, orientation = 1 }: Metadata): Buffer | null {
-  const isLargeJpeg = format === 'jpeg' && width * height > turnedPixelsMax;
-  // Browsers differ in how they show CMYK, and in whether they turn other formats than JPEG.
-  if ((space === 'cmyk' || orientation !== 1) && !isLargeJpeg) return null;
+/** Whether the full copy needs new pixels. Browsers differ in how they show CMYK, and in whether they turn other formats than JPEG. */
+function isEncodedAgain(file: Buffer, metadata: Metadata, bytesMax: number): boolean {
+  const { format, space, width, height, orientation = 1 } = metadata;
+  if (format === 'heif') return true;
+  if (space !== 'cmyk' && orientation === 1) return false;
+  return (
+    format !== 'jpeg' || (width * height <= turnedPixelsMax && decodingBytes(file, metadata, 'encode') <= bytesMax)
+  );
+}
+
+/** The file without its metadata. Null: its structure is damaged, so it must be encoded again. */
+function losslessCopy(file: Buffer, { format, orientation = 1 }: Metadata): Buffer | null {
   const copy = stripMetadata(file, format);
   return copy && orientation !== 1 ? withOrientation(copy, orientation) : copy;
 }
@@ -104,4 +148,6 @@ async function encodeAgain(image: Sharp, original: Buffer, { format, space }: Me
   return (format === 'gif' ? image.gif({ effort: 1 }) : image.webp({ quality: 90, effort: 2 })).toBuffer();
 }
 
-callsOver<object, DecoderCalls>(process, { decode: answerTo });
+callsOver<object, DecoderCalls>(process, { decode: watched });
+// If the machine runs out of memory, Linux is to end this process and not the node. Other systems lack the file.
+await writeFile('/proc/self/oom_score_adj', '1000', { flag: 'r+' }).catch(() => undefined);

@@ -3,6 +3,7 @@ import { extname, join } from 'node:path';
 import type { BirpcReturn } from 'birpc';
 import { callsOver } from '#consensus/collections/process-calls.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { decoderBytesFor, lackOfMemory, outOfMemorySignal } from './decoder-limits.ts';
 import type { Decoded, DecoderCalls, DecoderTask } from './decoder-process.ts';
 import { serialPool } from './pools.ts';
 
@@ -11,6 +12,8 @@ const taskMsMax = 60_000;
 const idleMsMax = 30_000;
 /** A process that fails is replaced at this age, since only a new one finds a package that was installed meanwhile. */
 const failingMsMax = 10_000;
+/** With these, glibc returns the memory of one picture before the next one needs it. */
+const allocator = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
 const onePixelGif = 'R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7';
 const failed = { code: 'PICTURES_UNAVAILABLE', message: 'decoding the picture has failed or taken too long' } as const;
 
@@ -34,8 +37,12 @@ class Decoder {
     return this.#queue.run(client, async () => {
       const started = (this.#started ??= this.#start());
       this.#endAfter(started, taskMsMax);
-      const answer = await started.calls.decode(task).catch(() => failed);
+      const { answer, isSwollen } = await started.calls.decode(task).catch(() => ({
+        answer: started.child.signalCode === outOfMemorySignal ? lackOfMemory('this picture', task.bytesMax) : failed,
+        isSwollen: false,
+      }));
       this.#endAfter(started, idleMsMax).unref();
+      if (isSwollen) this.stop();
       if (!('code' in answer)) return answer;
       if (answer.code === 'PICTURES_UNAVAILABLE' && performance.now() - started.atMs > failingMsMax) this.stop();
       throw new GraphError(answer.code, answer.message);
@@ -51,7 +58,7 @@ class Decoder {
     // It gets none of the node's secrets. It ends with the node, since then its channel closes.
     const child = spawn(process.execPath, [program], {
       // Under Yarn's Plug'n'Play, Node finds sharp only with these options.
-      env: 'pnp' in process.versions ? { NODE_OPTIONS: process.env['NODE_OPTIONS'] } : {},
+      env: { ...allocator, ...('pnp' in process.versions && { NODE_OPTIONS: process.env['NODE_OPTIONS'] }) },
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       windowsHide: true,
@@ -81,5 +88,9 @@ export const decoder = new Decoder();
 /** Decodes a picture in a new process, so that waiting uploads do not count as a failure. Rejects with GraphError. */
 export async function tryDecoder(): Promise<void> {
   const fresh = new Decoder();
-  await fresh.decode('check', { input: Buffer.from(onePixelGif, 'base64'), size: 'tiny' }).finally(() => fresh.stop());
+  const [input, bytesMax] = [
+    Buffer.from(onePixelGif, 'base64'),
+    decoderBytesFor({ gatewayThreads: 0, memoryBytes: 0 }),
+  ];
+  await fresh.decode('check', { input, size: 'tiny', bytesMax }).finally(() => fresh.stop());
 }

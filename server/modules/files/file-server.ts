@@ -33,6 +33,8 @@ export interface FileStorage {
   /** The folder for files on their way to or from the store. Null: this node has no store. */
   readonly scratch: ScratchFolder | null;
   readonly space: DiskSpace;
+  /** The memory for decoding one picture. */
+  readonly decoderBytesMax: number;
 }
 
 export function readFileEntity(reader: Reader, key: string): MaybePromise<Entity | null> {
@@ -125,15 +127,15 @@ export class FileServer {
   }
 
   async #resize(content: FileContent, size: CopySize, client: string): Promise<Buffer> {
+    const { decoderBytesMax: bytesMax, scratch, space, store } = this.#storage;
     if (content.kind === 'small')
-      return (await decoder.decode(client, { input: Buffer.from(content.data, 'base64'), size })).copy;
-    const { scratch, space, store } = this.#storage;
+      return (await decoder.decode(client, { input: Buffer.from(content.data, 'base64'), size, bytesMax })).copy;
     if (scratch === null) throw missingFile();
     const { copy } = await this.#downloads.run(client, () =>
       scratch.withFile(async (input) => {
         const { body } = await this.#original(content.name);
         await pipeline(body, createWriteStream(input));
-        return decoder.decode(client, { input, size });
+        return decoder.decode(client, { input, size, bytesMax });
       }),
     );
     // A store that is full can still be read. The failure is logged.

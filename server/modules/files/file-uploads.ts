@@ -6,9 +6,11 @@ import { authorizeAction } from '#server/gateway/rules/authorize-action.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import { sendingPictures } from '#server/graph/rules/actions.ts';
+import type { Decoded, DecoderTask } from './decoder-process.ts';
 import { decoder } from './decoder.ts';
 import { pictureUploadBytesMax, uploadBytesMax } from './file-limits.ts';
 import { readAs, readFileEntity, type FileStorage } from './file-server.ts';
+import type { CopySize } from './picture-sizes.ts';
 import { senderName } from './signed-urls.ts';
 import {
   checkedMediaType,
@@ -125,12 +127,12 @@ export class FileUploads {
     const [data, key] = [input.toString('base64'), keyOfPicture(input)];
     const sent = { data, ...senderInput(upload, input.length) };
     if (upload.isPrivate) {
-      const { original } = await decoder.decode(upload.client, { input, size: 'tiny' });
+      const { original } = await this.#decode(upload, { input, size: 'tiny' });
       await this.#commit('add-private-picture', { ...sent, ...original }, upload);
       return privateKeyOf(key);
     }
     // For clients of 0.3.0: it has checked only the first bytes of such a file, and has not needed sharp.
-    const decoded = await decoder.decode(upload.client, { input, size: null }).catch(() => null);
+    const decoded = await this.#decode(upload, { input, size: null }).catch(() => null);
     await this.#commit('add-picture', { ...sent, ...decoded?.original }, upload);
     return key;
   }
@@ -140,10 +142,17 @@ export class FileUploads {
       const { hash, size } = await receive({ head, rest }, input, upload);
       const key = upload.isPrivate ? privateKeyOf(hash) : hash;
       // Only decoding all of it shows whether a file is damaged.
-      const { original, copy } = await decoder.decode(upload.client, { input, size: 'tiny' });
+      const { original, copy } = await this.#decode(upload, { input, size: 'tiny' });
       const facts = { type: checkedMediaType(head), size, ...original };
       return this.#store({ key, input, size, tiny: copy, facts }, upload);
     });
+  }
+
+  /** A picture that is accepted must be usable in every size. Only a strict app makes a copy in full size. */
+  #decode({ client }: Upload, task: Pick<DecoderTask, 'input' | 'size'>): Promise<Decoded> {
+    const { declarations, decoderBytesMax: bytesMax } = this.#storage;
+    const laterSizes: readonly CopySize[] = declarations.rules?.isStrict === true ? ['large', 'full'] : ['large'];
+    return decoder.decode(client, { ...task, laterSizes, bytesMax });
   }
 
   #addFile(label: FileLabel, rest: Chunks, upload: Admitted): Promise<string> {

@@ -78,6 +78,24 @@ function* jpegParts(file: Buffer): Parts {
   yield slice(file, at, 2);
 }
 
+/** The samples of all colours for each pixel of a JPEG file, such as 1.5 for 4:2:0. Null if the file is damaged. */
+export function jpegSamplesPerPixel(file: Buffer): number | null {
+  try {
+    for (const part of jpegParts(file)) {
+      // The other codes from 0xc0 to 0xcf are those of frame headers.
+      const code = part.readUInt8(1);
+      if (code >> 4 !== 0xc || [0xc4, 0xc8, 0xcc].includes(code)) continue;
+      const factors = Array.from({ length: part.readUInt8(9) }, (_, nth) => part.readUInt8(11 + 3 * nth));
+      const [across, down] = [factors.map((each) => each >> 4), factors.map((each) => each & 0xf)];
+      const samples = factors.reduce((sum, each) => sum + (each >> 4) * (each & 0xf), 0);
+      return samples / (Math.max(...across) * Math.max(...down)) || null;
+    }
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+  }
+  return null;
+}
+
 /** Finds the next segment. It skips what a scan can contain: an escaped 0xff, padding, and restart markers. */
 function nextMarker(file: Buffer, start: number): number {
   for (let at = file.indexOf(0xff, start); at >= 0; at = file.indexOf(0xff, at + 1)) {
