@@ -2,7 +2,15 @@
  * The service that cleans up after an installation. It waits for the lock, so it runs when the installer has ended in any way: by a lost connection,
  * by a signal, or for lack of memory. It also runs at each boot.
  */
-import { appFolder, lockFile, nodeOfRelease, programOfRelease, switchFolder, trashFolder, unitFolder } from './places.ts';
+import {
+  appFolder,
+  lockFile,
+  nodeOfRelease,
+  programOfRelease,
+  switchFolder,
+  trashFolder,
+  unitFolder,
+} from './places.ts';
 import { run } from './programs.ts';
 import { changesIn, replaceFile } from './system-files.ts';
 import { backupUnit, nodeUnit, reloadUnits } from './systemd.ts';

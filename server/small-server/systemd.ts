@@ -10,21 +10,22 @@ export interface UnitState {
   /** Whether systemd has a valid file for it. */
   readonly isLoaded: boolean;
   readonly isRunning: boolean;
+  /** It has failed or restarted since `start` or `forgetFailures`. */
   readonly hasFailed: boolean;
   /** It is enabled, or somebody has started it. */
   readonly isWanted: boolean;
-  /** It changes with each start. The count of restarts is no use, since it outlives the version that has crashed. */
+  /** It changes with each start. */
   readonly invocation: string;
 }
 
 export async function stateOf(unit: string): Promise<UnitState> {
-  const properties = '--property=LoadState,ActiveState,SubState,UnitFileState,InvocationID';
+  const properties = '--property=LoadState,ActiveState,SubState,UnitFileState,InvocationID,NRestarts';
   const text = await run('systemctl', 'show', properties, unit);
   const value = (name: string): string => new RegExp(`^${name}=(.*)$`, 'm').exec(text)?.[1] ?? '';
   return {
     isLoaded: value('LoadState') === 'loaded',
     isRunning: value('SubState') === 'running',
-    hasFailed: value('ActiveState') === 'failed',
+    hasFailed: /^(failed|auto-restart)/.test(value('SubState')) || Number(value('NRestarts')) > 0,
     isWanted: value('UnitFileState').startsWith('enabled') || /^(active|activating)$/.test(value('ActiveState')),
     invocation: value('InvocationID'),
   };
@@ -40,8 +41,13 @@ export async function stop(...units: string[]): Promise<void> {
 
 /** Also if the unit has reached its limit of starts. Resolves to false if it fails: its journal has the cause. */
 export async function start(unit: string, verb: 'start' | 'restart' = 'start'): Promise<boolean> {
-  await attempt('systemctl', ['reset-failed', unit]);
+  await forgetFailures(unit);
   return (await attempt('systemctl', [verb, unit])).isOk;
+}
+
+/** Otherwise the crashes of the former version would count against the new one. */
+export async function forgetFailures(unit: string): Promise<void> {
+  await attempt('systemctl', ['reset-failed', unit]);
 }
 
 export async function reloadUnits(): Promise<void> {

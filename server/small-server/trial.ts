@@ -26,9 +26,10 @@ export async function whatWorks(settings: Settings): Promise<Working> {
   const site = siteUrlOf(settings);
   const isServing = (await stateOf(nodeUnit)).isRunning && (await healthAt(nodeUrlOf(settings), answerMsMax))?.ready;
   const hasProxy = site !== null && (await stateOf(proxyUnit)).isRunning;
+  const backup = await stateOf(backupUnit);
   return {
     node: isServing === true,
-    backup: (await stateOf(backupUnit)).isRunning,
+    backup: backup.isRunning && !backup.hasFailed,
     site: hasProxy && (await siteProblem(site)) === null ? site : null,
   };
 }
@@ -81,9 +82,9 @@ export async function checkServices(
   { backup, site }: Working,
   { settings, sinceMs }: Pick<NodeTrial, 'settings' | 'sinceMs'>,
 ): Promise<void> {
-  // It stays stopped if the new unit of the node no longer wants it.
+  // It may be stopped, if the new unit of the node no longer wants it.
   const state = await stateOf(backupUnit);
-  if (backup && !state.isRunning && (state.isWanted || !state.isLoaded || state.hasFailed))
+  if (backup && (state.hasFailed || !state.isLoaded))
     throw new UsageError(`${await journalOf(backupUnit, sinceMs)}\nThe service ${backupUnit} no longer runs.`);
   if (site === null || site !== siteUrlOf(settings)) return;
   for (const untilMs = performance.now() + steadyMs; ; await pause(lookMs)) {

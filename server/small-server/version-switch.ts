@@ -15,7 +15,17 @@ import { UsageError } from '#server/config/usage-error.ts';
 import { appFolder, home, switchFolder, trashFolder } from './places.ts';
 import { attempt, run } from './programs.ts';
 import { changesIn, contentOf, isOfProxy, replaceFile, restoreFile, type SystemFiles } from './system-files.ts';
-import { backupUnit, journalOf, nodeUnit, proxyUnit, reloadUnits, start, stateOf, stop } from './systemd.ts';
+import {
+  backupUnit,
+  forgetFailures,
+  journalOf,
+  nodeUnit,
+  proxyUnit,
+  reloadUnits,
+  start,
+  stateOf,
+  stop,
+} from './systemd.ts';
 
 export interface Version {
   /** It is moved. */
@@ -48,6 +58,7 @@ export async function beginSwitch(version: Version, { runsNode }: Pick<Plan, 'ru
     throw await failure(proxyUnit, 'Caddy does not start with the new Caddyfile.');
   // A running node loads parts of its package later, so it stops first.
   await stop(nodeUnit, backupUnit);
+  await forgetFailures(backupUnit);
   if (existsSync(appFolder)) renameSync(appFolder, former);
   renameSync(next, appFolder);
   if (runsNode && !(await start(nodeUnit))) throw await failure(nodeUnit, 'systemd cannot start the node.');

@@ -1,26 +1,18 @@
 // Goal: docs/small-server.md leads from the packed file to a safe app on one server, and from there to three machines. Method: its blocks run
 // in an empty folder, against servers with systemd and Debian's Caddy, which signs its own certificate. A person uses the app over HTTPS.
-import { execFileSync } from 'node:child_process';
-import { copyFileSync } from 'node:fs';
-import { join } from 'node:path';
 import sharp from 'sharp';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { photo } from '#server/modules/files/testing/photos.ts';
-import { codeBlocks } from '#tests/support/docs-blocks.ts';
-import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
 import * as s3 from '#tests/support/services/s3-server.ts';
-import { findProgram } from '#tests/support/services/service-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { root } from './examples.ts';
-import { newMachine, stepMsMax, type Machine } from './machine.ts';
+import { edit, newStarterApp, serversMissing, site, siteAddress, until } from './deployed-app.ts';
+import { stepMsMax, type Machine } from './machine.ts';
 import { startMariadb } from './mariadb.ts';
-import { describePage } from './page.ts';
-import { connectServers, newServer, ownAddress, type Server } from './servers.ts';
+import { describePage, testMsMax } from './page.ts';
+import { newServer, ownAddress, type Server } from './servers.ts';
 
-const site = 'https://app.example.org';
-const siteAddress = '10.0.0.8';
 const backups = '/var/lib/instaface/backups';
 const secret = 'an $example # secret';
 /** At full length, they are more than the cache holds. */
@@ -98,12 +90,7 @@ const asAda = (machine: Machine, steps: string): Promise<string> =>
 const countNotes = async (machine: Machine, word: string): Promise<number> =>
   Number(await asAda(machine, `console.log((await graph.query(found('${word}'))).notes.nodes.length);`));
 
-const until = (machine: Machine | Server, command: string) => waitFor(command, () => machine.run(command), stepMsMax);
-
-const services =
-  findProgram(['caddy'], 'version') === null || findProgram(['systemctl'], '--version') === null
-    ? ({ kind: 'none', reason: 'needs caddy and systemd' } as const)
-    : s3.findS3Server();
+const services = serversMissing ?? s3.findS3Server();
 
 describePage('docs/small-server.md', (page) => {
   const [install = '', deploy = '', status = ''] = page.takeAll('Deploy', 'sh');
@@ -118,88 +105,79 @@ describePage('docs/small-server.md', (page) => {
 
   /** The servers have no way to the packages of Debian, but see those of this computer. */
   async function newSite(machine: Machine): Promise<Server> {
-    expect(install).toContain('apt-get install -y caddy curl');
+    expect(install).toContain('apt-get install -y caddy');
     const server = await newServer(machine, siteAddress);
     await server.run('systemctl enable --now caddy');
     return server;
   }
 
   describeWithService('on servers', services, (store: s3.S3Program) => {
-    test('an app is deployed, updated, restored and moved, and keeps its people and files', async () => {
-      const machine = await newApp(localCertificate);
-      let server = await newSite(machine);
-      await machine.run(deploy);
-      await trust(machine, server);
-      expect(await machine.run(status)).toMatch(/n1 +leads/);
-      await measure(server, 'after the start');
-      await asAda(machine, `{ ${signUp} } ${keptThings}`);
-      await isSafe(machine, server);
-      await restarts(machine, server);
-      await updates(machine, server, update);
+    test(
+      'an app is deployed, updated, restored and moved, and keeps its people and files',
+      { timeout: 2 * testMsMax },
+      async () => {
+        const machine = await newApp(localCertificate);
+        let server = await newSite(machine);
+        await machine.run(deploy);
+        await trust(machine, server);
+        expect(await machine.run(status)).toMatch(/n1 +leads/);
+        await measure(server, 'after the start');
+        await asAda(machine, `{ ${signUp} } ${keptThings}`);
+        await isSafe(machine, server);
+        await restarts(machine, server);
+        await updates(machine, server, update);
 
-      await nextDay(server);
-      await machine.run(fetchBackup);
-      await asAda(machine, 'await note("late")');
-      const halfOfBackup = `head -c 9000 backup.db > half.db\n${restore.replace('backup.db', 'half.db')}`;
-      await expect(machine.run(halfOfBackup)).rejects.toThrow('restore');
-      await server.run('systemctl start instaface');
-      expect(await countNotes(machine, 'late')).toBe(1);
-      await machine.run(restore);
-      expect(await countNotes(machine, 'late')).toBe(0);
+        await nextDay(server);
+        await machine.run(fetchBackup);
+        await asAda(machine, 'await note("late")');
+        const halfOfBackup = `head -c 9000 backup.db > half.db\n${restore.replace('backup.db', 'half.db')}`;
+        await expect(machine.run(halfOfBackup)).rejects.toThrow('restore');
+        await server.run('systemctl start instaface');
+        expect(await countNotes(machine, 'late')).toBe(1);
+        await machine.run(restore);
+        expect(await countNotes(machine, 'late')).toBe(0);
 
-      await fitsInMemory(machine, server, update);
+        await fitsInMemory(machine, server, update);
 
-      await server.remove();
-      server = await newSite(machine);
-      await machine.run(deploy.replace(/.*systemctl enable.*/, '') + restore);
-      await trust(machine, server);
-      await asAda(machine, `${keptThings} await note('moved');`);
+        await server.remove();
+        server = await newSite(machine);
+        await machine.run(deploy.replace(/.*systemctl enable.*/, '') + restore);
+        await trust(machine, server);
+        await asAda(machine, `${keptThings} await note('moved');`);
 
-      const first = await newServer(machine, '10.0.0.1');
-      const others = [await newServer(machine, '10.0.0.2'), await newServer(machine, '10.0.0.3')];
-      await prepareMove(machine, { store, settings, upstreams, nodes: [first, ...others] });
-      machine.write('move.sh', move);
-      await machine.run('bash move.sh');
-      for (const nth of [1, 2, 3]) await until(machine, `curl -fs 10.0.0.${nth}:4200/health/ready`);
-      await asAda(machine, keptThings);
-      expect(await countNotes(machine, 'moved')).toBe(1);
-      expect(await server.run('pgrep --count --uid instaface || true')).toBe('0\n');
-      expect(await whileWriting(machine, 'rolling', updateThree)).toMatch(/(n\d +(leads|follows)[^]*){3}/);
-      await until(first, `ls ${backups}/*Z-*.db`);
-      await first.powerOff();
-      await asAda(machine, `await note('survived');`);
-      await waitFor('Caddy to leave the lost node', () => asAda(machine, keptThings), stepMsMax);
-    });
+        const first = await newServer(machine, '10.0.0.1');
+        const others = [await newServer(machine, '10.0.0.2'), await newServer(machine, '10.0.0.3')];
+        await prepareMove(machine, { store, settings, upstreams, nodes: [first, ...others] });
+        machine.write('move.sh', move);
+        await machine.run('bash move.sh');
+        for (const nth of [1, 2, 3]) await until(machine, `curl -fs 10.0.0.${nth}:4200/health/ready`);
+        await asAda(machine, keptThings);
+        expect(await countNotes(machine, 'moved')).toBe(1);
+        expect(await server.run('pgrep --count --uid instaface || true')).toBe('0\n');
+        expect(await whileWriting(machine, 'rolling', updateThree)).toMatch(/(n\d +(leads|follows)[^]*){3}/);
+        await until(first, `ls ${backups}/*Z-*.db`);
+        // The first node that is repaired cannot become ready by itself.
+        for (const node of [first, ...others]) await node.run('systemctl stop instaface');
+        expect(await machine.run(`{ ${updateThree} } 2>&1`)).toMatch(/waits for the other nodes[^]*n\d +leads/);
+        await first.powerOff();
+        await asAda(machine, `await note('survived');`);
+        await waitFor('Caddy to leave the lost node', () => asAda(machine, keptThings), stepMsMax);
+      },
+    );
   });
 });
 
 /** The app of `init`, with a page, files, a job and a secret. */
 async function newApp(localCertificate: string): Promise<Machine> {
-  const machine = await newMachine({ installed: false });
-  copyFileSync((await sharedPackage()).file, join(machine.folder, 'instaface-0.tgz'));
-  const [create] = codeBlocks(join(root, 'docs/deploying.md'), { chapter: 'Create the app' });
-  // The machine has no way to the registry. This also fills the cache of npm.
-  const outside = { cwd: machine.folder, env: environmentOutsideNpm, stdio: 'pipe' } as const;
-  execFileSync('bash', ['-ec', create?.text.replace('npm test', '') ?? 'false'], outside);
-  machine.env['npm_config_offline'] = 'true';
-  await connectServers(machine, { 'app.example.org': siteAddress, 'db.example.org': ownAddress });
+  const machine = await newStarterApp(localCertificate);
   await machine.run('cat >> instaface.graphql', schema);
   await machine.run('cat >> instaface.functions.mts', functions);
   await machine.run('cat >> secrets/app.env', `WEBHOOK_SECRET='${secret}'\nINSTAFACE_SIGN_UPS_PER_HOUR_MAX=1\n`);
   machine.write('photo', await photo('cover'));
   const large = sharp({ create: { width: 4_000, height: 3_000, channels: 3, background: 'teal' } });
   machine.write('large-photo', await large.withMetadata({ orientation: 6 }).jpeg().toBuffer());
-  await machine.run(`mv photo large-photo /run
-    npm pkg set scripts.build='mkdir -p web/dist && cp page.html web/dist/index.html'
-    printf 'first page' > page.html
-    sed -i 's|^INSTAFACE_PAGES=|&web/dist|' small-server/node.env`);
-  edit(machine, 'small-server/Caddyfile', /^\{\n/, `{\n${localCertificate}`);
+  await machine.run('mv photo large-photo /run');
   return machine;
-}
-
-function edit(machine: Machine, file: string, old: RegExp, text: string): void {
-  expect(machine.read(file)).toMatch(old);
-  machine.write(file, machine.read(file).replace(old, text));
 }
 
 /** Lets the programs of the test trust the certificate of this Caddy, and waits until the app answers. */
@@ -285,7 +263,7 @@ async function updates(machine: Machine, server: Server, update: string): Promis
   };
   await refuses('instaface.graphql', "sed -i 's/author/writer/g'", 'contradicts what is stored');
   await refuses('secrets/app.env', 'echo INSTAFACE_LOG_LEVEL=loud >>', /INSTAFACE_LOG_LEVEL.*loud/);
-  await refuses('secrets/app.env', 'echo export KEY=private >>', /line \d+: write NAME='value'/);
+  await refuses('secrets/app.env', 'echo KEY: private >>', /line \d+: it is left out/);
   await refuses('small-server/Caddyfile', "sed -i 's|^app.example.org {|&\\ntls /no.crt /no.key|'", 'open /no.crt');
   expect(await nodePid()).toBe(before);
   expect(await server.run('systemctl is-active instaface-backup')).toBe('active\n');
