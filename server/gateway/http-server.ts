@@ -16,6 +16,7 @@ import { httpConnectionsFor, IdleConnections } from './http/idle-connections.ts'
 import { FunctionRoutes, methodsOf, routesAt } from './http/function-routes.ts';
 import { GraphqlRoute } from './http/graphql-route.ts';
 import { AllowedOrigins } from './http/allowed-origins.ts';
+import { compressIfAsked } from './http/compressed-answers.ts';
 import { RateLimit } from './http/rate-limit.ts';
 import { ReadyPort } from './http/ready-port.ts';
 import { newClientCounts } from './http/client-counts.ts';
@@ -195,6 +196,7 @@ class Gateway {
 
   #onRequest({ request, response }: Exchange): void {
     const onRefused = (code: string): void => this.#options.counters.error(code);
+    compressIfAsked(request, response);
     const exchange: Exchange = { request, response, isRead: false, onRefused };
     try {
       this.#route(exchange)?.catch((error: unknown) => this.#fail(exchange, error));

@@ -1,8 +1,22 @@
 /** Packs a release on the developer's machine: the built app with its packages and secrets, as one tar file. */
-import { chmodSync, copyFileSync, cpSync, existsSync, lstatSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { textSettings } from '#server/config/config-source.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { isCompressible } from '#server/gateway/http/content-codings.ts';
+import { contentTypeOf } from '#server/gateway/pages/file-names.ts';
 import { exitOf } from './programs.ts';
 import { nodeOfRelease } from './places.ts';
 import { sentFiles } from './sent-files.ts';
@@ -14,6 +28,7 @@ export const endMark = 'end-of-release';
 
 const requiredFiles = [...filesOfApp, 'small-server/instaface.service', 'secrets/cluster-secret', 'secrets/tokens'];
 const secretFiles = ['app.env', 'cluster-secret', 'database-password', 'tokens'].map((name) => `secrets/${name}`);
+const compressedBytes = { min: 1_024, max: 256 * 2 ** 20 };
 const forServer = ['--omit=dev', '--include=optional', '--os=linux', '--cpu=x64', '--libc=glibc'];
 
 interface Packing {
@@ -83,7 +98,18 @@ function copyApp(settings: Settings, release: string): void {
     else cpSync(from, to, { preserveTimestamps: true, verbatimSymlinks: true });
     // npm must be able to replace its files.
     if (found.isFile()) chmodSync(to, found.mode | 0o200);
+    if (found.isFile() && pages !== null && path.startsWith(`${pages}/`)) addCompressedCopy(to, { original: from });
   }
+}
+
+/** A node sends such a copy in place of the file, unless the build has made one. It would not compress a large file itself. */
+function addCompressedCopy(file: string, { original }: { readonly original: string }): void {
+  if (!isCompressible(contentTypeOf(file) ?? '') || existsSync(`${original}.gz`)) return;
+  const { atime, mtime, size } = lstatSync(file);
+  if (size < compressedBytes.min || size > compressedBytes.max) return;
+  writeFileSync(`${file}.gz`, gzipSync(readFileSync(file), { level: 9 }));
+  // A node ignores a copy that is older than its file.
+  utimesSync(`${file}.gz`, atime, mtime);
 }
 
 /** The folder of the pages. Null if there are none, or if they are outside the app. */

@@ -30,7 +30,7 @@ export async function newStarterApp(localCertificate: string): Promise<Machine> 
   execFileSync('bash', ['-ec', create?.text.replace('npm test', '') ?? 'false'], outside);
   machine.env['npm_config_offline'] = 'true';
   await connectServers(machine, { 'app.example.org': siteAddress, 'db.example.org': ownAddress });
-  await machine.run(`npm pkg set scripts.build='mkdir -p web/dist && cp page.html web/dist/index.html'
+  await machine.run(`npm pkg set scripts.build='mkdir -p web/dist && cp page.html web/dist/index.html && seq 99999 > web/dist/large.js'
     printf 'first page' > page.html`);
   prepareServerFiles(machine, localCertificate);
   return machine;

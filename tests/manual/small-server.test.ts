@@ -204,6 +204,8 @@ async function isSafe(machine: Machine, server: Server): Promise<void> {
   ]);
   expect(await machine.run("curl -s -w '%{redirect_url}' http://app.example.org/a")).toBe(`${site}/a`);
   expect(await machine.run(`curl -si ${site}/`)).toMatch(/^strict-transport-security: [^]*first page$/m);
+  expect(await machine.run(`curl -sH 'accept-encoding: gzip' ${site}/large.js | gunzip | wc -l`)).toBe('99999\n');
+  expect(await server.run('systemctl show --property MemoryMax caddy')).toMatch(/=\d+/);
   for (const path of ['metrics', 'secrets/tokens.txt', 'small-server/node.env'])
     expect(await machine.run(`curl -s -o /dev/null -w '%{http_code}' ${site}/${path}`), path).toMatch(/^40[134]$/);
   const stranger = { url: site };

@@ -144,7 +144,14 @@ export const layers: Readonly<Record<string, Layer>> = {
     packages: ['node:', 'graphql'],
   },
   'server/small-server': {
-    imports: ['consensus/storage', 'server/client', 'server/import-export/text', 'server/config', 'server/node'],
+    imports: [
+      'consensus/storage',
+      'server/client',
+      'server/import-export/text',
+      'server/config',
+      'server/gateway',
+      'server/node',
+    ],
     packages: ['node:', '@balena/dockerignore'],
   },
   'server/command-line': {

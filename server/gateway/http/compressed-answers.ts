@@ -6,9 +6,9 @@ import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:
 import { gzipSync } from 'node:zlib';
 import { acceptsCoding, isCompressible } from './content-codings.ts';
 
-/** A smaller answer fits into a packet anyway, and a larger one would hold up the thread for more than 50 ms. */
+/** A smaller answer fits into a packet anyway, and a larger one would hold up the thread for more than 25 ms. */
 const bodyBytes = { min: 1_024, max: 4 * 2 ** 20 };
-/** JSON gets a tenth larger than at the usual level, in less than half of the time. */
+/** JSON gets about a tenth larger than at the usual level, in half of the time. */
 const level = 3;
 
 /** Lets the response compress a body that it gets in one piece. A body in parts, such as a stream of events, stays as it is. */
@@ -31,7 +31,8 @@ export function compressIfAsked({ headers, method }: IncomingMessage, response: 
       const bytes = typeof body === 'string' ? Buffer.from(body, encoding === 'latin1' ? encoding : 'utf8') : body;
       if (!(bytes instanceof Uint8Array) || bytes.length < bodyBytes.min || bytes.length > bodyBytes.max)
         return end(...given);
-      if (!/accept-encoding/i.test(String(response.getHeader('vary')))) response.appendHeader('vary', 'Accept-Encoding');
+      if (!/accept-encoding/i.test(String(response.getHeader('vary'))))
+        response.appendHeader('vary', 'Accept-Encoding');
       return acceptsCoding(headers['accept-encoding'], 'gzip') ? end(compressed(response, bytes)) : end(...given);
     },
   });

@@ -4,6 +4,7 @@ import { open, realpath, stat, type FileHandle } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer as wholeBuffer } from 'node:stream/consumers';
+import { acceptsCoding } from '../http/content-codings.ts';
 import { hasEntityTag } from '../http/entity-tags.ts';
 import { replyFile, type FileContent } from '../http/reply-file.ts';
 import { reply, type Exchange } from '../http/reply.ts';
@@ -97,19 +98,11 @@ export async function serveFile(exchange: Exchange, file: StaticFile): Promise<b
 async function findCompressed({ request: { headers } }: Exchange, { edit, folder, path }: StaticFile, plain: string) {
   if (edit !== undefined || headers.range !== undefined) return null;
   for (const { name, suffix } of codings) {
-    const place = accepts(headers['accept-encoding'], name) ? await findFile(folder, path + suffix) : null;
+    const place = acceptsCoding(headers['accept-encoding'], name) ? await findFile(folder, path + suffix) : null;
     if (place !== null && (await stat(place)).mtimeMs > (await stat(plain)).mtimeMs - staleMs)
       return { coding: name, place };
   }
   return null;
-}
-
-/** Whether an Accept-Encoding header names the coding, and not with `q=0`. */
-function accepts(header = '', coding: string): boolean {
-  return header.split(',').some((part) => {
-    const [name = '', quality = ''] = part.toLowerCase().split(';');
-    return name.trim() === coding && !/^ *q=0(\.0*)? *$/.test(quality);
-  });
 }
 
 /** A small file is tagged by its content: two builds of a page often have the same size, and in images the same time. */

@@ -39,6 +39,7 @@ export interface Proxy {
   readonly url: string;
   /** The file of its certificate; null without TLS. */
   readonly certificate: string | null;
+  readonly pid: () => number | null;
   /** The text of its access log and its error log. */
   readonly logs: () => string;
   /** Ends all connections, and serves again. */
@@ -84,6 +85,7 @@ export async function startProxy(
   return {
     url: `${tls ? 'https' : 'http'}://localhost:${port}`,
     certificate,
+    pid: () => server.pid,
     logs: () => ['access', 'error'].map((name) => readFileSync(join(server.folder, `${name}.log`), 'utf8')).join(''),
     restart: async () => {
       await server.kill();
@@ -113,7 +115,7 @@ function settings(folder: string): string {
       ${parts.map((part) => `${part}_temp_path ${join(folder, part)};`).join('\n')}`;
 }
 
-function isOpen(port: number): Promise<boolean> {
+export function isOpen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
     socket.once('error', () => resolve(false));
