@@ -6,13 +6,14 @@ import { appFolder, home, keptFolder, nodeOfRelease, programOfRelease, sentFolde
 import { prepareServer } from './prepare-server.ts';
 import { attempt } from './programs.ts';
 import type { Deployment } from './remote-scripts.ts';
-import type { Report } from './report.ts';
+import { messageOf, type Report } from './report.ts';
+import { problemOfInstalled, rollBack } from './roll-back.ts';
 import { startRollbackService } from './rollback-service.ts';
-import { hasPeers, nodeUrlOf, operatorTokenOf, readReleaseSettings, type Settings } from './settings.ts';
+import { hasPeers, nodeUrlOf, operatorTokenOf, type Settings } from './settings.ts';
 import { systemFilesOf } from './system-files.ts';
 import { backupUnit, nodeUnit, proxyUnit, stateOf, stop } from './systemd.ts';
 import { checkServices, steadyMs, watchNode, whatWorks, type Working } from './trial.ts';
-import { beginSwitch, finishSwitch, formerVersionIn, undoSwitch, type Version } from './version-switch.ts';
+import { beginSwitch, finishSwitch, formerVersionIn, type Version } from './version-switch.ts';
 
 export interface Step extends Deployment {
   readonly report: Report;
@@ -25,9 +26,9 @@ export async function install(step: Step): Promise<boolean> {
   let checked: { readonly version: Version; readonly working: Working };
   try {
     await startRollbackService();
-    if (await undoSwitch()) report.say('An unfinished deployment was rolled back first.');
+    await rollBack(step);
     await prepareServer(release);
-    const [former, settings] = [settingsOf(appFolder, report), settingsOf(release, report)];
+    const [former, settings] = [report.readSettings(appFolder), report.readSettings(release)];
     const problems = [...settings.doubts, ...settings.faults];
     if (problems.length > 0) throw new UsageError(problems.map((problem) => `${problem}.`).join('\n'));
     const working = await whatWorks(former);
@@ -48,10 +49,10 @@ export async function install(step: Step): Promise<boolean> {
 /** Returns to the version before this deployment, since another server has failed. */
 export async function revert(step: Step): Promise<boolean> {
   await startRollbackService();
-  await undoSwitch();
+  await rollBack(step);
   const version = formerVersionIn(keptFolder(step.id));
   if (version === null) step.report.say('There is no former version, so the new one stays.');
-  const working = await whatWorks(settingsOf(appFolder, step.report));
+  const working = await whatWorks(step.report.readSettings(appFolder));
   const isDone = version === null || (await switchTo(version, working, { ...step, hasOtherServers: false }));
   removeLeftovers();
   return isDone;
@@ -103,8 +104,8 @@ async function switchTo(version: Version, working: Working, step: Step): Promise
   const runsNode = (await stateOf(nodeUnit)).isWanted;
   try {
     const sinceMs = Date.now();
-    await beginSwitch(version, { runsNode });
-    const settings = settingsOf(appFolder, report);
+    await beginSwitch(version, { runsNode, wasNodeReady: working.node });
+    const settings = report.readSettings(appFolder);
     // If most nodes are down, the first one that is repaired cannot become ready.
     const mayLackLeader = !working.node && hasPeers(settings);
     const trial = { settings, sinceMs, waitMs: 1_000 * step.waitSeconds, steadyMs, mayLackLeader, report };
@@ -116,16 +117,7 @@ async function switchTo(version: Version, working: Working, step: Step): Promise
   } catch (error) {
     report.say(messageOf(error));
   }
-  const sinceMs = Date.now();
-  await undoSwitch();
-  if (!existsSync(appFolder)) report.say('There is no former version, so nothing is installed.');
-  else if (!runsNode) report.say('The former version is installed again.');
-  else if (!working.node) report.say('The former version starts again, but it was not ready before either.');
-  else {
-    report.say('The former version starts again.');
-    const problem = await problemOfInstalled(step, sinceMs);
-    report.say(problem === null ? 'It is ready.' : `${problem}\nThe former version fails too, so the app is down.`);
-  }
+  await rollBack(step);
   return false;
 }
 
@@ -135,27 +127,8 @@ const endings = {
   disabled: 'The app is installed. Its service is not enabled.',
 };
 
-/** Null once the node is ready. */
-function problemOfInstalled(
-  { report, waitSeconds }: Pick<Step, 'report' | 'waitSeconds'>,
-  sinceMs: number,
-): Promise<string | null> {
-  const trial = { sinceMs, waitMs: 1_000 * waitSeconds, steadyMs: 0, mayLackLeader: false, report };
-  return watchNode({ ...trial, settings: settingsOf(appFolder, report) }).then(() => null, messageOf);
-}
-
-function settingsOf(release: string, report: Report): Settings {
-  const settings = readReleaseSettings(release);
-  report.hide(settings.secrets);
-  return settings;
-}
-
 /** The scripts of 0.8.0 leave `next` and `old`. */
 function removeLeftovers(): void {
   for (const name of readdirSync(home).filter((each) => /^(kept-\w+|next|old)$/.test(each)))
     rmSync(join(home, name), { recursive: true, force: true });
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -13,6 +13,8 @@ export const user = 'instaface';
 export const lockFile = `${home}/lock`;
 /** It exists while a switch of versions is unfinished: see `version-switch.ts`. */
 export const switchFolder = `${home}/switch`;
+/** A switch that was undone, until the former version has shown that it still starts. */
+export const undoneFolder = `${home}/undone`;
 /** What is being removed. A folder is renamed first, so that no half of it is ever used. */
 export const trashFolder = `${home}/trash`;
 

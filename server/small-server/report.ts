@@ -1,4 +1,4 @@
-import { withoutSecrets } from './settings.ts';
+import { readReleaseSettings, withoutSecrets, type Settings } from './settings.ts';
 
 /** What a server tells the person who deploys. */
 export class Report {
@@ -10,8 +10,11 @@ export class Report {
     process.stderr.on('error', () => process.exit(1));
   }
 
-  hide(secrets: readonly string[]): void {
-    this.#secrets.push(...secrets);
+  /** Reads the settings of a release, and hides their secrets from now on. */
+  readSettings(release: string): Settings {
+    const settings = readReleaseSettings(release);
+    this.#secrets.push(...settings.secrets);
+    return settings;
   }
 
   say(text: string): void {
@@ -24,4 +27,8 @@ export class Report {
     process.stderr.write('.');
     this.#isInLine = true;
   }
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

@@ -9,6 +9,7 @@ import {
   programOfRelease,
   switchFolder,
   trashFolder,
+  undoneFolder,
   unitFolder,
 } from './places.ts';
 import { run } from './programs.ts';
@@ -22,7 +23,7 @@ const script = [
   `for release in ${switchFolder}/next ${appFolder} ${switchFolder}/former; do`,
   `  if [ -d ${switchFolder} ] && [ -f $$release/${programOfRelease} ]; then`,
   `    $$release/${nodeOfRelease} $$release/${programOfRelease} undo || exit 1; fi; done;`,
-  `rm -rf ${trashFolder};`,
+  `rm -rf ${trashFolder} ${undoneFolder};`,
   `! systemctl is-active --quiet ${nodeUnit} || systemctl start ${backupUnit} || true`,
 ];
 

@@ -4,10 +4,13 @@
  */
 import { parseArgs } from 'node:util';
 import { UsageError } from '#server/config/usage-error.ts';
-import { finish, install, messageOf, revert } from './install.ts';
+import { finish, install, revert } from './install.ts';
 import { launchCommand, launchService } from './launch.ts';
-import { Report } from './report.ts';
-import { undoSwitch } from './version-switch.ts';
+import { messageOf, Report } from './report.ts';
+import { rollBack } from './roll-back.ts';
+
+/** The rollback service holds the lock while it waits for the former node. */
+const undoWaitSeconds = 120;
 
 const [name = '', ...words] = process.argv.slice(2);
 const report = new Report();
@@ -17,8 +20,8 @@ try {
   // A server may have a stricter one for root, and Caddy must be able to read its file.
   process.umask(0o022);
   process.env['PATH'] = `${process.env['PATH']}:/usr/sbin:/sbin`;
-  if (name !== 'undo') process.exitCode = (await runStep()) ? 0 : 1;
-  else if (await undoSwitch()) report.say('A deployment did not finish. The former version starts again.');
+  if (name === 'undo') await rollBack({ report, waitSeconds: undoWaitSeconds });
+  else process.exitCode = (await runStep()) ? 0 : 1;
 } catch (error) {
   report.say(messageOf(error));
   process.exitCode = 1;

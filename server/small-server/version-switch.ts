@@ -12,7 +12,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { syncFolderNow } from '#consensus/storage/disk.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { appFolder, home, switchFolder, trashFolder } from './places.ts';
+import { appFolder, home, switchFolder, trashFolder, undoneFolder } from './places.ts';
 import { attempt, run } from './programs.ts';
 import { changesIn, contentOf, isOfProxy, replaceFile, restoreFile, type SystemFiles } from './system-files.ts';
 import {
@@ -37,6 +37,7 @@ export interface Version {
 interface Plan {
   readonly paths: readonly string[];
   readonly runsNode: boolean;
+  readonly wasNodeReady: boolean;
   readonly wasProxyRunning: boolean;
 }
 
@@ -44,12 +45,12 @@ const next = join(switchFolder, 'next');
 const former = join(switchFolder, 'former');
 
 /** Installs and starts a version. `finishSwitch` or `undoSwitch` must follow, also if this rejects. */
-export async function beginSwitch(version: Version, { runsNode }: Pick<Plan, 'runsNode'>): Promise<void> {
+export async function beginSwitch(version: Version, node: Pick<Plan, 'runsNode' | 'wasNodeReady'>): Promise<void> {
   const sinceMs = Date.now();
   const failure = async (unit: string, what: string) => new UsageError(`${await journalOf(unit, sinceMs)}\n${what}`);
   const changes = changesIn(version.files);
   const paths = [...changes.keys()];
-  await writePlan(version.folder, { paths, runsNode, wasProxyRunning: (await stateOf(proxyUnit)).isRunning });
+  await writePlan(version.folder, { paths, ...node, wasProxyRunning: (await stateOf(proxyUnit)).isRunning });
   for (const [path, content] of changes) replaceFile(path, content);
   await reloadUnits();
   // These two can fail while the former node still serves.
@@ -61,7 +62,7 @@ export async function beginSwitch(version: Version, { runsNode }: Pick<Plan, 'ru
   await forgetFailures(backupUnit);
   if (existsSync(appFolder)) renameSync(appFolder, former);
   renameSync(next, appFolder);
-  if (runsNode && !(await start(nodeUnit))) throw await failure(nodeUnit, 'systemd cannot start the node.');
+  if (node.runsNode && !(await start(nodeUnit))) throw await failure(nodeUnit, 'systemd cannot start the node.');
 }
 
 async function writePlan(release: string, plan: Plan): Promise<void> {
@@ -95,10 +96,11 @@ export function formerVersionIn(kept: string): Version | null {
   return existsSync(folder) ? { folder, files } : null;
 }
 
-/** Starts the former version, if a switch is unfinished. Each step can be repeated. Resolves to whether there was one. */
-export async function undoSwitch(): Promise<boolean> {
-  if (!existsSync(switchFolder)) return false;
-  const { paths, runsNode, wasProxyRunning } = planIn(switchFolder);
+/** Starts the former version, if a switch is unfinished. Each step can be repeated. `undone`: the folder that the new version has moved to. */
+export async function undoSwitch(): Promise<(Plan & { readonly undone: string }) | null> {
+  if (!existsSync(switchFolder)) return null;
+  const plan = planIn(switchFolder);
+  const { paths, runsNode, wasProxyRunning } = plan;
   for (const path of paths) restoreFile(path, { copy: copyOf(path, { folder: switchFolder }) });
   // On a full disk this may fail, and the former version is still better than none.
   await attempt('systemctl', ['daemon-reload']);
@@ -110,8 +112,13 @@ export async function undoSwitch(): Promise<boolean> {
   }
   if (paths.some(isOfProxy)) await (wasProxyRunning ? start(proxyUnit, 'restart') : stop(proxyUnit));
   if (runsNode && existsSync(appFolder)) await start(nodeUnit);
-  finishSwitch();
-  return true;
+  removeUndone();
+  finishSwitch(undoneFolder);
+  return { ...plan, undone: join(undoneFolder, 'next') };
+}
+
+export function removeUndone(): void {
+  rmSync(undoneFolder, { recursive: true, force: true });
 }
 
 function planIn(folder: string): Plan {

@@ -43,7 +43,7 @@ describeWithService('the Caddyfile', caddy, () => {
       // A small window stands for buffers that are full.
       const options = { rejectUnauthorized: false, settings: { initialWindowSize: 100 } };
       const session = connectHttp2(`https://127.0.0.1:${port}`, options).on('error', () => {});
-      onTestFinished(() => void session.destroy());
+      onTestFinished(() => session.destroy());
       for (let nth = 0; nth < 200; nth++) {
         const headers = {
           ':method': 'POST',
@@ -69,7 +69,7 @@ describeWithService('nginx.conf', findNginx(), (nginx: NginxProgram) => {
     );
     const [nodePort] = await freePorts(1);
     await once(node.listen(nodePort, '127.0.0.1'), 'listening');
-    onTestFinished(() => void node.close().closeAllConnections());
+    onTestFinished(() => node.close().closeAllConnections());
     const proxy = await startProxy(nginx, { nodes: [`http://127.0.0.1:${nodePort}`], tls: false });
     onTestFinished(proxy.stop);
     const before = kibibytesOf(proxy.pid());

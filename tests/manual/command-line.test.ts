@@ -92,6 +92,9 @@ describePage('docs/reference/command-line.md', (page) => {
     const { example, plain } = commandsOf(page, machine, used);
     expect(await plain('init')).toContain('wrote  Dockerfile');
     expect(await plain('test')).toMatch(/ pass 1\n/);
+    // `failed-deployments.test.ts` has servers for the rest.
+    await machine.run('echo KEY: private >> secrets/app.env');
+    await expect(example('deploy [--wait', { 'SERVER…': 'root@server' })).rejects.toThrow('No server was changed');
     const schema = machine.read('instaface.graphql');
     machine.write('old.graphql', `${schema} type Draft @entity { text: String }`);
     const peers = '--no-social --peers n1=127.0.0.1:4100,n2=127.0.0.1:4101';

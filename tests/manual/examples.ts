@@ -19,7 +19,7 @@ export interface Example {
 
 /** The commands of `instaface`. A test compares them with its help. */
 export const commands =
-  `init test up node doctor check schema types config bot seed import export backup restore commits undelete status unplug plug cut join transfer
+  `init deploy test up node doctor check schema types config bot seed import export backup restore commits undelete status unplug plug cut join transfer
   promote migrate purge account remove add recover`.split(/\s+/);
 
 /** Inline code that is an example, and not only a name or a piece of syntax. */

@@ -21,6 +21,8 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
   let now = 0;
   const slowConsumers = new SlowConsumers(() => now);
   const limits = {
+    memoryBytes: 2 ** 32,
+    gatewayThreads: 0,
     responseCache: 1,
     inFlightBytesMax: 2 ** 30,
     cacheBytesMax: 2 ** 20,
