@@ -11,6 +11,8 @@ import { installScript, keptScript, type Deployment } from './remote-scripts.ts'
 
 /** The exit code of ssh itself, as opposed to that of the remote command. */
 const sshFailed = 255;
+/** A shell adds this to the number of the signal that has ended a program. */
+const signalCodesStart = 128;
 
 export interface DeployOptions {
   /** The folder of the app. */
@@ -58,25 +60,27 @@ async function installOnAll(
     process.stdout.write(`Deploying to ${server}.\n`);
     const code = upload.signal.aborted ? null : await ssh(server, script, upload);
     if (code === 0) continue;
-    const isCut = upload.signal.aborted || code === null || code === sshFailed;
-    const cause = upload.signal.aborted
-      ? `The deployment was interrupted at ${server}.`
-      : isCut
-        ? `The connection to ${server} has failed.`
-        : `The deployment has failed on ${server}.`;
-    const aftermath = isCut
-      ? ' Unless the new version has proved ready there, it returns to the former one by itself.'
-      : '';
+    const isCut = upload.signal.aborted || code === null || code > signalCodesStart;
+    const cause = isCut
+      ? `${causeOfCut(server, code, upload.signal)} Unless the new version has passed its trial there, the server returns to the former one by itself.`
+      : `The deployment has failed on ${server}.`;
     // A server whose connection was cut may have finished.
     const reverted = deployment.hasOtherServers ? servers.slice(0, isCut ? nth + 1 : nth).toReversed() : [];
     const failed = await onEach(reverted, keptScript('revert', deployment), 'Returning to the former version on');
     const rest = failed.length > 0 ? `\nThe new version may still run on ${failed.join(', ')}: deploy again.` : '';
-    throw new UsageError(cause + aftermath + rest);
+    throw new UsageError(cause + rest);
   }
   if (!deployment.hasOtherServers) return;
   const failed = await onEach(servers, keptScript('finish', deployment), 'Finishing on');
   if (failed.length > 0)
     throw new UsageError(`All servers have the new version, but ${failed.join(', ')} did not report a ready node.`);
+}
+
+function causeOfCut(server: string, code: number | null, signal: AbortSignal): string {
+  if (signal.aborted) return `The deployment was interrupted at ${server}.`;
+  return code === null || code === sshFailed
+    ? `The connection to ${server} has failed.`
+    : `The installer on ${server} was killed, perhaps for lack of memory.`;
 }
 
 /** Returns the servers on which the script has failed. */

@@ -1,7 +1,7 @@
 // Goal: whatever goes wrong in a deployment, the former version runs afterwards, and the message names the cause. Method: an app is deployed to
 // servers with systemd and Caddy. Each version has a page of its own, which a visitor asks for.
 import { execFileSync } from 'node:child_process';
-import { copyFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { describeWithService } from '#tests/support/services/services.ts';
@@ -290,7 +290,9 @@ async function useFormerFiles(machine: Machine): Promise<void> {
 /** Builds the program of 0.8.0 from its sources, and packs it without the console. */
 function packFormerRelease(file: string): void {
   const { folder } = unpackProgram(readFixture('jobs').program);
-  copyFileSync(join(root, 'tsconfig.base.json'), join(folder, 'tsconfig.base.json'));
+  // The archive lacks these. Only fault tests load the second.
+  for (const path of ['tsconfig.base.json', 'consensus/storage/testing'])
+    cpSync(join(root, path), join(folder, path), { recursive: true });
   const build = `await (await import('./server/build/build-parts.ts')).buildProgram('dist');`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', build], { cwd: folder });
   execFileSync('tar', ['-czf', file, '--exclude=./node_modules', '--transform=s/^\\./package/', '.'], { cwd: folder });
