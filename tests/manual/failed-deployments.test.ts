@@ -174,17 +174,18 @@ END`;
     });
 
     test('the new version stays if the former one refuses what it has stored', async () => {
-      const type = 'type Post @entity @access(read: ["everybody"], where: { state: { eq: OPEN } }) { state: State! }';
+      const type =
+        'type Post @entity @access(read: ["everybody"], where: { state: { eq: OPEN } }) { state: State! @index }';
       const types = `${type}\nenum State { OPEN CLOSED }\n`;
       const app = await newSite((machine) => machine.run('cat >> instaface.graphql', types));
       const deployment = app.start(
-        `sed -i 's/OPEN/& DRAFT/' instaface.graphql && sed -i 's/:4200/:4300/' small-server/Caddyfile`,
+        `sed -i 's/CLOSED/& DRAFT/' instaface.graphql && sed -i 's/:4200/:4300/' small-server/Caddyfile`,
       );
       await app.isOnTrial();
       const token = app.machine.read('secrets/tokens').trim().split(' ')[1];
       const body = JSON.stringify({ query: 'mutation { createPost(input: { state: DRAFT }) { __typename } }' });
       const post = `curl -s 127.0.0.1:4000/graphql -H 'authorization: Bearer ${token}' --json '${body}'`;
-      await until(app.server, `${post} | grep CreatePost`);
+      await until(app.server, `${post} | grep PostPayload`);
       await expect(deployment.succeeds()).rejects.toThrow(/refuses what the new one has stored[^]*It is ready/);
       await app.settles();
       expect(await app.page()).toBe('changed');
