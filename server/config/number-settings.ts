@@ -77,7 +77,7 @@ export const limitSettings = {
     min: 0,
     max: 65_536 * gibibyte,
     about:
-      'memory that a node plans with, for caches, threads and garbage; 0: its share of the machine, or its container',
+      'memory that a node plans with, for caches, threads, pictures and garbage; 0: its share of the machine, or its container',
   },
   cacheBytesMax: {
     fallback: 128 * mebibyte,
