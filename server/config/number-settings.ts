@@ -89,7 +89,8 @@ export const limitSettings = {
     fallback: 0,
     min: 0,
     max: 64 * gibibyte,
-    about: 'memory for requests and their answers until they are read; 0: an eighth of the memory',
+    about:
+      'memory for requests and their answers until they are read; 0: an eighth of the memory, or more on a small node',
   },
   preloadPercent: {
     fallback: 75,

@@ -14,10 +14,12 @@ import { encodePayload } from './encode-payload.ts';
 import { decodePayload } from './decode-payload.ts';
 
 const index = 7 as LogIndex;
-const properties = { list: Array.from({ length: eagerCharactersMax }, () => ({})), text: 'line\n"𝄞", [{' };
+const properties = { list: Array.from({ length: eagerCharactersMax }, () => ({})), text: 'line\n"é", [{' };
+/** One such character doubles the heap that a text takes. */
+const wide = { ...properties, text: 'line\n"𝄞", [{' };
 const head = { id: 5 as EntityId, type: 'User', createdAt: 1, updatedAt: 2, version: index, deletingKey: null };
 const entity: Entity = { ...head, properties };
-const edge = { from: entity.id, type: 'friend', to: 6 as EntityId, time: 3, version: index, properties };
+const edge = { from: entity.id, type: 'friend', to: 6 as EntityId, time: 3, version: index, properties: wide };
 const effects = [
   { kind: 'entity-put', entity, created: true },
   { kind: 'association-put', association: edge, created: true },
