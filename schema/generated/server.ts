@@ -145,6 +145,8 @@ export type AssociationPayload = {
 export type BatchInput = {
   /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   readonly allowIncomplete?: InputMaybe<Scalars['Boolean']['input']>;
+  /** For operators who import an export: `createEntity` takes a person whose email address somebody without an account has in another spelling. */
+  readonly allowSharedEmails?: InputMaybe<Scalars['Boolean']['input']>;
   /** For operators who import an export with the same schema: `createEntity` and `addAssociation` take values that were stored before the schema refused them. */
   readonly asStored?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */

@@ -1,5 +1,5 @@
 // Goal: where names are email addresses, one address is one person by every route, and stored people who share one stay.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect, sessionFields } from '#server/client/client.ts';
@@ -14,10 +14,15 @@ import { operatorToken } from '#server/modules/accounts/accounts.ts';
 
 const secret = 'the secret of the clusters of this test';
 const password = 'a long enough phrase';
-const schemaWith = (subject: string) => `extend schema @strict
+const schemaWith = (subject: string, fields: string) => `extend schema @strict
   type Person @entity(key: "email", plural: "people") @subject${subject} @access(read: ["self"], write: ["self"]) {
     email: String! @index
-    name: String @index
+    ${fields}
+    notes: [Note!]! @association(of: "author")
+  }
+  type Note @entity @access(read: ["author"], write: ["author"]) {
+    text: String!
+    author: Person! @association(onDelete: CASCADE)
   }
   extend type Mutation { invite(email: String!): Person! add(email: String!): Person! }`;
 const functions = `
@@ -25,11 +30,11 @@ const functions = `
   export const invite = ({ email }, { operator }) => operator.person({ email }) ?? operator.createPerson({ email });`;
 const onProgress = (): void => undefined;
 
-/** `subject`: the arguments of `@subject`. */
-async function start({ folder = newFolder(), subject = '' } = {}) {
+/** `subject`: the arguments of `@subject`. `fields`: the further properties of a person. */
+async function start({ folder = newFolder(), subject = '', fields = 'name: String @index' } = {}) {
   setFunctionTimeLimit();
   const schema = join(folder, 'instaface.graphql');
-  writeFileSync(schema, schemaWith(subject));
+  writeFileSync(schema, schemaWith(subject, fields));
   writeFileSync(join(folder, 'instaface.functions.ts'), functions);
   vi.stubEnv('INSTAFACE_TOKEN', await operatorToken(secret));
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -167,6 +172,9 @@ test('stored people who share an address stay, sign in, are named by check, and 
   const copy = await start();
   await importFile({ file, urls: copy.urls, onProgress });
   expect(await emailsIn(copy.graph)).toEqual(await emailsIn(graph));
+  const changed = await start({ fields: 'name: String, city: String' });
+  await importFile({ file, urls: changed.urls, onProgress });
+  expect(await emailsIn(changed.graph)).toEqual(await emailsIn(graph));
 
   // The one who remains still holds the address.
   await expect
@@ -174,4 +182,38 @@ test('stored people who share an address stay, sign in, are named by check, and 
     .toBe('done');
   for (const id of [member, invited]) await change(graph, `{ deletePerson(input: { id: "${id}" }) { __typename } }`);
   expect(await codeOf(create(graph, 'max@example.org'))).toBe('CONFLICT');
+});
+
+/** Written by `export` of 0.8.0. It has Max@example.org and max@example.org, each with a note. */
+const formerExport = readFileSync(join(import.meta.dirname, '../fixtures/shared-email-0.8.0.jsonl'), 'utf8');
+
+test('an operator imports an export of 0.8.0 with both people who share an address', async () => {
+  const { file, graph, schema, urls } = await start();
+  await importFile({ file: file('graph.jsonl', formerExport), urls, onProgress });
+  const { notes } = await graph.query<{ notes: { nodes: unknown[] } }>('{ notes { nodes { text author { email } } } }');
+  expect(notes.nodes).toEqual([
+    { text: 'of the invited', author: { email: 'max@example.org' } },
+    { text: 'of the member', author: { email: 'Max@example.org' } },
+  ]);
+  const { text } = await checkCommand({ flags: { schema, social: '0', accounts: '1' }, json: false, data: null, urls });
+  expect(text).toMatch(/EMAIL_SHARED.*Max@example.org \(\w+\) and max@example.org/s);
+  expect(await codeOf(create(graph, 'MAX@example.org'))).toBe('CONFLICT');
+});
+
+test('such an export shares no address with a person of the cluster, and its values are still checked', async () => {
+  const taken = await start();
+  await create(taken.graph, 'MAX@example.org');
+  const file = taken.file('graph.jsonl', formerExport);
+  await expect(importFile({ file, urls: taken.urls, onProgress })).rejects.toThrow(/line 4: .*Nothing was imported/);
+
+  const { urls } = await start({ fields: 'name: String @constraint(maxLength: 6)' });
+  await expect(importFile({ file, urls, onProgress })).rejects.toThrow(/line 5: .*name/);
+});
+
+test('only operators may let people share an address', async () => {
+  const { graph } = await start();
+  await create(graph, 'max@example.org');
+  const operations = '[{ createEntity: { type: "Person", properties: { email: "Max@example.org" } } }]';
+  const mutation = `mutation { batch(input: { operations: ${operations}, allowSharedEmails: true }) { ids } }`;
+  await expect(graph.as('Max@example.org').mutate(mutation)).rejects.toThrow('only operators may set');
 });

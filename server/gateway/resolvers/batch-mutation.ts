@@ -35,6 +35,7 @@ export function batchMutation(typed: ReadonlyMap<string, TypedOperations>): Reso
       operations: parts.flat().map((operation) => withPositions(operation, starts)),
       ...(input.skipFunctions === true && { skipsFunctions: true }),
       ...(input.asStored === true && { asStored: true }),
+      ...(input.allowSharedEmails === true && { allowSharedEmails: true }),
       clientPosition: (operation) => starts.findLastIndex((start) => start <= operation),
       payload: (results) => ({ ids: createdIds(starts.flatMap((start) => results[start] ?? [])) }),
     };

@@ -1,5 +1,11 @@
 import { GraphError } from '#server/graph/errors.ts';
-import { asCopy, withoutImports, type EntityReference, type Operation } from '#server/graph/evaluation/command.ts';
+import {
+  asCopy,
+  withoutImports,
+  withSharedEmail,
+  type EntityReference,
+  type Operation,
+} from '#server/graph/evaluation/command.ts';
 import { errorOfBatch, errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -10,9 +16,11 @@ import { withTraits, type Resolver, type ReadInput, type GraphMutation } from '.
 export function graphMutation(read: ReadInput): Resolver {
   const resolver: Resolver = (_, { input }: { readonly input: Parameters<ReadInput>[0] }, context, info) =>
     context.once(info, async () => {
-      const { asStored = false, payload, clientPosition, ...given } = read(input, context.declarations);
-      if (asStored && !context.isOperator) throw new GraphError('FORBIDDEN', 'only operators may set asStored');
-      const asked = asStored ? { ...given, operations: given.operations.map(asCopy) } : given;
+      const { allowSharedEmails, asStored, payload, clientPosition, ...given } = read(input, context.declarations);
+      if ((asStored || allowSharedEmails) && !context.isOperator)
+        throw new GraphError('FORBIDDEN', `only operators may set ${asStored ? 'asStored' : 'allowSharedEmails'}`);
+      const copied = asStored ? given.operations.map(asCopy) : given.operations;
+      const asked = { ...given, operations: allowSharedEmails ? copied.map(withSharedEmail) : copied };
       const command = context.isRestricted && context.declarations.rules?.subject ? withoutImports(asked) : asked;
       try {
         const { commit, results } = await context.mutate(info, command, input.idempotencyKey);

@@ -54,6 +54,8 @@ export function withTraits(traits: FieldTraits, resolver: Resolver): Resolver {
 export interface GraphMutation extends Pick<Command, 'skipsFunctions'> {
   /** The client asks to mark the operations as copies (`asCopy`). Functions cannot. */
   readonly asStored?: boolean;
+  /** Likewise for `withSharedEmail`. */
+  readonly allowSharedEmails?: boolean;
   /** For a client that has sent the operations as a list: the position in it of each of the `operations`. Errors refer to them by it. */
   readonly clientPosition?: (operation: number) => number;
   readonly operations: readonly Operation[];

@@ -43,6 +43,8 @@ export type Operation =
         readonly kind: 'create-entity';
         /** For imports: later commands add the associations that the type requires. */
         readonly isIncomplete?: boolean;
+        /** An operator imports it from an export, whose people may have one email address in several spellings. */
+        readonly mayShareEmail?: true;
       })
   /** If an entity has the unique value already, it is changed instead. */
   | (Creation & {
@@ -239,6 +241,7 @@ const identifies: Readonly<Record<Field, boolean>> = {
   isIncomplete: false,
   longTexts: false,
   isCopy: false,
+  mayShareEmail: false,
   // It follows from the other fields.
   combination: false,
   // Only operations that state it have this field, so the hashes of others stay the same.
@@ -280,6 +283,14 @@ export function asCopy(operation: Operation): Operation {
 
 export function isCopy(operation: Operation): boolean {
   return 'isCopy' in operation && operation.isCopy;
+}
+
+export function withSharedEmail(operation: Operation): Operation {
+  return operation.kind === 'create-entity' ? { ...operation, mayShareEmail: true } : operation;
+}
+
+export function mayShareEmail(operation: Operation): boolean {
+  return operation.kind === 'create-entity' && operation.mayShareEmail === true;
 }
 
 /** The command of a person, who cannot claim to import: each new entity needs its required associations, and passes all checks. */

@@ -19,6 +19,8 @@ export interface BatchTarget {
   readonly functions?: 'called' | 'skipped';
   /** The lines are an export with the schema of the nodes, whose values are taken as they are. */
   readonly isCopy?: boolean;
+  /** An operator imports an export, whose people may share an email address. */
+  readonly allowsSharedEmails?: boolean;
 }
 
 /** Whether the app has functions: only then can a batch skip them. */
@@ -45,12 +47,14 @@ export interface BatchAnswer {
 async function sendBatch(
   client: Client,
   input: { readonly operations: readonly object[]; readonly idempotencyKey: string; readonly allowIncomplete: boolean },
-  { startIndex, functions, isCopy }: BatchTarget,
+  { startIndex, functions, isCopy, allowsSharedEmails }: BatchTarget,
 ): Promise<BatchAnswer> {
   const options = {
     mergeAssociations: true,
     ...(functions === 'skipped' && { skipFunctions: true }),
     ...(isCopy && { asStored: true }),
+    // For mixed nodes of 0.8.0, which lack the field. Entities go to the node that has said that it knows it.
+    ...(allowsSharedEmails && input.operations.some((each) => 'createEntity' in each) && { allowSharedEmails: true }),
   };
   const { batch } = await client.mutate<{
     batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } };

@@ -29,11 +29,13 @@ export async function askForSchema(client: Client): Promise<SchemaOfNodes> {
 }
 
 /** The export as a copy, in which abandoned data counts as lines that cannot be read. Null if the nodes have another schema. */
-export async function asCopy(graph: CheckedGraph, client: Client): Promise<CheckedGraph | null> {
+export async function asCopy(
+  graph: CheckedGraph,
+  client: Client,
+  { abandoned, digest }: SchemaOfNodes,
+): Promise<CheckedGraph | null> {
   const { ofExport } = graph;
-  if (ofExport?.schema === undefined) return null;
-  const { abandoned, digest } = await askForSchema(client);
-  if (digest !== ofExport.schema) return null;
+  if (ofExport?.schema === undefined || ofExport.schema !== digest) return null;
   const types = await askForDeclaredTypes(client);
   const places = new Places({ abandoned, types, associationNames: await askForAssociationNames(client, types) });
   const leftOut = { entities: 0, associations: 0 };

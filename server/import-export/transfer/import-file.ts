@@ -10,7 +10,7 @@ import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
 import { checkForeignKeys } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
-import { asCopy } from './abandoned-data.ts';
+import { asCopy, askForSchema } from './abandoned-data.ts';
 import { EntityNames } from './entity-names.ts';
 import { findKeyless } from './keyless-entities.ts';
 import { GraphSender } from './send-graph.ts';
@@ -64,7 +64,10 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
   const [client] = target.clients;
   const known = new EntityNames(target.marks);
   try {
-    const copy = await asCopy(graph, client);
+    const schema = graph.ofExport && (await askForSchema(client));
+    const copy = schema && (await asCopy(graph, client, schema));
+    // Only operators get the digest.
+    const allowsSharedEmails = schema !== null && schema.digest !== null;
     graph = copy ?? graph;
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
@@ -75,7 +78,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
       await checkForeignKeys(graph, { client, file: options.file, known });
     const sender = new GraphSender(
       graph,
-      { ...of, target: { ...target, isCopy: copy !== null } },
+      { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
       known,
       await jobTypeIn(graph, client),
     );

@@ -25,7 +25,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
-import { isCopy, type Command, type PropertyChanges } from '#server/graph/evaluation/command.ts';
+import { mayShareEmail, type Command, type PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { existingEntity, type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
@@ -137,7 +137,8 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     removeNameKey(draft, id, former, subject);
     if (now === null || name === null) continue;
     const keepsEmail = subject.isEmail && isNamed(before, name, subject);
-    if (!keepsEmail) refuseTakenName(draft, now, { subject, isCopy: command?.operations.some(isCopy) === true });
+    if (!keepsEmail)
+      refuseTakenName(draft, now, { subject, mayShare: command?.operations.some(mayShareEmail) === true });
     putNameKey(draft, now, subject);
     if (account !== null && account.ownsKeysById !== true) putAccount(draft, now, { ...account, ownsKeysById: true });
   }

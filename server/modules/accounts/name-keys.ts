@@ -36,17 +36,17 @@ export function removeNameKey(draft: GraphDraft, id: EntityId, former: string | 
 }
 
 /**
- * Throws Refusal if another person has the name of this one in any case or spelling. `isCopy`: the person comes from an
+ * Throws Refusal if another person has the name of this one in any case or spelling. `mayShare`: the person comes from an
  * export, whose people may share a name with each other. It has no accounts.
  */
 export function refuseTakenName(
   draft: GraphDraft,
   person: Entity,
-  { isCopy, subject }: { readonly subject: SubjectProperty; readonly isCopy: boolean },
+  { mayShare, subject }: { readonly subject: SubjectProperty; readonly mayShare: boolean },
 ): void {
   const name = nameOfPerson(person, subject) ?? '';
   const other = peopleNamed(draft, name, subject).find(
-    (each) => each.id !== person.id && (!isCopy || accountOf(each) !== null),
+    (each) => each.id !== person.id && (!mayShare || accountOf(each) !== null),
   );
   if (other === undefined) return;
   const declaration = draft.declarations.entities.get(person.type);

@@ -33,6 +33,8 @@ export type AssociationListChanges = {
 export type BatchInput = {
   /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   allowIncomplete?: boolean | null | undefined;
+  /** For operators who import an export: `createEntity` takes a person whose email address somebody without an account has in another spelling. */
+  allowSharedEmails?: boolean | null | undefined;
   /** For operators who import an export with the same schema: `createEntity` and `addAssociation` take values that were stored before the schema refused them. */
   asStored?: boolean | null | undefined;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
