@@ -34,6 +34,11 @@ const workers = {
   'the app for every path': `'use strict'; addEventListener('fetch', ${answerWithApp}, { capture: true });`,
   'a handler in onfetch': `onfetch = ${answerWithApp};`,
   'a listener that comes late, as with Workbox': `Promise.resolve().then(() => addEventListener('fetch', ${answerWithApp}));`,
+  'its own fetch, which repeats a request that has failed': `const plain = fetch;
+    self.fetch = (request) => plain(request).then((answer) => (answer.status < 500 ? answer : plain(request)));
+    addEventListener('fetch', ${answerWithApp});`,
+  'a function that is named fetch': `function fetch(event) { (${answerWithApp})(event); } addEventListener('fetch', fetch);`,
+  'a hashbang': `#!/usr/bin/env node\naddEventListener('fetch', ${answerWithApp});`,
   'no listener': `addEventListener('push', () => {});`,
 };
 const cases = Object.entries(workers).flatMap(([name, script]) =>

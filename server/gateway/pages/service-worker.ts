@@ -13,7 +13,7 @@ const strictStart = /^(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)*(['"])use s
 /**
  * The code of the listener, which hides a navigation from the other listeners. With navigation preload, the browser has
  * sent a GET already, and sends it again unless the worker answers. The listener learns only later whether that is so,
- * and must therefore answer in both cases.
+ * and must therefore answer in both cases. It takes `fetch` from the prototype, since the app may have replaced its own.
  */
 const listener = `(event) => {
   const { method, mode, url } = event.request;
@@ -22,7 +22,7 @@ const listener = `(event) => {
   if (!routes.some(takes)) return;
   event.stopImmediatePropagation();
   if (method === 'GET' && event.preloadResponse)
-    event.respondWith(event.preloadResponse.then((early) => early || self.fetch(event.request)));
+    event.respondWith(event.preloadResponse.then((early) => early || self.WorkerGlobalScope.prototype.fetch.call(self, event.request)));
 }`;
 
 /**
@@ -50,7 +50,9 @@ export function isForWorker({ headers }: IncomingMessage): boolean {
  * The script with a listener that sends navigations to `routes` to the network, once. `root`: the relative URL from the
  * script to the node's `/`.
  */
-export function guardedWorker(script: string, root: string, routes: readonly RoutePlace[]): string {
+export function guardedWorker(source: string, root: string, routes: readonly RoutePlace[]): string {
+  // A hashbang is a comment only at the very start.
+  const script = source.replace(/^\uFEFF?#!/, '//');
   const places = routes.map(({ method, ...route }) =>
     'prefix' in route ? { method, prefix: route.prefix } : { method, path: route.path },
   );
