@@ -8,6 +8,7 @@ import { format, inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { callsOver } from '#consensus/collections/process-calls.ts';
 import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
+import { markAsExpendable } from '#server/observability/expendable-process.ts';
 import { BusyTime } from './busy-time.ts';
 import { resultAsJson } from './given-values.ts';
 import { importCode } from './import-code.ts';
@@ -160,6 +161,7 @@ function say(...given: unknown[]): void {
   void leader.log('info', runs.getStore()?.name ?? 'jobs', format(...given).slice(0, lineCharactersMax));
 }
 
+markAsExpendable();
 Object.assign(console, { log: say, info: say, warn: say, error: say, debug: say });
 process.on('uncaughtException', onUncaught).on('unhandledRejection', onUncaught);
 process.exit = (code) => {

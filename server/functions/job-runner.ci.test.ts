@@ -1,5 +1,5 @@
 // Goal: whatever a job does wrong, only it fails. Method: real processes, and a sound job that runs until the test lets it end.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -141,3 +141,12 @@ test("a client that blocks a process does not hold up another's jobs, and cannot
   release();
   expect([(await sound).kind, count('wait')]).toEqual(['done', 1]);
 });
+
+test.runIf(process.platform === 'linux')(
+  'a machine without memory ends the process of jobs before the node',
+  async () => {
+    const { queries, run } = runnerWith();
+    await run('pid');
+    expect(readFileSync(`/proc/${queries[0]}/oom_score_adj`, 'utf8')).toBe('1000\n');
+  },
+);

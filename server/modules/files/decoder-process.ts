@@ -1,8 +1,9 @@
 /** The process that decodes pictures. See `decoder.ts`. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import type { Metadata, Sharp } from 'sharp';
 import { callsOver } from '#consensus/collections/process-calls.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
+import { markAsExpendable } from '#server/observability/expendable-process.ts';
 import { lackOfMemory, outOfMemorySignal } from './decoder-limits.ts';
 import { decodingBytes, type Work } from './decoding-memory.ts';
 import { picturePixelsMax, scaledTo, type CopySize, type Dimensions, type PictureSize } from './picture-sizes.ts';
@@ -149,5 +150,4 @@ async function encodeAgain(image: Sharp, original: Buffer, { format, space }: Me
 }
 
 callsOver<object, DecoderCalls>(process, { decode: watched });
-// If the machine runs out of memory, Linux is to end this process and not the node. Other systems lack the file.
-await writeFile('/proc/self/oom_score_adj', '1000', { flag: 'r+' }).catch(() => undefined);
+markAsExpendable();
