@@ -9,6 +9,8 @@ type Person @entity(key: "name", plural: "people") @subject @access(read: ["ever
   name: String!
   total: Int! @default(value: 0) @index
   workouts: [Workout!]! @association(of: "athlete")
+  club: Club
+  coach: Person
 }
 type Workout @entity @access(read: ["everybody"]) { metres: Int! athlete: Person! @association(onDelete: CASCADE) }
 type Month @entity @unique(fields: ["athlete", "name"]) {
@@ -91,6 +93,26 @@ test.for([2, 400])('with %i workouts, it needs no other write, and holds in bulk
     await expect.poll(state, { timeout: 30_000 }).toEqual(withoutAda(count + 1));
   }
 });
+
+const throughParent = {
+  'that it reads': 'graph.person(athlete.id)',
+  'that it writes': 'operator.updatePerson({ id: athlete, total: 0 })',
+  'and its deleted coach': 'graph.person(athlete.id).coach',
+};
+
+test.for(Object.entries(throughParent).flatMap(([how, code]) => [2, 220, 400].map((count) => ({ how, code, count }))))(
+  'a total that stays counts all $count workouts, through the deleted parent $how',
+  async ({ code, count }) => {
+    const { ada, graph, leave, state } = await club(
+      `const { club } = ${code}; operator.updateClub({ id: club, total: club.total + more });`,
+      count,
+    );
+    const { club: all } = await graph.query<{ club: { id: string } }>('{ club(name: "all") { id } }');
+    await batch(graph, [{ updatePerson: { id: ada, club: all.id, coach: ada } }]);
+    await leave();
+    await expect.poll(state, { timeout: 15_000 }).toEqual(withoutAda(1));
+  },
+);
 
 test('what the trigger wrote before it met the deleted parent counts once, and its other writes lose only that parent', async () => {
   const { graph, leave, state } = await club(

@@ -85,11 +85,11 @@ export class EntityObjects {
     return { prototype, own };
   }
 
-  #valueOf({ id, type, properties, isBefore = false, hidden }: SentEntity, field: FieldOutline): unknown {
+  #valueOf({ id, type, properties, isBefore = false, isDeleted, hidden }: SentEntity, field: FieldOutline): unknown {
     const { association, name } = field;
     if (hidden === 'all') throw notReadable(`${type} ${id}`);
     if (association !== null) {
-      const list = { id, association, isBefore };
+      const list = { id, association, isBefore, ...(isDeleted && { isDeleted }) };
       if (field.isList) return this.#listOf(list, field, type);
       const [end = null] = this.#first(list, 1);
       if (end === null && field.isRequired && hidden !== undefined) throw notReadable(`the ${name} of ${type} ${id}`);

@@ -86,7 +86,7 @@ function findAnswer(request: GraphRequest, access: Access): AnswerValue {
     case 'trial':
       return rightToChange(request, access);
     case 'ends':
-      return endsOf(request, access);
+      return request.isDeleted ? endsOfDeleted(request, access) : endsOf(request, access);
     case 'count': {
       const { from, type, whole } = namedList(request, access);
       return selectedList(request, access)?.count() ?? whole.count(from, type);
@@ -132,6 +132,10 @@ export function sentEntity(entity: Entity, declarations: Declarations, caller: C
   return { ...whole, properties: Object.fromEntries(shown), hidden };
 }
 
+function sentAsDeleted(entity: Entity, declarations: Declarations): SentEntity {
+  return { ...sentEntity(entity, declarations), isBefore: true, isDeleted: true };
+}
+
 /** The entity as it is sent to the function. Null if there is none, or the caller may not read it. */
 function sentIfVisible(entity: Entity | null, { context, caller }: Access): SentEntity | null {
   const sent = entity && sentEntity(entity, context.draft.declarations, caller);
@@ -144,7 +148,7 @@ function entityById({ type: name, id, toleratesDeleted }: Asked<'entity'>, acces
   const { type } = declaredEntity(declarations, name);
   const number = idOfType(id, type, 'id', declarations);
   const deleted = toleratesDeleted ? deletedEntity(access.context, number) : null;
-  if (deleted?.type === type) return { ...sentEntity(deleted, declarations), isBefore: true };
+  if (deleted?.type === type) return sentAsDeleted(deleted, declarations);
   const entity = now.entity(number);
   // A client can make up an id with this type and the number of another entity.
   const sent = entity?.type === type ? sentIfVisible(entity, access) : null;
@@ -208,6 +212,14 @@ function endsOf(request: Asked<'ends'>, access: Access): Answers['ends'] {
   const end = offset + entitiesPerMessageMax;
   const found = readEach(ids.slice(offset, end), (id) => sentIfVisible(whole.entity(id), access) ?? []).flat();
   return { entities: found.map((entity) => ({ ...entity, isBefore })), next: end < ids.length ? end : null };
+}
+
+/** A trigger may add to a total at such an end. So it must see what earlier triggers have written there. */
+function endsOfDeleted(request: Asked<'ends'>, access: Access): Answers['ends'] {
+  const { entities, next } = endsOf(request, access);
+  const present = (end: SentEntity): SentEntity =>
+    sentIfVisible(access.context.now.entity(decodeGlobalId(end.id).id), access) ?? { ...end, isDeleted: true };
+  return { entities: readEach(entities, present), next };
 }
 
 /** The first entries of a list, or null if they are the stored ones. */
@@ -330,7 +342,7 @@ function mutate(
   const { operations, payload } = read(writes.inputs.read(name, input), declarations);
   const stored = storedCommand({ operations }, declarations);
   const rest = toleratesDeleted ? withoutDeleted(context, stored.operations) : stored;
-  if ('standIn' in rest) return rest.standIn && { ...sentEntity(rest.standIn, declarations), isBefore: true };
+  if ('standIn' in rest) return rest.standIn && sentAsDeleted(rest.standIn, declarations);
   const results = (caller ?? context).execute(rest.operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;

@@ -16,6 +16,8 @@ export interface SentEntity {
   readonly updatedAt: number;
   /** It is as it was before the command, or at the last run of its trigger, and so are its associations. */
   readonly isBefore?: boolean;
+  /** With `isBefore`: it stands in for a deleted entity. The ends of its associations that remain are as they are now. */
+  readonly isDeleted?: true;
   /** The properties that the caller may not read; `all`: it may not read the entity. Absent: no rules apply. */
   readonly hidden?: readonly string[] | 'all';
 }
@@ -60,7 +62,7 @@ export type ToFunction =
   | { readonly answer: Answer; readonly to: number; readonly early: readonly EarlyAnswer[] }
   | { readonly stop: true };
 
-export interface ListName {
+export interface ListName extends Pick<SentEntity, 'isDeleted'> {
   readonly id: string;
   readonly association: string;
   readonly isBefore: boolean;
