@@ -169,7 +169,12 @@ export interface ChangesOptions {
 
 /** One applied entry, for subscriptions. `gone`: the log no longer reaches back that far, or the node jumped to a snapshot. */
 export type ChangeEvent =
-  | { readonly kind: 'commit'; readonly commit: Commit; readonly effects: readonly Effect[] }
+  | {
+      readonly kind: 'commit';
+      readonly commit: Commit;
+      /** Each consumer has its own event, so it may replace these to free them. */
+      effects: readonly Effect[];
+    }
   | { readonly kind: 'gone'; readonly index: LogIndex };
 
 export interface CacheReport {

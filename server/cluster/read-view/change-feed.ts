@@ -86,9 +86,9 @@ export class ChangeFeed {
       const { indexes, upTo } = this.#after(seen, topics);
       let isWhole = true;
       for (const index of indexes) {
-        const event = eventOf(tail.at(index));
+        const event = eventAt(tail, index, topics);
         seen = index;
-        if (event === null || !isAbout(event.effects, topics)) continue;
+        if (event === null) continue;
         yield event;
         // The consumer may have taken long over the event: the tail may have moved on.
         isWhole = !signal.aborted && this.#jumps === jumps && seen >= tail.horizon;
@@ -112,11 +112,12 @@ export class ChangeFeed {
   }
 }
 
-/** Null for an entry that changed nothing in the graph. */
-function eventOf(entry: AppliedEntry | undefined): Extract<ChangeEvent, { kind: 'commit' }> | null {
+/** Null for an entry that changed nothing about the topics. It finds the entry itself, since a generator keeps the arguments of its calls. */
+function eventAt(tail: GraphCache['tail'], index: LogIndex, topics: ChangesOptions['topics']): ChangeEvent | null {
+  const entry = tail.at(index);
   const effects = entry === undefined ? [] : effectsOf(entry);
-  if (entry === undefined || entry.payload === null || effects.length === 0) return null;
-  const { index, term } = entry;
+  if (entry === undefined || entry.payload === null || effects.length === 0 || !isAbout(effects, topics)) return null;
+  const { term } = entry;
   const { leader, time } = entry.payload;
   return { kind: 'commit', commit: { index, term, leader, replayed: false, time }, effects };
 }

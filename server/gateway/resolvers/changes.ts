@@ -153,16 +153,26 @@ async function* chosen<Followed extends EntityChange | AssociationChange>(
     rest = null;
     for await (const event of open(from?.commit)) {
       const taken: Taken<Followed> = take(event, wanted, from);
-      const [visible, keptBytes] = [context.visibleChanges(), memory?.bytesOf('kept') ?? 0];
+      const keptBytes = memory?.bytesOf('kept') ?? 0;
       memory?.resize('kept', keptBytes + taken.changes.length * estimatedBytes.change);
-      for (const value of taken.changes) {
-        const [change, { index }] = [{ about: value, isRemoval: value.kind === 'REMOVED' }, value.commit];
-        if (visible === null || (await visible.isVisible(change, index))) yield { value, atLeast: index };
-      }
+      for (const value of await visibleAmong(taken.changes, context)) yield { value, atLeast: value.commit.index };
       memory?.resize('kept', keptBytes);
       if ((rest = taken.rest) !== null) break;
     }
   } while (rest !== null);
+}
+
+/** Apart from the generator, which would keep all that the rules have read for as long as it waits. */
+async function visibleAmong<Followed extends EntityChange | AssociationChange>(
+  changes: readonly Followed[],
+  context: Pick<OperationContext, 'visibleChanges'>,
+): Promise<readonly Followed[]> {
+  const visible = changes.length === 0 ? null : context.visibleChanges();
+  if (visible === null) return changes;
+  const found: Followed[] = [];
+  for (const about of changes)
+    if (await visible.isVisible({ about, isRemoval: about.kind === 'REMOVED' }, about.commit.index)) found.push(about);
+  return found;
 }
 
 /** An effect in the log. */
@@ -188,6 +198,8 @@ function take<Followed>(
       `changes from commit ${event.index} on are no longer available: read the data again and subscribe from there`,
     );
   const { commit, effects } = event;
+  // The generators keep the event until the next one.
+  event.effects = [];
   const first = from?.commit === commit.index ? from.effect : 0;
   const changes: Followed[] = [];
   for (const [position, effect] of effects.entries()) {
