@@ -37,7 +37,11 @@ export async function asCopy(
   const { ofExport } = graph;
   if (ofExport?.schema === undefined || ofExport.schema !== digest) return null;
   const types = await askForDeclaredTypes(client);
-  const places = new Places({ abandoned, types, associationNames: await askForAssociationNames(client, types) });
+  const associationNames = await askForAssociationNames(client, types);
+  const dropped = new Set(
+    ofExport.undeclared?.filter((type) => typeof type === 'string' && !associationNames.has(type)),
+  );
+  const places = new Places({ abandoned, types, associationNames, dropped });
   const leftOut = { entities: 0, associations: 0 };
   const records = async function* (): AsyncGenerator<readonly ImportRecord[]> {
     for await (const some of graph.records()) yield some.map((record) => places.checked(record));
@@ -65,6 +69,8 @@ export async function asCopy(
 interface Schema extends Pick<SchemaOfNodes, 'abandoned'> {
   readonly types: readonly DeclaredType[];
   readonly associationNames: ReadonlyMap<string, string>;
+  /** The association types that the exporting cluster has not declared either. Any other unknown one is refused. */
+  readonly dropped: ReadonlySet<unknown>;
 }
 
 /** The list of one end of an association, with its field, and the association's place in it. */
@@ -109,7 +115,7 @@ class Places {
     return {
       ...content,
       entityTypes: new Set(entityTypes.values().filter((type) => !this.#isAbandoned(type))),
-      associationTypes: new Map(associationTypes.entries().filter(([type]) => this.#schema.associationNames.has(type))),
+      associationTypes: new Map(associationTypes.entries().filter(([type]) => !this.#schema.dropped.has(type))),
     };
   }
 
@@ -120,7 +126,7 @@ class Places {
   #whyLeftOut(record: SentRecord): string | null {
     if (record.kind === 'node')
       return this.#isAbandoned(record.type) ? `the schema has abandoned ${record.type}` : null;
-    if (!this.#schema.associationNames.has(record.type)) return `the schema no longer declares ${record.type}`;
+    if (this.#schema.dropped.has(record.type)) return `the schema no longer declares ${record.type}`;
     const lost = [record.from, record.to].map(typeIn).find((type) => this.#isAbandoned(type));
     if (lost !== undefined) return `the schema has abandoned ${lost}`;
     for (const { field, isList, list, other, to } of this.#entriesOf(record)) {

@@ -47,7 +47,9 @@ export async function exportWith(
     stage.form = form;
     for (const entity of outline) await exportType(entity, { reader, stage, onProgress });
     const { digest } = await askForSchema(reader.client);
-    const counts = await stage.finish({ cluster, index: firstIndex, ...(digest !== null && { schema: digest }) });
+    const undeclared = reader.undeclaredAssociations;
+    const ofSchema = digest === null ? {} : { schema: digest, ...(undeclared.length > 0 && { undeclared }) };
+    const counts = await stage.finish({ cluster, index: firstIndex, ...ofSchema });
     const lastIndex = String(reader.index);
     const isOneMoment = firstIndex === lastIndex;
     // What the nodes report, such as stored types that their schema lacks: an import of the file needs their declarations.

@@ -135,6 +135,12 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return this.#stored.associationTypes.filter(({ isUsed = true }) => isUsed).map(({ type }) => type);
   }
 
+  get undeclaredAssociations(): readonly string[] {
+    return [
+      ...new Set(this.#stored.associationTypes.flatMap(({ type, declaredAs }) => (declaredAs === null ? type : []))),
+    ];
+  }
+
   /** Each association type once, with all entity types at which it starts. */
   get recordedAssociations() {
     const all = this.#stored.associationTypes;

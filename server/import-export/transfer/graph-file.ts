@@ -32,6 +32,8 @@ export interface GraphOrigin {
   readonly index: string;
   /** The digest of the schema. Absent unless an operator has exported, and for stored data of 0.8.0. */
   readonly schema?: string;
+  /** The association types that this schema does not declare. Absent: none. */
+  readonly undeclared?: readonly string[];
 }
 
 type GraphLine =
@@ -185,6 +187,7 @@ function isFileLine(line: GraphLine): line is FileLine {
 interface NotedContent extends ExportContent {
   cluster: string;
   schema?: string | undefined;
+  undeclared?: readonly unknown[];
   readonly entityTypes: Set<string>;
   readonly associationTypes: Map<string, number>;
   readonly fileLines: Set<number>;
@@ -247,7 +250,8 @@ class ExportLines {
   #note(line: GraphLine): void {
     const { content } = this.#of;
     const { entityTypes, associationTypes } = content;
-    if (line.kind === 'graph') [content.cluster, content.schema] = [line.cluster, line.schema];
+    if (line.kind === 'graph')
+      [content.cluster, content.schema, content.undeclared] = [line.cluster, line.schema, [line.undeclared].flat()];
     else if (isFileLine(line)) content.fileLines.add(this.#line);
     else if (line.kind === 'entity' && entityTypes.size < typesMax) entityTypes.add(line.type);
     else if (line.kind === 'association' && associationTypes.size < typesMax && !associationTypes.has(line.type))

@@ -51,6 +51,8 @@ export interface ExportContent {
   readonly cluster: string;
   /** The digest of its schema. Undefined if that is not known. */
   readonly schema?: string | undefined;
+  /** The association types of which it says that its schema has not declared them. */
+  readonly undeclared?: readonly unknown[];
   readonly entityTypes: ReadonlySet<string>;
   /** With the first line of each. */
   readonly associationTypes: ReadonlyMap<string, number>;
