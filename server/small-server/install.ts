@@ -1,7 +1,9 @@
 /** The steps of a deployment on a server. They run as root, with the lock. Each resolves to whether it has succeeded, and has reported why not. */
 import { closeSync, existsSync, openSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { textSettings } from '#server/config/config-source.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { findFallback } from '#server/gateway/pages/fallback-page.ts';
 import { appFolder, home, keptFolder, nodeOfRelease, programOfRelease, sentFolder } from './places.ts';
 import { prepareServer } from './prepare-server.ts';
 import { attempt } from './programs.ts';
@@ -31,6 +33,7 @@ export async function install(step: Step): Promise<boolean> {
     const [former, settings] = [report.readSettings(appFolder), report.readSettings(release)];
     const problems = [...settings.doubts, ...settings.faults];
     if (problems.length > 0) throw new UsageError(problems.map((problem) => `${problem}.`).join('\n'));
+    await checkPages(former, settings);
     const working = await whatWorks(former);
     const hasProxy = (await stateOf(proxyUnit)).isWanted;
     // The checks need its memory. The rollback service starts it again.
@@ -65,6 +68,18 @@ export async function finish({ report, waitSeconds }: Step): Promise<boolean> {
   const problem = await problemOfInstalled({ report, waitSeconds }, Date.now());
   if (problem !== null) report.say(problem);
   return problem === null;
+}
+
+/** A build can succeed without writing a page. The node would be ready all the same, and answer visitors with status 503. */
+async function checkPages(former: Settings, settings: Settings): Promise<void> {
+  const lacksPage = async ({ folder, variables }: Settings): Promise<boolean> => {
+    const pages = variables[textSettings.pages];
+    return !!pages && (await findFallback(resolve(folder, pages), { path: '/', isRoute: true })) === null;
+  };
+  if ((await lacksPage(settings)) && !(await lacksPage(former)))
+    throw new UsageError(
+      `${settings.variables[textSettings.pages]} has no index.html: check \`npm run build\` and ${textSettings.pages}.`,
+    );
 }
 
 /** `running`: the settings of the node that serves, if one does. */
@@ -109,7 +124,7 @@ async function switchTo(version: Version, working: Working, step: Step): Promise
     // If most nodes are down, the first one that is repaired cannot become ready.
     const mayLackLeader = !working.node && hasPeers(settings);
     const trial = { settings, sinceMs, waitMs: 1_000 * step.waitSeconds, steadyMs, mayLackLeader, report };
-    const outcome = runsNode ? await watchNode(trial) : 'disabled';
+    const outcome = runsNode ? await watchNode({ ...trial, cluster: working.cluster }) : 'disabled';
     if (outcome !== 'leaderless') await checkServices(working, trial);
     finishSwitch(step.hasOtherServers ? keptFolder(step.id) : undefined);
     report.say(endings[outcome]);

@@ -7,7 +7,9 @@ import {
   lstatSync,
   mkdirSync,
   readFileSync,
+  readlinkSync,
   rmSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -95,7 +97,9 @@ function copyApp(settings: Settings, release: string): void {
     const found = lstatSync(from);
     // The secrets may be a link to a folder elsewhere, which the server lacks.
     if (found.isDirectory() || path === 'secrets') mkdirSync(to);
-    else cpSync(from, to, { preserveTimestamps: true, verbatimSymlinks: true });
+    // `cpSync` refuses a link whose target is missing, which may exist only on the server.
+    else if (found.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
+    else cpSync(from, to, { preserveTimestamps: true });
     // npm must be able to replace its files.
     if (found.isFile()) chmodSync(to, found.mode | 0o200);
     if (found.isFile() && pages !== null && path.startsWith(`${pages}/`)) addCompressedCopy(to, { original: from });

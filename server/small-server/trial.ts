@@ -17,6 +17,8 @@ const silentShare = 1 / 5;
 /** What worked before a switch must also work after it. */
 export interface Working {
   readonly node: boolean;
+  /** The id of the cluster that the node served. */
+  readonly cluster: string | null;
   readonly backup: boolean;
   /** The URL at which Caddy on this server led to a node. */
   readonly site: string | null;
@@ -24,17 +26,26 @@ export interface Working {
 
 export async function whatWorks(settings: Settings): Promise<Working> {
   const site = siteUrlOf(settings);
-  const isServing = (await stateOf(nodeUnit)).isRunning && (await healthAt(nodeUrlOf(settings), answerMsMax))?.ready;
+  const health = (await stateOf(nodeUnit)).isRunning ? await healthAt(nodeUrlOf(settings), answerMsMax) : null;
   const hasProxy = site !== null && (await stateOf(proxyUnit)).isRunning;
   const backup = await stateOf(backupUnit);
   return {
-    node: isServing === true,
+    node: health?.ready === true,
+    cluster: clusterOf(health),
     backup: backup.isRunning && !backup.hasFailed,
     site: hasProxy && (await siteProblem(site)) === null ? site : null,
   };
 }
 
-interface NodeTrial {
+/** Null unless the node is ready. */
+function clusterOf(health: Health | null): string | null {
+  return health?.ready && typeof health['cluster'] === 'string' ? health['cluster'] : null;
+}
+
+const otherGraph =
+  'The node serves another graph than before: compare DATABASE_URL and INSTAFACE_DATA with those of the former version. If you want that, stop the node before you deploy.';
+
+interface NodeTrial extends Partial<Pick<Working, 'cluster'>> {
   readonly settings: Settings;
   /** When it was started, as `Date.now()`. */
   readonly sinceMs: number;
@@ -61,6 +72,8 @@ export async function watchNode(trial: NodeTrial): Promise<'ready' | 'leaderless
       throw await failure(`The node has ended ${readyMs < nowMs ? 'soon after' : 'before'} it became ready.`);
     if (health !== null) answeredMs = nowMs;
     if (health?.ready) {
+      // With wrong paths, a node begins with an empty graph.
+      if (trial.cluster && clusterOf(health) !== trial.cluster) throw new UsageError(otherGraph);
       readyMs = Math.min(readyMs, nowMs);
       if (nowMs - readyMs >= trial.steadyMs) return 'ready';
     } else if (health !== null && trial.mayLackLeader && !health['leader'] && nowMs - startMs > 2 * steadyMs) {

@@ -119,6 +119,21 @@ describeWithService('failed deployments', serversMissing ?? namespaces, () => {
       expect(await app.nodePid()).toBe(before);
     });
 
+    test('a version without its page or its data is refused, and a link may lead to a path of the server', async () => {
+      const app = await newSite((machine) => machine.run('ln -s /only/on/the/server link'));
+      expect(await app.server.run('readlink /opt/instaface/app/link')).toContain('/only/on/the/server');
+      const before = await app.nodePid();
+      await app.refuses(
+        `npm pkg set scripts.build='rm -rf web/dist && mkdir -p web/dist'`,
+        /web\/dist has no index.html/,
+      );
+      expect(await app.nodePid()).toBe(before);
+      await app.refuses(
+        `sed -i 's|instaface/data/|instaface/archive/other/|' small-server/node.env`,
+        /another graph.*DATABASE_URL[^]*It is ready/,
+      );
+    });
+
     test('a version that fails after its start is replaced by the former one', async () => {
       const app = await newSite();
       const startWith = (program: string) => `sed -i 's|^ExecStart=.*|ExecStart=${program}|' ${nodeUnit}`;
