@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { exposureOf } from '#server/declarations/escalations/exposure.ts';
-import type { TriggerOf } from '#server/declarations/escalations/triggers.ts';
+import { exposureOf } from '#server/checks/escalations/exposure.ts';
+import type { TriggerOf } from '#server/checks/escalations/triggers.ts';
 import { withPeople } from '#server/declarations/testing/rule-designs.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { describeExposure } from './describe-exposure.ts';

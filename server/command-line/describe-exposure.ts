@@ -1,4 +1,4 @@
-import { changesMax, verbs, type Ability, type Exposure } from '#server/declarations/escalations/exposure.ts';
+import { changesMax, verbs, type Ability, type Exposure } from '#server/checks/escalations/exposure.ts';
 
 /** Says what people without any role can do with other people's data, as lines of text. */
 export function describeExposure({ visitor, stranger, cutAtChanges }: Exposure, columns: number): readonly string[] {

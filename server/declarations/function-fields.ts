@@ -1,6 +1,6 @@
 import type { DocumentNode, NameNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { recipes } from './advice/recipes.ts';
+import { recipes } from './recipes.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf } from './type-nodes.ts';

@@ -2,12 +2,12 @@
 import { basename } from 'node:path';
 import { GraphQLError, type DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
-import type { ReadEdited } from './advice/adviser.ts';
+import type { ReadEdited } from '#server/checks/advice/adviser.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
 import { functionFieldsIn, warnOfOpenFunctions, type FunctionField } from './function-fields.ts';
-import type { Finding } from './escalations/finding.ts';
-import { warnOfEscalations } from './escalations/warn-of-escalations.ts';
+import type { Finding } from '#server/checks/escalations/finding.ts';
+import { warnOfEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { warnOfIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';

@@ -16,7 +16,7 @@ import {
 } from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
-import { recipes } from './advice/recipes.ts';
+import { recipes } from './recipes.ts';
 import { CallerReader, statementsOfActions, typesOfActions } from './read-callers.ts';
 import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';

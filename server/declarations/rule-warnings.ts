@@ -3,7 +3,7 @@ import type { ASTNode } from 'graphql';
 import { isNever, withoutIds } from '#server/graph/rules/logic.ts';
 import { conditionsIn, entityRights, isForAll, noRule, type AccessRules } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { recipes } from './advice/recipes.ts';
+import { recipes } from './recipes.ts';
 import { clauseKey } from './digest.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { RuleContext } from './rule-paths.ts';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
-import type { SchemaFinding } from '#server/node/comparison/schema-finding.ts';
+import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
 import type { Graph } from './start.ts';
 import { startPatiently } from './testing/start-patiently.ts';
 import { change, codeOf, newFolder } from './testing/app-with-functions.ts';

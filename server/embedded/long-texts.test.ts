@@ -7,7 +7,7 @@ import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { allEntities } from '#server/import-export/transfer/graph-pages.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { withDatabase } from '#server/node/comparison/stored-graph.ts';
+import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
 import type { Graph } from './start.ts';
 import { appWith, change, codeOf, setFunctionTimeLimit, newFolder } from './testing/app-with-functions.ts';
 

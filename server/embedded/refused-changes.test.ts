@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
-import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
+import { describeFinding, type SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
 import type { Graph } from './start.ts';
 import { change, codeOf, newFolder } from './testing/app-with-functions.ts';
 import { startPatiently } from './testing/start-patiently.ts';

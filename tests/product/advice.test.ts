@@ -10,14 +10,14 @@ import {
   nameOfEdge,
   setting,
   waysToMake,
-} from '#server/declarations/escalations/changes.ts';
-import { grants, ofEntity } from '#server/declarations/escalations/demands.ts';
-import { changesMax, goalsIn } from '#server/declarations/escalations/exposure.ts';
-import type { Finding } from '#server/declarations/escalations/finding.ts';
-import { standingIn } from '#server/declarations/escalations/ordinary.ts';
-import { foundedWith, plansFor } from '#server/declarations/escalations/plans.ts';
-import { Search, type Way } from '#server/declarations/escalations/search.ts';
-import { havingValue, valuesMeeting } from '#server/declarations/escalations/symbolic-graph.ts';
+} from '#server/checks/escalations/changes.ts';
+import { grants, ofEntity } from '#server/checks/escalations/demands.ts';
+import { changesMax, goalsIn } from '#server/checks/escalations/exposure.ts';
+import type { Finding } from '#server/checks/escalations/finding.ts';
+import { standingIn } from '#server/checks/escalations/ordinary.ts';
+import { foundedWith, plansFor } from '#server/checks/escalations/plans.ts';
+import { Search, type Way } from '#server/checks/escalations/search.ts';
+import { havingValue, valuesMeeting } from '#server/checks/escalations/symbolic-graph.ts';
 import { readDeclarations, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
 import { associationsFrom, type Declarations } from '#server/graph/declarations.ts';

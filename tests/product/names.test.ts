@@ -3,7 +3,7 @@
 import { Kind, parse, print, visit } from 'graphql';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
-import { exposureOf } from '#server/declarations/escalations/exposure.ts';
+import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { ExplainedRight } from '#schema/generated/server.ts';
-import { exposureOf } from '#server/declarations/escalations/exposure.ts';
+import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';

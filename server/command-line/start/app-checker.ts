@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { RuleOutline } from '#server/node/comparison/rule-outline.ts';
-import type { SchemaFinding } from '#server/node/comparison/schema-finding.ts';
+import type { RuleOutline } from '#server/checks/comparison/rule-outline.ts';
+import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
 import { callsBetween } from '#server/node/thread-calls.ts';
 
 /** What is worth saying about an app that nodes can use. */

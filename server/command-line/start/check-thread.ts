@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { parentPort } from 'node:worker_threads';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
-import { ruleOutline } from '#server/node/comparison/rule-outline.ts';
+import { ruleOutline } from '#server/checks/comparison/rule-outline.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { callsBetween } from '#server/node/thread-calls.ts';
 import { checkFunctions, clientSchemaText, compareWithData, orErrors, writeTypes } from '../check-command.ts';

@@ -1,7 +1,7 @@
 /** Changes the schema carelessly. It must be refused if anybody would gain a right that the text of the rules does not give. */
 import { deepStrictEqual, match } from 'node:assert/strict';
-import { compareSchema } from '#server/node/comparison/compare-schema.ts';
-import { withDatabase } from '#server/node/comparison/stored-graph.ts';
+import { compareSchema } from '#server/checks/comparison/compare-schema.ts';
+import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { auditPeople } from '../checks/people.ts';
 import { schemaChanges, withSingle } from '../draw/draw-app.ts';

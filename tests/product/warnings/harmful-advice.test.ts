@@ -1,7 +1,7 @@
 // Goal: an edit that gives a right is never advised, nor one that keeps coaches from accepting applicants.
 // Method: for each schema the obvious edit is harmful. The real evaluation shows that, and then judges what the warning advises.
 import { expect, test } from 'vitest';
-import { mayGiveRight } from '#server/declarations/advice/gained-rights.ts';
+import { mayGiveRight } from '#server/checks/advice/gained-rights.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { withPeople } from '#server/declarations/testing/rule-designs.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';

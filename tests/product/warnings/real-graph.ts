@@ -1,7 +1,7 @@
-import { beforeChange, needsValue } from '#server/declarations/escalations/changes.ts';
-import type { Way } from '#server/declarations/escalations/search.ts';
-import { isClient, reversed, valuesMeeting } from '#server/declarations/escalations/symbolic-graph.ts';
-import type { Edge, SymbolicEntity, Time } from '#server/declarations/escalations/symbolic-graph.ts';
+import { beforeChange, needsValue } from '#server/checks/escalations/changes.ts';
+import type { Way } from '#server/checks/escalations/search.ts';
+import { isClient, reversed, valuesMeeting } from '#server/checks/escalations/symbolic-graph.ts';
+import type { Edge, SymbolicEntity, Time } from '#server/checks/escalations/symbolic-graph.ts';
 import { MemoryNode } from '#server/gateway/testing/memory-node.ts';
 import { associationsFrom, typesIn, type Declarations, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';

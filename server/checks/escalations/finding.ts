@@ -1,5 +1,5 @@
 import type { Edit } from '../advice/edits.ts';
-import type { recipes } from '../advice/recipes.ts';
+import type { recipes } from '#server/declarations/recipes.ts';
 import type { Change } from './changes.ts';
 import { needsRole } from './demands.ts';
 import { pathOf } from './rights.ts';

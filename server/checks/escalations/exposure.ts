@@ -5,7 +5,7 @@ import { isOpen, mapConditions, noRule, type Clause, type Rule } from '#server/g
 import { ruleOfAction } from '#server/graph/rules/actions.ts';
 import { withoutIds } from '#server/graph/rules/logic.ts';
 import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import type { FunctionField } from '../function-fields.ts';
+import type { FunctionField } from '#server/declarations/function-fields.ts';
 import { creating, deleting, elsewhere, linking, nameOfEdge, nameOfProperty } from './changes.ts';
 import { asStated, ofEntity, ofProperty, ofUpdate, type Demand } from './demands.ts';
 import { ofAnyChange, plansFor, type Goal, type Plan, type Step } from './plans.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Declarations, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { emptyStoredSchema } from '#server/graph/stored-schema.ts';
-import { readNodeSchema } from '../node-schema.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { compareSchema } from './compare-schema.ts';
 import type { StoredGraph } from './stored-graph.ts';
 import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';

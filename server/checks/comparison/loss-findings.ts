@@ -5,7 +5,7 @@ import { isInverseName } from '#server/graph/derived-names.ts';
 import { fieldName, possibleLosses } from '#server/graph/schema-change/losses.ts';
 import type { Loss, SchemaRecord, SchemaRefused } from '#server/graph/schema-change/losses.ts';
 import type { RuleInput } from '#server/graph/schema-change/rule-inputs.ts';
-import type { NodeSchema } from '../node-schema.ts';
+import type { NodeSchema } from '#server/node/node-schema.ts';
 import { associationEdits } from './association-edits.ts';
 import { SchemaCopy, wasEdit, type NameEdit } from './schema-copy.ts';
 import { describeFinding, proposalsMax, type SchemaFinding } from './schema-finding.ts';

@@ -1,7 +1,7 @@
 /** The edits of rules that a warning can advise, and what each does to the definitions of an app. */
 import { Kind, parse, print } from 'graphql';
 import type { ConstDirectiveNode, DefinitionNode } from 'graphql';
-import { directiveText, directiveValue, locatedAt, rightsIn } from '../type-nodes.ts';
+import { directiveText, directiveValue, locatedAt, rightsIn } from '#server/declarations/type-nodes.ts';
 
 export type Edit =
   /** Adds directives to a field. */

@@ -3,7 +3,7 @@ import { Kind, print } from 'graphql';
 import type { ConstArgumentNode, ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
 import { directiveOf, locatedAt, namedType } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import type { NodeSchema } from '../node-schema.ts';
+import type { NodeSchema } from '#server/node/node-schema.ts';
 
 /** States the stored name of something, in place of the names that it states so far. */
 export interface NameEdit {

@@ -9,7 +9,7 @@ import {
   recordTypes,
   type StoredSchema,
 } from '#server/graph/stored-schema.ts';
-import { readNodeSchema } from '../node-schema.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 
 function schemaWith(flag: string, list: string): Declarations {
   const text = `type Person @entity(key: "name") @subject @deny(read: ["${list}"], where: { ${flag}: { eq: true } }) {

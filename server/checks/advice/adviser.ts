@@ -9,7 +9,7 @@ import { Search } from '../escalations/search.ts';
 import { withEdit, type Edit, type StatedGrant } from './edits.ts';
 import { mayGiveRight } from './gained-rights.ts';
 import { stopsOtherUse } from './lost-uses.ts';
-import { recipes } from './recipes.ts';
+import { recipes } from '#server/declarations/recipes.ts';
 
 /** Reads the schema again, with each definition of the app edited. Null: it has an error. */
 export type ReadEdited = (edit: (definition: DefinitionNode) => DefinitionNode) => Declarations | null;

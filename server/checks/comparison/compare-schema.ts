@@ -11,7 +11,7 @@ import { SharedEmails } from './shared-emails.ts';
 import { formerLists } from './former-lists.ts';
 import { lossFindings } from './loss-findings.ts';
 import { SchemaCopy, wasEdit } from './schema-copy.ts';
-import type { NodeSchema } from '../node-schema.ts';
+import type { NodeSchema } from '#server/node/node-schema.ts';
 import { lossesIn } from '#server/graph/schema-change/losses.ts';
 import { listedEntitiesMax, proposalsMax, type SchemaFinding } from './schema-finding.ts';
 import { dataOf, type StoredGraph } from './stored-graph.ts';

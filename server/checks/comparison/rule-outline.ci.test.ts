@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readConfig } from '#server/config/read-config.ts';
-import { readNodeSchema } from '../node-schema.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { ruleOutline, widerRights } from './rule-outline.ts';
 
 const schema = { ...readConfig({ flags: { id: 'n1' }, env: {} }).schema, social: false };

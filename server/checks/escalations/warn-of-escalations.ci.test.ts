@@ -1,7 +1,7 @@
 // Goal: common designs get no warning, and each ordinary mistake in them gets one that `@intended` can end.
 import { describe, expect, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';
-import { designs, withPeople } from '../testing/rule-designs.ts';
+import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
 
 function read(sdl: string) {
   return readNodeSchema({ social: false, functions: '' }, withPeople(sdl));

@@ -12,7 +12,7 @@ import { type GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { checkPresent } from '#server/store/recovered-store.ts';
 import { textIn, textReferences, withTexts } from '#server/graph/long-texts.ts';
-import { commandOptions, refused } from '../recover.ts';
+import { commandOptions, refused } from '#server/node/recover.ts';
 
 /** The content of a graph, as needed to compare it with a schema. Types have the names under which they are stored. */
 export interface StoredGraph extends GraphPages {

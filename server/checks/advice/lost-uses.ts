@@ -7,7 +7,7 @@
 import { associationsFrom, declaredInverse } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
-import { clauseKey } from '../digest.ts';
+import { clauseKey } from '#server/declarations/digest.ts';
 import { creating, deleting, elsewhere, linking, setting, type Change } from '../escalations/changes.ts';
 import { ofEntity } from '../escalations/demands.ts';
 import type { Finding } from '../escalations/finding.ts';

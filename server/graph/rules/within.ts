@@ -1,0 +1,60 @@
+/** Proves that one rule allows no more than another. It compares conditions, so the proof holds for every graph. It may miss a true one. */
+import type { Condition, Conditions } from '../query/indexed-query.ts';
+import type { Clause, Rule } from './access-rules.ts';
+import { anyPerson } from './callers.ts';
+import { ifCaller, isAboutCaller, leadsToClient } from './client-conditions.ts';
+import { not } from './logic.ts';
+
+/** The made-up association that leads to the other end of the association at which a rule stands. */
+export const targetStep = '(target)';
+
+const everybody: Clause = { text: 'everybody', where: [] };
+
+/** Whether `wider` allows all that `rule` does. */
+export function isWithin(rule: Rule, wider: Rule): boolean {
+  const [escaped, toEscape] = [escapeFrom(rule), escapeFrom(wider)];
+  return (rule.grants ?? [everybody]).every((grant) => {
+    const known = [...conditionsAtStart(grant), ...escaped];
+    const covers = (other: Clause): boolean =>
+      (grant.after && other.after ? follows(grant.after, other.after) : grant.after === other.after) &&
+      follows(known, conditionsAtStart(other));
+    // A denial also counts after an update, when a grant with `after` need not hold any more.
+    return follows(grant.after ? escaped : known, toEscape) && (wider.grants?.some(covers) ?? true);
+  });
+}
+
+function escapeFrom({ denials }: Rule): Conditions {
+  return denials.map(conditionsAtStart).flatMap(not);
+}
+
+/** All conditions of a clause. The other end of its association is reached by a made-up step. */
+export function conditionsAtStart({ where, ofTarget = [], caller }: Clause): Conditions {
+  const step = { kind: 'associated', association: targetStep, inverse: null, type: '', newest: 1 } as const;
+  return [...where, ...(ofTarget.length > 0 ? [{ ...step, where: ofTarget }] : []), ...ifCaller(caller)];
+}
+
+/** Whether the goals hold wherever the known conditions do. */
+export function follows(known: Conditions, goals: Conditions): boolean {
+  return goals.every(
+    (goal) =>
+      (goal.kind === 'any' && goal.of.some((where) => follows(known, where))) ||
+      (goal.kind === 'associated' && goal.newest === 1 && goal.where.length > 1
+        ? follows(
+            known,
+            goal.where.map((each) => ({ ...goal, where: [each] })),
+          )
+        : known.some((fact) => implies(fact, goal))),
+  );
+}
+
+function implies(fact: Condition, goal: Condition): boolean {
+  if (fact.kind === 'associated' && goal.kind === 'associated')
+    return fact.association === goal.association && follows(fact.where, goal.where);
+  if (JSON.stringify(fact) === JSON.stringify(goal)) return true;
+  if (fact.kind === 'any') return fact.of.every((where) => follows(where, [goal]));
+  if (fact.kind === 'not' && goal.kind === 'not') return follows(goal.where, fact.where);
+  if (isAboutCaller(goal)) return goal.caller.key === anyPerson({ isOfDenial: false }).key && leadsToClient(fact);
+  if (fact.kind !== 'value' || goal.kind !== 'value' || fact.operator !== '=' || goal.operator !== '=') return false;
+  const isSameProperty = fact.property === goal.property && fact.isOfAssociation === goal.isOfAssociation;
+  return isSameProperty && fact.values.every((value) => goal.values.includes(value));
+}

@@ -1,0 +1,20 @@
+import type { ListPrefix } from '../cache-key.ts';
+import type { Entity } from '../entity.ts';
+import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
+
+/** The most ids in one call. */
+export const idsPerReadMax = 500;
+
+/**
+ * Reads the graph as it is stored: by stored names, without rules or defaults, and whichever types a schema declares.
+ * Nodes read it through the leader, and `check` from a database or a node. The calls need not see the same commit.
+ */
+export interface StoredValues {
+  count(type: EntityType): Promise<number>;
+  /** The entities of a type whose ids are less than `before`, newest first. */
+  ids(type: EntityType, before: EntityId | null, length: number): Promise<readonly EntityId[]>;
+  /** In the order of the ids. Null: there is no such entity. */
+  entities(ids: readonly EntityId[]): Promise<readonly (Entity | null)[]>;
+  /** At least the newest `length` edges of each list, or all. Keep `from.length × length` below about 25,000. */
+  lists(from: readonly EntityId[], type: AssociationType, length: number): Promise<readonly ListPrefix[]>;
+}
