@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import { appDigestsOf } from './app-digests.ts';
-import { readCode } from '../functions-code.ts';
-import { readNodeSchema } from '../node-schema.ts';
+import { readCode } from './functions-code.ts';
+import { readNodeSchema } from './node-schema.ts';
 
 const app = {
   'instaface.graphql': 'type Tool @entity { name: String } type Shed @entity { size: Int }',
