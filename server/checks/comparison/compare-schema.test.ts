@@ -21,6 +21,7 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
     recordedAssociations: [],
     guards: [],
     record: emptyStoredSchema,
+    values: { count: async () => 0, ids: async () => [], entities: async () => [], lists: async () => [] },
     defaultOf: () => undefined,
     entities: async () => ({ items: photos.map((properties, nth) => ({ id: `p${nth}`, properties })), next: null }),
     associations: async (positions) =>

@@ -4,6 +4,8 @@ import { allAssociations, allEntities, type GraphPages } from '#server/import-ex
 import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { JsonValue, Properties } from '#server/graph/entity.ts';
 import type { SchemaRecord, StoredData } from '#server/graph/schema-change/losses.ts';
+import { storedValuesOf } from '#server/graph/schema-change/read-stored-values.ts';
+import type { StoredValues } from '#server/graph/schema-change/stored-values.ts';
 import { withoutHidden } from '#server/graph/schema-names.ts';
 import type { Guard } from '#server/graph/former-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -25,6 +27,7 @@ export interface StoredGraph extends GraphPages {
   /** What rules have protected so far. Releases up to 0.3.0 have recorded nothing. */
   readonly guards: readonly Guard[];
   readonly record: SchemaRecord;
+  readonly values: StoredValues;
   /** What a property without a value reads as so far. Null: no default is known. Undefined: the property is new. */
   defaultOf(owner: PropertyOwner, property: Pick<PropertyDeclaration, 'name' | 'renamed'>): JsonValue | undefined;
 }
@@ -41,6 +44,7 @@ type Lists = Parameters<StoredData['hasList']>[0];
 
 export function dataOf(graph: StoredGraph): StoredData {
   return {
+    values: graph.values,
     async hasProperties({ type, association }, test) {
       for await (const page of association === null ? entitiesOf(graph, type) : listsOf(graph, { type, association })) {
         const owners = 'associations' in page ? page.associations : page;
@@ -112,6 +116,10 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
     }),
     guards,
     record,
+    values: storedValuesOf({
+      values: async (keys) => (await store.read({ keys, queries: [], mutations: [] })).values,
+      result: async (query) => (await store.read({ keys: [], queries: [query], mutations: [] })).results[0],
+    }),
     defaultOf: (owner, { name }) => defaults.get(defaultName(owner, name)) ?? null,
     entities: async (type, after) => {
       const before = after === null ? null : decodeGlobalId(after).id;

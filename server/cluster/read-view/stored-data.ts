@@ -1,8 +1,9 @@
 /** Searches the whole graph for data that a changed schema would lose. It reads page by page, and stops at the first hit. */
-import { idsIn, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, type CacheKey, type CacheValue, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { StoredData } from '#server/graph/schema-change/losses.ts';
+import { storedValuesOf, type StoredReads } from '#server/graph/schema-change/read-stored-values.ts';
 import type { NodeCore } from '../node-core.ts';
 import { fetchMsMax, loadAndWait, type Fills } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
@@ -14,6 +15,7 @@ export interface StoredDataOptions extends Pick<NodeCore, 'cache' | 'clock' | 'p
 const entitiesPerPage = 500;
 const listsPerFill = 20;
 const edgesPerPage = 50;
+const roundsMax = 3;
 
 /** `min`: the database must have this commit. The methods reject if the leader or the database does not answer. */
 export function storedData(options: StoredDataOptions, min: LogIndex, signal: AbortSignal): StoredData {
@@ -52,7 +54,27 @@ export function storedData(options: StoredDataOptions, min: LogIndex, signal: Ab
       }
   }
 
+  const reads: StoredReads = {
+    result: async (query) => (await ask([query]))[0],
+    async values(keys) {
+      const found = new Map<CacheKey, CacheValue>();
+      // Writes may shorten a list, or outrun the tail, between the load and the look-up.
+      for (let [round, missing] = [0, keys]; round < roundsMax && missing.length > 0; round++) {
+        signal.throwIfAborted();
+        const pinned = new PinnedValues(cache);
+        await loadAndWait(options, pinned, missing, { isScan: true });
+        missing = missing.filter((key) => {
+          const value = pinned.valueOf(key);
+          if (value !== undefined) found.set(key, value);
+          return value === undefined;
+        });
+      }
+      return keys.map((key) => loaded(found.get(key)));
+    },
+  };
+
   return {
+    values: storedValuesOf(reads),
     async hasProperties(owner, test) {
       const { association } = owner;
       for await (const { ids, values } of pages(owner)) {

@@ -17,6 +17,7 @@ import { entityTypeName, propertyName, storedValue, valueIn } from '../schema-na
 import type { StoredSchema } from '../stored-schema.ts';
 import { dataName, deletionRule, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
 import type { AssociationInput, PropertyInput, RuleInput, UsedInput } from './rule-inputs.ts';
+import type { StoredValues } from './stored-values.ts';
 import { unrecordedInputs } from './unrecorded-inputs.ts';
 
 export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'ruleInputs'>;
@@ -36,6 +37,7 @@ export interface Loss {
 }
 
 export interface StoredData {
+  readonly values: StoredValues;
   /** Whether an entity of the type passes the test. With an association type: whether one of their associations does. */
   hasProperties(
     owner: Pick<PropertyInput, 'type' | 'association'>,

@@ -13,7 +13,7 @@ export interface StoredValues {
   count(type: EntityType): Promise<number>;
   /** The entities of a type whose ids are less than `before`, newest first. */
   ids(type: EntityType, before: EntityId | null, length: number): Promise<readonly EntityId[]>;
-  /** In the order of the ids. Null: there is no such entity. */
+  /** In the order of the ids. Null: there is no such entity, or it is one of the cluster's own. Long texts are references. */
   entities(ids: readonly EntityId[]): Promise<readonly (Entity | null)[]>;
   /** At least the newest `length` edges of each list, or all. Keep `from.length × length` below about 25,000. */
   lists(from: readonly EntityId[], type: AssociationType, length: number): Promise<readonly ListPrefix[]>;
