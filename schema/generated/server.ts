@@ -2750,6 +2750,14 @@ export type Undeclared = {
   readonly guards: ReadonlyArray<UndeclaredGuard>;
   /** What the cluster has recorded as read by rules, for `instaface check`. Its format may change. Null if nothing is recorded. */
   readonly ruleInputs: Maybe<Scalars['JSON']['output']>;
+  /** The number of stored entities of any type, for `instaface check`. */
+  readonly storedCount: Scalars['Float']['output'];
+  /** Entities as they are stored, without secrets, for `instaface check`. Its format may change. */
+  readonly storedEntities: Scalars['JSON']['output'];
+  /** The internal ids of the stored entities of any type, newest first, for `instaface check`. Its format may change. */
+  readonly storedIds: Scalars['JSON']['output'];
+  /** The newest associations of lists as they are stored, for `instaface check`. Its format may change. */
+  readonly storedLists: Scalars['JSON']['output'];
 };
 
 
@@ -2766,6 +2774,34 @@ export type UndeclaredAssociationsArgs = {
 export type UndeclaredEntitiesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  type: Scalars['String']['input'];
+};
+
+
+/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+export type UndeclaredStoredCountArgs = {
+  type: Scalars['String']['input'];
+};
+
+
+/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+export type UndeclaredStoredEntitiesArgs = {
+  ids: ReadonlyArray<Scalars['Float']['input']>;
+};
+
+
+/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+export type UndeclaredStoredIdsArgs = {
+  before?: InputMaybe<Scalars['Float']['input']>;
+  length: Scalars['Int']['input'];
+  type: Scalars['String']['input'];
+};
+
+
+/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+export type UndeclaredStoredListsArgs = {
+  from: ReadonlyArray<Scalars['Float']['input']>;
+  length: Scalars['Int']['input'];
   type: Scalars['String']['input'];
 };
 

@@ -314,17 +314,17 @@ export class Reader {
     const session = this.#session;
     return andThen(this.isDeleting(), (isDeleting) => {
       const options = isDeleting &&
-        session && { stored: this.#stored, reader: this, declarations: session.declarations };
+        session && { stored: this.asStored, reader: this, declarations: session.declarations };
       return (this.#remaining = options ? new RemainingReader(options) : null);
     });
   }
 
   get #withoutDoomed(): GraphReader {
     const remaining = this.#remaining;
-    if (!isPromise(remaining)) return remaining ?? this.#stored;
+    if (!isPromise(remaining)) return remaining ?? this.asStored;
     // The stored value is loaded in the same fill as the key, since it is nearly always the answer.
     const later = <Value>(look: (graph: GraphReader) => MaybePromise<Value>): MaybePromise<Value> =>
-      andThen(look(this.#stored), (value) => andThen(remaining, (graph) => (graph === null ? value : look(graph))));
+      andThen(look(this.asStored), (value) => andThen(remaining, (graph) => (graph === null ? value : look(graph))));
     return {
       entity: (id) => later((graph) => graph.entity(id)),
       unique: (...key) => later((graph) => graph.unique(...key)),
@@ -335,7 +335,8 @@ export class Reader {
     };
   }
 
-  get #stored(): GraphReader {
+  /** The graph with what a large deletion will remove. */
+  get asStored(): GraphReader {
     return {
       entity: this.storedEntity.bind(this),
       unique: this.storedUnique.bind(this),

@@ -17,6 +17,7 @@ import { idAtEnd } from './changes.ts';
 import { allOfType, associationConnection, readableOfEdge } from './connections.ts';
 import { readTexts } from './entity-fields.ts';
 import type { ResolverMap } from './resolver.ts';
+import { storedValueResolvers } from './stored-values.ts';
 
 export const undeclaredResolvers: ResolverMap = {
   Query: {
@@ -31,6 +32,7 @@ export const undeclaredResolvers: ResolverMap = {
     },
   },
   Undeclared: {
+    ...storedValueResolvers,
     guards: (_, _args, { service }) => service.storedSchema()?.guards ?? [],
     ruleInputs: (_, _args, { service }) => service.storedSchema()?.ruleInputs ?? null,
     formerLists: (_, _args, { declarations, service }) =>

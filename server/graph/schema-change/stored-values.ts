@@ -4,6 +4,8 @@ import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 
 /** The most ids in one call. */
 export const idsPerReadMax = 500;
+/** The most edges that one call may ask for: the number of its lists times their length. */
+export const edgesPerReadMax = 50_000;
 
 /**
  * Reads the graph as it is stored: by stored names, without rules or defaults, and whichever types a schema declares.
@@ -15,6 +17,6 @@ export interface StoredValues {
   ids(type: EntityType, before: EntityId | null, length: number): Promise<readonly EntityId[]>;
   /** In the order of the ids. Null: there is no such entity, or it is one of the cluster's own. Long texts are references. */
   entities(ids: readonly EntityId[]): Promise<readonly (Entity | null)[]>;
-  /** At least the newest `length` edges of each list, or all. Keep `from.length × length` below about 25,000. */
+  /** The newest `length` edges of each list, or all. Keep `from.length × length` below about 25,000. */
   lists(from: readonly EntityId[], type: AssociationType, length: number): Promise<readonly ListPrefix[]>;
 }
