@@ -4,7 +4,7 @@ import { Kind } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
 import { accumulatorPrefix } from '#server/graph/computed/accumulator.ts';
-import { declaredAssociation, typesIn } from '#server/graph/declarations.ts';
+import { typesIn } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,
   Computation,
@@ -18,8 +18,9 @@ import type { Conditions, IndexCondition } from '#server/graph/query/indexed-que
 import { formsOf } from '#server/graph/query/property-indexes.ts';
 import { listProperties, type ListProperty } from '#server/graph/query/where.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
-import { isStatedByApp } from '#server/graph/rules/read-rights.ts';
+import { revealedBy } from '#server/graph/rules/revealed.ts';
 import { entityTypeName, propertyName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { inWords } from './in-words.ts';
 import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
@@ -52,6 +53,7 @@ export function withComputed(typeDefs: DocumentNode, declared: Declared, errors:
           computed,
           defaultValue: ['count', 'sum'].includes(computed.kind) ? 0 : undefined,
         };
+        refuseRevealing(field, revealedBy(declared, declaration.type, property));
         const properties = new Map(declaration.properties).set(property.name, property);
         entities.set(declaration.type, { ...declaration, properties });
       } catch (error) {
@@ -63,6 +65,14 @@ export function withComputed(typeDefs: DocumentNode, declared: Declared, errors:
 
 function isComputed(field: FieldDefinitionNode): boolean {
   return directiveOf(field, 'computed') !== undefined;
+}
+
+function refuseRevealing(field: FieldDefinitionNode, revealed: readonly { readonly name: string }[]): void {
+  const flag = directiveValue(directiveOf(field, 'computed'), 'includeHidden');
+  if (revealed.length === 0 || (flag?.kind === Kind.BOOLEAN && flag.value)) return;
+  throw new NotComputable(
+    `its value would tell of ${inWords(revealed.map(({ name }) => name))}, which rules may hide from those who read it: restrict it with @access(read:), or state includeHidden: true if that is intended`,
+  );
 }
 
 interface ComputedField {
@@ -116,11 +126,6 @@ class ComputationReader {
     const reading = this.#readingOf(list, source, this.#conditionsOf(directive, node, list));
     const members = this.#membersOf(list, name, reading);
     refuseOtherType(property, kind, source.property);
-    const isMeant = directive?.arguments?.some(({ value }) => value.kind === Kind.BOOLEAN && value.value) === true;
-    if (!isMeant && this.#isPartlyHidden(list, reading))
-      throw new NotComputable(
-        `rules hide parts of ${name} from some clients, and the number would tell of them: state includeHidden: true if that is intended`,
-      );
     const { where, followed, properties } = reading;
     const determining = [kind, type, list.type, members, source.property?.name, source.property?.defaultValue];
     const isPlain = where.length === 0 && kind !== 'min' && kind !== 'max';
@@ -201,19 +206,6 @@ class ComputationReader {
     throw new NotComputable(
       `a ${member} can be in any number of such lists: declare the inverse of ${listName} as a single association of ${member}${other}`,
     );
-  }
-
-  /** The rules of modules do not count: they may be newer than the schema of the app. */
-  #isPartlyHidden(list: AssociationDeclaration, { properties: read, followed }: Reading): boolean {
-    const { types, properties, associations } = this.#declared.rules ?? {};
-    const own = read.filter(({ isOfAssociation }) => !isOfAssociation);
-    const lists = [list, ...followed.map((type) => declaredAssociation(this.#declared, type))];
-    const rules = [
-      ...own.map(({ property }) => properties?.get(list.toType)?.get(property.name)),
-      ...lists.flatMap(({ toType }) => typesIn(toType)).map((each) => types?.get(each)),
-      ...lists.flatMap(({ type, inverse }) => [type, inverse ?? type]).map((each) => associations?.get(each)),
-    ];
-    return rules.some((each) => each !== undefined && isStatedByApp(each.read));
   }
 }
 

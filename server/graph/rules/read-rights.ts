@@ -229,7 +229,11 @@ function ruleOfAny({ grants, denials }: Rule, back: AssociationDeclaration): Rul
   };
 }
 
-function edgeRuleOf(association: AssociationDeclaration, { rules }: Declarations): EdgeRule | null {
+/** Null: everybody who may read both ends may read the association. */
+export function edgeRuleOf(
+  association: AssociationDeclaration,
+  { rules }: Pick<Declarations, 'rules'>,
+): EdgeRule | null {
   const stated =
     [association.type, ...inverseTypes(association)].find((type) => rules?.associations.has(type)) ?? association.type;
   const rule = rules?.associations.get(stated)?.read ?? noRule;
