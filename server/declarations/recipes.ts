@@ -14,5 +14,6 @@ export const recipes = {
   owners: 'docs/reference/rules.md#giving-away-and-taking-over',
   associations: 'docs/reference/rules.md#grants-at-associations',
   sharedAssociations: 'docs/reference/rules.md#symmetric-and-shared-associations',
+  cascades: 'docs/reference/types.md#what-a-deletion-does',
   withoutStrict: 'docs/reference/rules.md#without-strict',
 } as const;

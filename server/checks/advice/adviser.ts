@@ -39,7 +39,7 @@ export class Adviser {
     // An owner who hands something over names another person, but gets no right by it.
     const holes = [finding, ...others.filter(({ privilege }) => privilege !== forgery)].flatMap(({ way }) => way ?? []);
     const edit = finding.edits(holes).find((each) => this.#passes(each, finding));
-    return edit ? describeEdit(edit) : `see ${recipes[finding.recipe]}`;
+    return edit ? describeEdit(edit) : `${finding.hint ? `${finding.hint}: ` : ''}see ${recipes[finding.recipe]}`;
   }
 
   #passes(edit: Edit, finding: Finding): boolean {

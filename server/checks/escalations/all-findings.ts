@@ -1,4 +1,5 @@
 import { blockedRoles, shedEntries } from './bans.ts';
+import { upwardCascades } from './cascades.ts';
 import type { Finding } from './finding.ts';
 import { forgedAuthors, misplacedEntities } from './foreign-writes.ts';
 import { hiddenEnds, otherEntries } from './loose-ends.ts';
@@ -7,7 +8,7 @@ import { rightsIn } from './rights.ts';
 import type { Search } from './search.ts';
 
 export function findingsOf(search: Search): readonly Finding[] {
-  if (search.empty.declarations.rules === undefined) return [];
+  if (search.empty.declarations.rules === undefined) return [...upwardCascades(search)];
   const rights = rightsIn(search);
   const finders = [
     escalatedRoles,
@@ -18,6 +19,7 @@ export function findingsOf(search: Search): readonly Finding[] {
     misplacedEntities,
     blockedRoles,
     hiddenEnds,
+    upwardCascades,
   ];
   return finders.flatMap((find) => [...find(search, rights)]);
 }

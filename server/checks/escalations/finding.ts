@@ -19,6 +19,8 @@ export interface Finding {
   readonly edits: (holes: readonly Way[]) => readonly Edit[];
   /** What to read if no edit passes its trial. */
   readonly recipe: keyof typeof recipes;
+  /** Says what is probably meant, before the link to the recipe. */
+  readonly hint?: string;
   /** For whom an edit may stop this kind of change. Default: for those with the same grant. */
   readonly stoppedFor?: 'everybody' | 'nobody' | undefined;
   /** The change, and the way in which the rules allow it. Absent if the finding needs no change. */

@@ -45,9 +45,10 @@ export function warnOfEscalations(
   const rank = ({ way }: Finding): number => Number(way !== undefined && breaksCombination(way, 'before'));
   const open = findings.filter((finding) => !intended.has(keyOf(finding))).toSorted((a, b) => rank(a) - rank(b));
   const adviser = new Adviser({ search, findings, open, readEdited });
-  // A hidden end has no location, and gets a separate warning.
+  // A hidden end has no location, and a cascade has a hint. Each gets a separate warning.
+  const groups = Map.groupBy(open, ({ place, location, hint }) => `${place} ${!location} ${!hint}`);
   // One fix often ends all escalations at a place. So only the first is reported, with all privileges of its action.
-  for (const [first, ...others] of Map.groupBy(open, ({ place, location }) => `${place} ${!location}`).values()) {
+  for (const [first, ...others] of groups.values()) {
     const at = first && (places.get(first.place) ?? first.location);
     if (!first || !at) continue;
     const same = others.filter(({ who, action }) => who === first.who && action === first.action);

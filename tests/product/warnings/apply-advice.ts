@@ -41,7 +41,7 @@ export function applyAdvice(sdl: string, advice: string): string | null {
     const path: string = JSON.parse(found['moved'] ?? '');
     return editing(found, (line) => [{ ...line, path, conditions: { ...line.conditions, where: 'null' } }]);
   }
-  if (advice.startsWith('see docs/')) return null;
+  if (/(^|: )see docs\//.test(advice)) return null;
   throw new Error(`unknown advice: ${advice}`);
 }
 
