@@ -9,7 +9,7 @@ import { leftOutOf, ownSchemaOf, queryTypesFile } from '#server/config/own-schem
 import { readDatabaseUrl, defaultDatabase } from '#server/config/service-url.ts';
 import { compareSchema } from '#server/checks/comparison/compare-schema.ts';
 import { ruleOutline } from '#server/checks/comparison/rule-outline.ts';
-import { describeFinding } from '#server/checks/comparison/schema-finding.ts';
+import { describeFinding, refuses } from '#server/checks/comparison/schema-finding.ts';
 import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { triggeredBy, type TriggerOf } from '#server/checks/escalations/triggers.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
@@ -59,7 +59,10 @@ export async function checkCommand(
   // The rules of jobs do not make an app one with rules.
   const exposure = declarations.rules?.subject || declarations.rules?.isStrict ? exposureOf(read) : null;
   if (json)
-    return { text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(read), exposure }), usable };
+    return {
+      text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(declarations), exposure }),
+      usable,
+    };
   const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
   if (!usable) return { text: [...errors, refusal].join('\n'), usable };
   const name = schema.path === null ? 'The built-in schema' : relative(schema.workingFolder, schema.path);
@@ -116,7 +119,7 @@ export async function compareWithData(schema: NodeSchema, { data, urls }: Pick<C
       const location = schema.renames.find((rename) => rename.path === subject)?.location ?? 'schema';
       return `${location}: ${subject}: ${message}\n  → ${advice}`;
     });
-  const lost = findings.filter(({ code }) => code === 'MEANING_LOST');
+  const lost = findings.filter(refuses);
   return { errors: [...errors, ...lost.map(describeFinding)], findings };
 }
 

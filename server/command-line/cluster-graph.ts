@@ -28,7 +28,6 @@ export async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
     types,
     associationTypes,
     recordedAssociations: reader.recordedAssociations,
-    guards: (await recordedAt<readonly Guard[]>(reader, 'guards { kind type name right }')) ?? [],
     record: await recordAt(reader),
     values: valuesAt(reader.client),
     defaultOf: (owner, property) => defaultAt(reader, owner, property),
@@ -55,6 +54,7 @@ async function recordedAt<Part>({ client }: ExportReader, field: string): Promis
 
 async function recordAt(reader: ExportReader): Promise<SchemaRecord> {
   const ruleInputs = await recordedAt<RecordedInputs>(reader, 'ruleInputs');
+  const guards = (await recordedAt<readonly Guard[]>(reader, 'guards { kind type name right }')) ?? [];
   const formerLists = await recordedAt<readonly string[]>(reader, 'formerLists');
   const all = reader.recordedAssociations;
   const associations = all.map(({ type, fromTypes, inverse, isList }) => {
@@ -69,7 +69,12 @@ async function recordAt(reader: ExportReader): Promise<SchemaRecord> {
       return value === null ? [] : [[defaultName(owner, storedNameIn(declared, name)), value] as const];
     }),
   );
-  return { associations: new Map(associations), defaults: new Map(defaults), ...(ruleInputs && { ruleInputs }) };
+  return {
+    associations: new Map(associations),
+    defaults: new Map(defaults),
+    guards,
+    ...(ruleInputs && { ruleInputs }),
+  };
 }
 
 /** Hidden values would count as missing, and hidden entities would not be compared. */

@@ -21,6 +21,7 @@ const samples: Readonly<Record<string, readonly [given: string, type: string]>> 
   entity: ['', 'String'],
   index: ['', 'String'],
   intended: ['(who: "self", may: ["read Box"])', 'String'],
+  open: ['(right: "read Box", change: "3fa9c1")', 'String'],
   propertiesOf: ['(association: "has")', 'String'],
   right: ['(name: "keeper", who: [])', 'String'],
   search: ['', 'String'],
@@ -75,7 +76,7 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
     ['extend type Mutation { give(x: Int HERE): Boolean }', ''],
     ['interface Unused { y(x: TYPE HERE): Int }', ''],
   ],
-  SCHEMA: [['extend schema HERE', 'abandon strict']],
+  SCHEMA: [['extend schema HERE', 'abandon open strict']],
   SCALAR: [['extend scalar DateTime HERE', '']],
   ENUM_VALUE: [
     ['enum Size { BIG HERE } extend type Box { size: Size }', 'was'],

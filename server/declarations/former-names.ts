@@ -77,15 +77,24 @@ export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors
   return { entities, associations: read(associationNames(objects, declared)), properties, values, renames };
 }
 
-/** Reads `@abandon`, the opposite of `@was`: the stored data that the schema gives up. */
-export function abandonedIn({ definitions }: DocumentNode, errors: SchemaErrors): ReadonlySet<string> {
-  const stated = definitions
-    .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
-    .flatMap(({ directives = [] }) => directives.filter(({ name }) => name.value === 'abandon'));
-  for (const directive of stated)
-    if (!directiveText(directive, 'data'))
-      errors.add(directive, 'data of @abandon must be one string, such as "Person.isPrivate"');
-  return new Set(stated.flatMap((directive) => directiveText(directive, 'data') ?? []));
+/** Reads `@abandon`, the opposite of `@was`, and `@open`: the effects on stored data that the schema accepts. */
+export function acceptedIn(typeDefs: DocumentNode, errors: SchemaErrors): Pick<Declarations, 'abandoned' | 'opened'> {
+  const stated = (name: string, examples: Readonly<Record<string, string>>): readonly string[] =>
+    typeDefs.definitions
+      .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
+      .flatMap(({ directives = [] }) => directives.filter((each) => each.name.value === name))
+      .map((directive) => {
+        const texts = Object.entries(examples).map(([argument, example]) => {
+          const text = directiveText(directive, argument);
+          if (!text) errors.add(directive, `${argument} of @${name} must be one string, such as "${example}"`);
+          return text;
+        });
+        return texts.join(' ');
+      });
+  return {
+    abandoned: new Set(stated('abandon', { data: 'Person.isPrivate' })),
+    opened: new Set(stated('open', { right: 'read Post', change: '3fa9c1' })),
+  };
 }
 
 /** Rejects a former name that something else of the same kind has or had. */

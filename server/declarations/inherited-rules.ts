@@ -8,8 +8,7 @@ import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts
 import { ruleStepsMax } from '#server/graph/query/where.ts';
 import { conditionsIn, isForAll, nobody } from '#server/graph/rules/access-rules.ts';
 import type { Clause, EntityRight, Rule } from '#server/graph/rules/access-rules.ts';
-import { anyPerson } from '#server/graph/rules/callers.ts';
-import { ifCaller } from '#server/graph/rules/client-conditions.ts';
+import { anyPerson, ifCaller } from '#server/graph/rules/client-conditions.ts';
 import { implies } from '#server/graph/rules/implied-rules.ts';
 import { anyOf, nestedConditions, stepsIn } from '#server/graph/rules/logic.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';

@@ -143,6 +143,7 @@ const laterDirectives: ReadonlySet<string> = new Set([
   'async',
   'deny',
   'intended',
+  'open',
   'right',
   'strict',
   'through',

@@ -1,4 +1,5 @@
 /** Reads the argument `caller` of `@access`, `@deny` and `@right`, and the rules of actions, which ask only about the caller. */
+import { anyPerson } from '#server/graph/rules/client-conditions.ts';
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
@@ -6,7 +7,6 @@ import { isForAll, mapValues, noRule } from '#server/graph/rules/access-rules.ts
 import type { Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import type { CallerCondition } from '#server/graph/rules/client-conditions.ts';
 import { anyChange, sendingPictures } from '#server/graph/rules/actions.ts';
-import { anyPerson } from '#server/graph/rules/callers.ts';
 import { namesIds } from '#server/graph/rules/logic.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { builtInName } from './later-files.ts';

@@ -13,12 +13,15 @@ import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { abandonedIn, formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
+import { acceptedIn, formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
 import { withNullableProperties, readRules } from './read-rules.ts';
 import { withCombinations } from './read-combinations.ts';
 import { readThrough } from './read-through.ts';
 import { SchemaError, SchemaErrors } from './schema-errors.ts';
+import { entityTypes, operationsOf } from './typed/entity-operations.ts';
+import { KnownDefinitions } from './typed/known-definitions.ts';
+import { typeNamed } from '#server/graph/schema-names.ts';
 
 export interface SchemaDeclarations {
   /** The schema as clients see it. */
@@ -73,6 +76,7 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
     ownDefinitions,
     functionFields,
     ...declared,
+    declarations: { ...declared.declarations, calls: functionFields.map(({ action }) => action) },
     escalations,
     readEdited,
     warnings: [...declared.warnings, ...late.warnings],
@@ -108,12 +112,31 @@ export function declarationsOf(
   const computed = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
   const entities = withCombinations(typeDefs, { entities: computed, associations }, errors);
   const through = readThrough(typeDefs, { entities, associations, ...(rules && { rules }) }, errors);
-  const abandoned = abandonedIn(typeDefs, errors);
+  const accepted = acceptedIn(typeDefs, errors);
   errors.end();
-  const declarations = { entities, associations, through, abandoned, ...(rules && { rules }), modules };
+  const declarations = {
+    entities,
+    associations,
+    through,
+    ...accepted,
+    plurals: pluralsIn(typeDefs, entities),
+    ...(rules && { rules }),
+    modules,
+  };
   return {
     declarations: { ...declarations, digest: digestOf(declarations) },
     renames: names.renames,
     warnings: errors.warnings,
   };
+}
+
+/** The names of the queries that list each type, in words: `teamMembers` becomes `team members`. */
+function pluralsIn({ definitions }: DocumentNode, entities: Declarations['entities']): ReadonlyMap<string, string> {
+  const known = new KnownDefinitions(definitions);
+  return new Map(
+    entityTypes(known).map((entity) => [
+      typeNamed(entities, entity.name.value)?.type ?? '',
+      operationsOf(entity, known).all.replaceAll(/(?<=[a-z])[A-Z](?![A-Z])/g, (letter) => ` ${letter.toLowerCase()}`),
+    ]),
+  );
 }

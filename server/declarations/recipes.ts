@@ -16,4 +16,5 @@ export const recipes = {
   sharedAssociations: 'docs/reference/rules.md#symmetric-and-shared-associations',
   cascades: 'docs/reference/types.md#what-a-deletion-does',
   withoutStrict: 'docs/reference/rules.md#without-strict',
+  renaming: 'docs/reference/types.md#rename',
 } as const;

@@ -30,7 +30,7 @@ function storedApp() {
       await graph?.stop();
       const [found, ofStopped] = [running, await checkCommand({ ...command, data, urls: null })].map((result) =>
         (JSON.parse(result.text) as { findings: SchemaFinding[] }).findings
-          .filter(({ code }) => code.startsWith('VALUES') || code.startsWith('RULE'))
+          .filter(({ code }) => /^(VALUES|RULE|RIGHTS)/.test(code))
           .map(({ code, subject }) => `${code} ${subject}`),
       );
       expect(ofStopped).toEqual(found);
@@ -102,8 +102,9 @@ test('removed properties stay protected over restarts, until they are declared a
   expect(await write({ rank: 2 })).toBe('FORBIDDEN');
   expect(await write({ badge: 'gold' })).toBe('done');
   const next = person('phone: String rank: Int @access(write: []) badge: String @access(write: [])');
-  expect(await app.check(next)).toEqual(['RULE_REMOVED Person.phone', 'VALUES_UNCHECKED Person.badge']);
-  graph = await app.restart(next);
+  expect(await app.check(next)).toEqual(['RIGHTS_GAINED read Person.phone', 'VALUES_UNCHECKED Person.badge']);
+  const refusal = await app.restart(next).then(String, String);
+  graph = await app.restart(`${next} ${/extend schema @open\(.*\)/.exec(refusal)?.[0]}`);
   expect(await graph.as(null).query('{ person(name: "ada") { phone } }')).toEqual({ person: { phone: '555' } });
 });
 

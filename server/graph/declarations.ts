@@ -170,6 +170,12 @@ export interface Declarations {
   readonly through?: ThroughFields;
   /** The stored data that the schema gives up (`@abandon`). Absent: none. */
   readonly abandoned?: ReadonlySet<string>;
+  /** The changes of rights that the schema accepts (`@open`), each as `RIGHT CHANGE`. Absent: none. */
+  readonly opened?: ReadonlySet<string>;
+  /** The actions that functions of the app answer, such as `Mutation.publish`. */
+  readonly calls?: readonly string[];
+  /** What messages call several entities of a type, such as `people`. */
+  readonly plurals?: ReadonlyMap<EntityType, string>;
   /** From the record of the schema (`declarationsInForce`). Absent: every computed property counts as done. */
   readonly progresses?: Progresses;
   /** From the record too: the entity types that the schema lacks, with only their keys. That is enough to delete their entities. */

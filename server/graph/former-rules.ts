@@ -4,7 +4,8 @@
  */
 import type { Declarations, EntityDeclaration } from './declarations.ts';
 import { isOpen, nobody, noRule, propertyRights, type PropertyRight } from './rules/access-rules.ts';
-import { declaresProperty, propertyName } from './schema-names.ts';
+import { placedRules } from './rules/placed-rules.ts';
+import { declaresProperty } from './schema-names.ts';
 
 /** A right that a rule restricts, by stored names. The rule itself is not recorded, since its paths may be gone too. */
 export type Guard = {
@@ -17,22 +18,18 @@ export type Guard = {
 };
 
 /** The guards of a schema. */
-export function guardsOf({ entities, associations, rules }: Declarations): readonly Guard[] {
-  const guards: Guard[] = [];
-  for (const [type, { read }] of rules?.types ?? [])
-    if (!isOpen(read)) guards.push({ kind: 'entity', type, name: '', right: 'read' });
-  for (const [name, { read }] of rules?.associations ?? [])
-    for (const type of new Set([name, associations.get(name)?.inverse ?? name]))
-      if (!isOpen(read)) guards.push({ kind: 'association', type, name, right: 'read' });
-  for (const { type, properties } of entities.values())
-    for (const property of properties.values())
-      for (const right of propertyRights) {
-        if (isOpen(rules?.properties.get(type)?.get(property.name)?.[right] ?? noRule)) continue;
-        // A renamed property may have values under both names.
-        for (const name of new Set([property.name, propertyName(property)]))
-          guards.push({ kind: 'property', type, name, right });
-      }
-  return guards;
+export function guardsOf(own: Declarations): readonly Guard[] {
+  return placedRules(own).flatMap(({ kind, from: type, member, place, right: stated, rule }): readonly Guard[] => {
+    const right = propertyRights.find((each) => each === stated);
+    if (right === undefined || isOpen(rule)) return [];
+    if (kind === 'entity') return [{ kind, type, name: '', right }];
+    // A renamed property may have values under both names.
+    if (kind === 'property')
+      return [...new Set([member, place.slice(place.indexOf('.') + 1)])].map((name) => ({ kind, type, name, right }));
+    if (kind !== 'association') return [];
+    const ends = new Set([member, own.associations.get(member)?.inverse ?? member]);
+    return [...ends].map((end) => ({ kind, type: end, name: member, right }));
+  });
 }
 
 /** The recorded guards whose declarations the schema lacks. */
@@ -89,6 +86,14 @@ export function withFormerRules(
     }
   }
   return { ...declarations, entities, associations, rules };
+}
+
+/** The declarations, with the rules of those former guards whose associations are still declared from their other end. */
+export function withFormerEnds(own: Declarations, recorded: readonly Guard[]): Declarations {
+  const kept = formerGuards(recorded, own).filter(
+    ({ kind, type }) => kind === 'association' && own.associations.has(type),
+  );
+  return withFormerRules(own, kept, own.associations);
 }
 
 function withProperty(entity: EntityDeclaration, name: string): EntityDeclaration {

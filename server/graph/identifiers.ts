@@ -8,6 +8,8 @@ export type NodeId = string & { readonly __brand: 'NodeId' };
 export type EntityId = number & { readonly __brand: 'EntityId' };
 /** The name of a declared entity type, such as `User`. */
 export type EntityType = string;
+/** The type of the record of the schema (`stored-schema.ts`). No type that begins with `__` can be declared. */
+export const schemaEntityType: EntityType = '__Schema';
 /** The name of a declared association type, such as `friend`. */
 export type AssociationType = string;
 /** Milliseconds since 1970: log time (`server/cluster/leader/key-memory.ts`), or the time that a client chose for an association. */

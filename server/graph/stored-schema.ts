@@ -28,9 +28,8 @@ import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-
 import type { KeyedCombination, KeyedProperty } from './query/indexed-query.ts';
 import { recordInputs, type RecordedInputs } from './schema-change/recorded-inputs.ts';
 
-/** No entry creates this id, clients cannot name it, and no type that begins with `__` can be declared. */
+/** No entry creates this id, and clients cannot name it. */
 export const schemaEntityId = 0 as EntityId;
-export const schemaEntityType: EntityType = '__Schema';
 
 /** An association type as it was declared when its newest inverse was recorded. */
 export type StoredAssociation = {
@@ -311,7 +310,7 @@ export function recordDefaults(stored: StoredSchema, { entities, associations }:
 
 /** The record with what the rules of a schema read, or the same object if it has that. */
 export function recordRuleInputs(stored: StoredSchema, own: Declarations, isRunByAll: boolean): StoredSchema {
-  const ruleInputs = recordInputs(stored.ruleInputs, own, isRunByAll);
+  const ruleInputs = recordInputs(stored, own, isRunByAll);
   return jsonEqual(ruleInputs, stored.ruleInputs ?? null) ? stored : { ...stored, ruleInputs };
 }
 

@@ -24,7 +24,7 @@ import { openAsyncFunctions } from './async-functions.ts';
 import { addressOf } from './node-address.ts';
 import { appDigestsOf } from './app-digests.ts';
 import { refusalError } from '#server/checks/comparison/loss-findings.ts';
-import { SchemaRefused } from '#server/graph/schema-change/losses.ts';
+import { SchemaRefused } from '#server/graph/schema-change/compare-rights.ts';
 import { functionLog } from '#server/observability/function-log.ts';
 import { openAppFunctions } from './node-functions.ts';
 import { checkFitsSettings, type NodeSchema } from './node-schema.ts';

@@ -19,7 +19,6 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
     types: [{ type: 'Photo', count: photos.length, key }],
     associationTypes: [],
     recordedAssociations: [],
-    guards: [],
     record: emptyStoredSchema,
     values: { count: async () => 0, ids: async () => [], entities: async () => [], lists: async () => [] },
     defaultOf: () => undefined,

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { associationsFrom, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
@@ -12,7 +13,7 @@ import { formerLists } from './former-lists.ts';
 import { lossFindings } from './loss-findings.ts';
 import { SchemaCopy, wasEdit } from './schema-copy.ts';
 import type { NodeSchema } from '#server/node/node-schema.ts';
-import { lossesIn } from '#server/graph/schema-change/losses.ts';
+import { judgeChange } from '#server/graph/schema-change/compare-rights.ts';
 import { listedEntitiesMax, proposalsMax, type SchemaFinding } from './schema-finding.ts';
 import { dataOf, type StoredGraph } from './stored-graph.ts';
 import { UndeclaredProperties } from './undeclared-properties.ts';
@@ -32,12 +33,14 @@ export async function compareSchema(
   schema: Pick<NodeSchema, 'declarations' | 'readEdited'>,
   graph: StoredGraph,
 ): Promise<readonly SchemaFinding[]> {
-  const [{ declarations }, { record }, copy] = [schema, graph, new SchemaCopy(schema)];
-  const losses = await lossesIn(dataOf(graph), declarations, record);
-  const findings = [...lossFindings(losses, { declarations, record, copy })];
+  const [{ declarations }, { record }] = [schema, graph];
+  const copy = new SchemaCopy(schema, record);
+  const pace = { nowMs: () => performance.now(), pause: () => setImmediate() };
+  const { losses, rights } = await judgeChange(declarations, record, dataOf(graph), pace);
+  const findings = [...lossFindings(losses, { declarations, record, copy }), ...rights];
   const undeclared = declarations.rules?.isStrict === true ? new UndeclaredProperties() : null;
   const edges = new AssociationProperties(declarations, graph, undeclared);
-  const rules = new RuleComparison(declarations, graph.guards);
+  const rules = new RuleComparison(declarations, record);
   const widened = new WidenedRules(declarations, graph);
   const newTypes = [...declarations.entities.values()]
     .filter(({ type, renamed }) => renamed === undefined && graph.types.every((stored) => stored.type !== type))

@@ -1,14 +1,16 @@
 /** Describes why a change of the schema is refused, and what to write instead. */
+import { recipes } from '#server/declarations/recipes.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { typesIn, type Declarations } from '#server/graph/declarations.ts';
 import { isInverseName } from '#server/graph/derived-names.ts';
-import { fieldName, possibleLosses } from '#server/graph/schema-change/losses.ts';
-import type { Loss, SchemaRecord, SchemaRefused } from '#server/graph/schema-change/losses.ts';
-import type { RuleInput } from '#server/graph/schema-change/rule-inputs.ts';
+import type { SchemaRefused } from '#server/graph/schema-change/compare-rights.ts';
+import { possibleLosses } from '#server/graph/schema-change/losses.ts';
+import type { Loss, SchemaRecord } from '#server/graph/schema-change/losses.ts';
+import { fieldName, type RuleInput } from '#server/graph/schema-change/rule-inputs.ts';
 import type { NodeSchema } from '#server/node/node-schema.ts';
 import { associationEdits } from './association-edits.ts';
 import { SchemaCopy, wasEdit, type NameEdit } from './schema-copy.ts';
-import { describeFinding, proposalsMax, type SchemaFinding } from './schema-finding.ts';
+import { describeFinding, proposalsMax, refuses, type SchemaFinding } from './schema-finding.ts';
 
 interface Change {
   readonly declarations: Declarations;
@@ -17,9 +19,9 @@ interface Change {
 }
 
 /** The error with which a node ends. */
-export function refusalError({ losses, record }: SchemaRefused, schema: NodeSchema): SchemaError {
-  const change = { declarations: schema.declarations, record, copy: new SchemaCopy(schema) };
-  const lines = lossFindings(losses, change).map(describeFinding);
+export function refusalError({ verdict, record }: SchemaRefused, schema: NodeSchema): SchemaError {
+  const change = { declarations: schema.declarations, record, copy: new SchemaCopy(schema, record) };
+  const lines = [...lossFindings(verdict.losses, change), ...verdict.rights].filter(refuses).map(describeFinding);
   return new SchemaError(
     'schema',
     'this change is refused. The data is unchanged, and the former schema starts',
@@ -30,7 +32,10 @@ export function refusalError({ losses, record }: SchemaRefused, schema: NodeSche
 export function lossFindings(losses: readonly Loss[], change: Change): readonly SchemaFinding[] {
   return losses.map((loss) => {
     const renamings = verifiedRenamings(loss, change);
-    const keep = renamings.length > 0 ? renamings.join('; ') : `to keep the data, ${loss.remedy}`;
+    const keep =
+      renamings.length > 0
+        ? renamings.join('; ')
+        : `to keep the data, ${loss.remedy}${loss.renaming ? `, or see ${recipes.renaming}` : ''}`;
     const abandon = `; to give the data up, add \`extend schema @abandon(data: ${JSON.stringify(loss.name)})\``;
     const advice = loss.mayAbandon ? keep + abandon : keep;
     return { code: 'MEANING_LOST', subject: loss.name, message: loss.message, advice };

@@ -1,8 +1,10 @@
-/** Compares the rules of a schema with those under which the stored data was written. */
+/** Finds the stored values whose rule has left the schema with its field, or is newer than they are. */
 import type { Declarations, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { formerGuards, guardsOf, type Guard } from '#server/graph/former-rules.ts';
 import { jsonEqual } from '#server/graph/json.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
+import type { SchemaRecord } from '#server/graph/schema-change/losses.ts';
 import { associationTypeName, entityTypeName, propertyName, valueIn } from '#server/graph/schema-names.ts';
 import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import type { SchemaFinding } from './schema-finding.ts';
@@ -18,11 +20,23 @@ interface Change {
   count: number;
 }
 
+const unknownRules: SchemaFinding = {
+  code: 'RIGHTS_UNKNOWN',
+  subject: 'schema',
+  message: 'the former rules are not recorded, since an earlier release has run them: nothing tells who gains a right',
+  advice: 'upgrade with the former schema first, and change it afterwards',
+};
+
 export class RuleComparison {
   readonly #declarations: Declarations;
+  readonly #isUnknown: boolean;
   readonly #changes: readonly Change[];
 
-  constructor(declarations: Declarations, recorded: readonly Guard[]) {
+  constructor(declarations: Declarations, record: SchemaRecord) {
+    const { guards: recorded, ruleInputs } = record;
+    const isRecorded = ruleInputs?.rules !== undefined;
+    this.#isUnknown =
+      !isRecorded && ruleInputs?.running.includes(declarations.digest) === false && rightsOf(declarations).hidesByApp;
     this.#declarations = declarations;
     const [own, former] = [guardsOf(declarations), formerGuards(recorded, declarations)];
     const changes = (kind: Change['kind'], right: Guard['right'], guards: readonly Guard[]): readonly Change[] =>
@@ -31,7 +45,7 @@ export class RuleComparison {
     const hidden = former.filter(({ kind }) => kind !== 'property' || declarations.rules?.isStrict !== true);
     this.#changes = [
       ...changes('undeclared', 'read', hidden),
-      ...changes('removed', 'read', without(recorded, [...own, ...former])),
+      ...changes('removed', 'read', isRecorded ? [] : without(recorded, [...own, ...former])),
       ...changes('added', 'write', without(own, recorded)),
     ];
   }
@@ -55,9 +69,10 @@ export class RuleComparison {
     const { associations } = this.#declarations;
     const isStored = ({ kind, type }: Guard): boolean =>
       kind === 'association' && associationTypes.includes(type) && associations.get(type)?.field !== undefined;
-    return this.#changes
+    const findings = this.#changes
       .filter(({ guard, count }) => count > 0 || isStored(guard))
       .map((change) => ({ ...findingOf(change), subject: this.#nameOf(change.guard) }));
+    return this.#isUnknown ? [unknownRules, ...findings] : findings;
   }
 
   #nameOf({ kind, type, name }: Guard): string {

@@ -3,6 +3,8 @@ import { Kind, print } from 'graphql';
 import type { ConstArgumentNode, ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
 import { directiveOf, locatedAt, namedType } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import { opensNothing } from '#server/graph/schema-change/compare-rights.ts';
+import type { SchemaRecord } from '#server/graph/schema-change/losses.ts';
 import type { NodeSchema } from '#server/node/node-schema.ts';
 
 /** States the stored name of something, in place of the names that it states so far. */
@@ -21,20 +23,22 @@ export function wasEdit(place: string, name: string): NameEdit {
 const triesMax = 60;
 
 export class SchemaCopy {
-  readonly #schema: Pick<NodeSchema, 'readEdited'>;
+  readonly #schema: Pick<NodeSchema, 'declarations' | 'readEdited'>;
+  readonly #record: SchemaRecord;
   readonly #tried = new Map<string, Declarations | null>();
   #written: DefinitionNode[] | undefined;
 
-  constructor(schema: Pick<NodeSchema, 'readEdited'>) {
+  constructor(schema: Pick<NodeSchema, 'declarations' | 'readEdited'>, record: SchemaRecord) {
+    this.#record = record;
     this.#schema = schema;
   }
 
-  /** Whether the schema loads with these edits, and then passes the test. */
+  /** Whether the schema loads with these edits, passes the test, and gives nobody a right by them. */
   passes(edits: readonly NameEdit[], test: (edited: Declarations) => boolean): boolean {
     const key = JSON.stringify(edits);
     if (!this.#tried.has(key) && this.#tried.size < triesMax) this.#tried.set(key, this.#read(edits));
     const edited = this.#tried.get(key) ?? null;
-    return edited !== null && test(edited);
+    return edited !== null && test(edited) && opensNothing(edited, this.#schema.declarations, this.#record);
   }
 
   /** Such as `give it @was(name: "title")`. The sentence before must name the first place. */

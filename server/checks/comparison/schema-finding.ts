@@ -1,6 +1,11 @@
-/** An effect that a new schema has on stored data. Nodes delete nothing, and start with all but `MEANING_LOST`. */
+import type { RightsFinding } from '#server/graph/schema-change/compare-rights.ts';
+
+/** An effect that a new schema has on stored data. Nodes delete nothing, and start unless it `refuses` the schema. */
 export interface SchemaFinding {
   readonly code:
+    | RightsFinding['code']
+    /** The stored data is of 0.8.0 or earlier, which have not recorded their rules. */
+    | 'RIGHTS_UNKNOWN'
     | 'TYPES_HIDDEN'
     | 'KEY_CHANGED'
     | 'KEY_CONFLICTS'
@@ -14,7 +19,7 @@ export interface SchemaFinding {
     | 'VALUES_HIDDEN'
     /** A property gets a rule for writing, and has values from before. */
     | 'VALUES_UNCHECKED'
-    /** Something stays declared and loses its rule for reading. */
+    /** For such data: something stays declared and loses its rule for reading. */
     | 'RULE_REMOVED'
     /** A rule goes through a list of which releases before 0.6.0 followed only a part. */
     | 'RULE_WIDENED'
@@ -44,4 +49,8 @@ export const proposalsMax = 4;
 
 export function describeFinding({ code, subject, message, advice }: SchemaFinding): string {
   return `${code} ${subject}: ${message}\n  → ${advice}`;
+}
+
+export function refuses({ code }: SchemaFinding): boolean {
+  return code === 'MEANING_LOST' || code === 'RIGHTS_GAINED';
 }

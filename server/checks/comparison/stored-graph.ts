@@ -7,7 +7,6 @@ import type { SchemaRecord, StoredData } from '#server/graph/schema-change/losse
 import { storedValuesOf } from '#server/graph/schema-change/read-stored-values.ts';
 import type { StoredValues } from '#server/graph/schema-change/stored-values.ts';
 import { withoutHidden } from '#server/graph/schema-names.ts';
-import type { Guard } from '#server/graph/former-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from '#server/graph/stored-schema.ts';
 import { type GraphStore } from '#server/graph/store-port.ts';
@@ -24,8 +23,6 @@ export interface StoredGraph extends GraphPages {
   readonly associationTypes: readonly string[];
   /** All association types that the cluster has recorded. */
   readonly recordedAssociations: readonly StoredAssociationType[];
-  /** What rules have protected so far. Releases up to 0.3.0 have recorded nothing. */
-  readonly guards: readonly Guard[];
   readonly record: SchemaRecord;
   readonly values: StoredValues;
   /** What a property without a value reads as so far. Null: no default is known. Undefined: the property is new. */
@@ -97,7 +94,7 @@ export async function withDatabase<Result>(url: string, act: (graph: StoredGraph
 async function graphIn(store: GraphStore): Promise<StoredGraph> {
   const [entity] = await valuesOf(store, [schemaEntityId]);
   const record = storedSchemaOf(entity ?? null);
-  const { keys, defaults, guards } = record;
+  const { keys, defaults } = record;
   const associations = new Map([...record.associations].filter(([type]) => !isRanking(type)));
   const known = [...keys];
   const counted = known.map(([type]) => ({ kind: 'count-of-type', type }) as const);
@@ -114,7 +111,6 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       const inverse = inverses.length === 1 ? (inverses[0] ?? null) : null;
       return { type, fromTypes: typesIn(fromType), inverse, isList: !single };
     }),
-    guards,
     record,
     values: storedValuesOf({
       values: async (keys) => (await store.read({ keys, queries: [], mutations: [] })).values,

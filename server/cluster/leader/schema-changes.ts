@@ -6,7 +6,7 @@ import { allKeySpaces, typeOfSpace, type Declarations, type Progress } from '#se
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { idsPerEntryMax, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
+import { idsPerEntryMax, schemaEntityType, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
 import { jsonEqual } from '#server/graph/json.ts';
 import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/key-change.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
@@ -18,7 +18,6 @@ import {
   recordRuleInputs,
   recordTypes,
   schemaEntityId,
-  schemaEntityType,
   schemaProperties,
   type KeyConflict,
   type StoredKey,

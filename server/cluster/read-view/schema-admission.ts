@@ -1,6 +1,6 @@
 import { delay } from '#consensus/collections/timer-clock.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { lossesIn, possibleLosses, readsStoredData, SchemaRefused } from '#server/graph/schema-change/losses.ts';
+import { isRefused, judgeChange, needsStoredData, SchemaRefused } from '#server/graph/schema-change/compare-rights.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import { retryMs } from '../leader/background-work.ts';
 import type { NodeCore } from '../node-core.ts';
@@ -15,14 +15,14 @@ export interface SchemaAdmissionOptions extends StoredDataOptions, Pick<NodeCore
 const awaitedTriesMax = 3;
 
 /**
- * Decides once after a start whether the node may use its schema (`losses.ts`), and ends the node if not. A node that
+ * Decides once after a start whether the node may use its schema (`compare-rights.ts`), and ends the node if not. A node that
  * replays its log passes the records of earlier schemas, so only the record at a read index decides.
  */
 export class SchemaAdmission {
   readonly #options: SchemaAdmissionOptions;
   readonly #onAdmitted: () => void;
   readonly #stop = new AbortController();
-  #isAdmitted: boolean;
+  #isAdmitted = false;
   #record: StoredSchema | null = null;
   #hasBegun = false;
   #failures = 0;
@@ -30,7 +30,6 @@ export class SchemaAdmission {
   constructor(options: SchemaAdmissionOptions, onAdmitted: () => void) {
     this.#options = options;
     this.#onAdmitted = onAdmitted;
-    this.#isAdmitted = !readsStoredData(options.declarations);
   }
 
   get isAdmitted(): boolean {
@@ -48,7 +47,7 @@ export class SchemaAdmission {
     this.#record = record;
     if (!this.#hasBegun) void this.#decide();
     this.#hasBegun = true;
-    return possibleLosses(this.#options.declarations, record).length === 0;
+    return !needsStoredData(this.#options.declarations, record);
   }
 
   /** The log has jumped, so the last record may be outdated. */
@@ -80,12 +79,16 @@ export class SchemaAdmission {
   }
 
   async #compare(): Promise<SchemaRefused | null> {
-    const { clock, declarations, progress, readIndex } = this.#options;
+    const { clock, declarations, log, progress, readIndex } = this.#options;
     const index = await readIndex();
     await progress.whenApplied(index, clock.monotonicMs() + fetchMsMax);
     const record = this.#record;
     if (record === null) throw new Error('the record of the schema is not known');
-    const losses = await lossesIn(storedData(this.#options, index, this.#stop.signal), declarations, record);
-    return losses.length === 0 ? null : new SchemaRefused(losses, record);
+    const { signal } = this.#stop;
+    const pace = { nowMs: () => clock.monotonicMs(), pause: () => delay(clock, 0, signal) };
+    const verdict = await judgeChange(declarations, record, storedData(this.#options, index, signal), pace);
+    if (isRefused(verdict)) return new SchemaRefused(verdict, record);
+    for (const { code, subject, message } of verdict.rights) log.warn({ code, right: subject }, message);
+    return null;
   }
 }

@@ -1,6 +1,5 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { RuleOutline } from '#server/checks/comparison/rule-outline.ts';
 import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
 import { callsBetween } from '#server/node/thread-calls.ts';
 
@@ -8,7 +7,6 @@ import { callsBetween } from '#server/node/thread-calls.ts';
 interface UsableApp {
   readonly warnings: readonly string[];
   readonly findings: readonly SchemaFinding[];
-  readonly rules: RuleOutline;
 }
 
 export interface CheckCalls {

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path';
 import { parentPort } from 'node:worker_threads';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
-import { ruleOutline } from '#server/checks/comparison/rule-outline.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { callsBetween } from '#server/node/thread-calls.ts';
 import { checkFunctions, clientSchemaText, compareWithData, orErrors, writeTypes } from '../check-command.ts';
@@ -27,7 +26,7 @@ const check: CheckCalls['check'] = (urls) =>
       urls && checkFunctions(own, schema),
     ]);
     last.isUsable = errors.length === 0;
-    return last.isUsable ? { warnings: schema.warnings, findings, rules: ruleOutline(schema) } : { errors };
+    return last.isUsable ? { warnings: schema.warnings, findings } : { errors };
   });
 
 const generate: CheckCalls['generate'] = async () => {

@@ -1,11 +1,10 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
-import { widerRights, type RuleOutline } from '#server/checks/comparison/rule-outline.ts';
 import { describeFinding } from '#server/checks/comparison/schema-finding.ts';
 import { readCode } from '#server/node/functions-code.ts';
 import { hasWrittenSchema } from '../written-schema.ts';
@@ -92,7 +91,6 @@ export class SchemaFollower {
     await this.#generate();
     if ('errors' in app) return;
     for (const warning of app.warnings) this.#options.say(`Warning: ${warning}`);
-    this.#warnOfWider(app.rules);
   }
 
   /** Never rejects, since the nodes do not need the generated files. */
@@ -102,21 +100,6 @@ export class SchemaFollower {
       if (await this.#checker.generate()) say('schema.graphql was updated.');
     } catch (error) {
       say(`Warning: the generated files cannot be written: ${String(error)}`);
-    }
-  }
-
-  /** Compares the rules with the last ones. A file keeps these, since the schema can also change between two runs. */
-  #warnOfWider(after: RuleOutline): void {
-    const { say, supervisor } = this.#options;
-    const [node] = supervisor.nodes;
-    if (node === undefined) return;
-    const file = join(node.folder, 'last-rules.json');
-    try {
-      const last = existsSync(file) ? readFileSync(file, 'utf8') : '{}';
-      writeFileSync(file, JSON.stringify(after));
-      for (const line of widerRights({ before: JSON.parse(last) as RuleOutline, after })) say(`Warning: ${line}`);
-    } catch (error) {
-      say(`Warning: the rules cannot be compared with the last ones: ${String(error)}`);
     }
   }
 
@@ -228,7 +211,6 @@ export class SchemaFollower {
     if ('errors' in app) return generated.then(() => this.#sayRefused(names, app.errors));
     const lines = [...app.warnings, ...app.findings.map(describeFinding)];
     say([`${names} changed. The nodes restart one after the other.`, ...lines].join('\n'));
-    this.#warnOfWider(app.rules);
     this.#given = null;
     const [isComplete] = await Promise.all([supervisor.restartOneByOne(signal), generated]);
     if (!isComplete || signal.aborted) return;

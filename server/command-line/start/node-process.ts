@@ -200,6 +200,18 @@ export class NodeProcess {
     clearTimeout(timer);
   }
 
+  /** What the node has logged since then about rights that its schema gives. */
+  rightsLoggedSince(sinceMs: number): readonly string[] {
+    return this.lastLines(1_000)
+      .split('\n')
+      .filter((line) => line.startsWith('{') && line.includes('"code":"RIGHTS_') && line.endsWith('}'))
+      .flatMap((line) => {
+        // The node has written it.
+        const { code, msg, right, time } = JSON.parse(line) as Record<'code' | 'msg' | 'right' | 'time', string>;
+        return new Date(time).getTime() < sinceMs ? [] : `${code} ${right}: ${msg}`;
+      });
+  }
+
   lastLines(count: number): string {
     try {
       return readFileSync(join(this.folder, 'node.log'), 'utf8').trimEnd().split('\n').slice(-count).join('\n');

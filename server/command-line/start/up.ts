@@ -74,6 +74,9 @@ export async function up(command: UpCommand): Promise<void> {
     if (command.json) process.stdout.write(`${JSON.stringify(addressesOf(supervisor))}\n`);
     else sayReady(supervisor, command.dataFolder, pages, say);
     if (ownSchema.accounts) say(operatorHint(relative(workingFolder, command.dataFolder)));
+    // The schema may have changed since the last run.
+    for (const line of new Set(supervisor.nodes.flatMap((node) => node.rightsLoggedSince(performance.timeOrigin))))
+      say(`Warning: ${line}`);
     if (command.watch ?? isWatchUsual(command)) follower.start();
     // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
     const isStopped = stopped.done.then(() => false);

@@ -1,6 +1,5 @@
 /** Reading a whole table, page by page. Nodes preload their caches by it. */
-import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
-import { schemaEntityType } from '../stored-schema.ts';
+import { schemaEntityType, type AssociationType, type EntityId, type EntityType } from '../identifiers.ts';
 
 /** Entities, the counts of lists that are not empty, unique keys, and idempotency keys. */
 export const pagedTables = ['entities', 'counts', 'keys', 'mutations'] as const;

@@ -14,11 +14,6 @@ export type MetCallers = ReadonlySet<string>;
 
 export const noCallers: MetCallers = new Set();
 
-/** The condition that every client with an entity meets. */
-export function anyPerson({ isOfDenial }: Pick<CallerCondition, 'isOfDenial'>): CallerCondition {
-  return { key: isOfDenial ? 'denied person' : 'person', where: [], hasConfirmedEmail: null, isOfDenial };
-}
-
 /** All conditions on the caller in a schema, each once. */
 export const callersOf = oncePer(({ rules }: Declarations): readonly CallerCondition[] => {
   const stated = (rules === undefined ? [] : allRules(rules)).flatMap(callersIn);

@@ -36,6 +36,16 @@ export interface CallerCondition {
   readonly isOfDenial: boolean;
 }
 
+/** The condition that every client with an entity meets. */
+export function anyPerson({ isOfDenial }: Pick<CallerCondition, 'isOfDenial'>): CallerCondition {
+  return { key: isOfDenial ? 'denied person' : 'person', where: [], hasConfirmedEmail: null, isOfDenial };
+}
+
+/** Whether every client with an entity meets it. */
+export function isAnyPerson({ where, hasConfirmedEmail }: CallerCondition): boolean {
+  return where.length === 0 && hasConfirmedEmail === null;
+}
+
 /** The `caller` of an inherited clause, as a part of another clause. It names all entities for a client that meets it, and none for others. */
 interface IfCaller extends Extract<Condition, { kind: 'ids' }> {
   readonly caller: CallerCondition;

@@ -1,8 +1,8 @@
 /** Proves that one rule allows no more than another. It compares conditions, so the proof holds for every graph. It may miss a true one. */
-import type { Condition, Conditions } from '../query/indexed-query.ts';
+import type { Condition, Conditions, IndexCondition } from '../query/indexed-query.ts';
+import { operators } from '../query/operators.ts';
 import type { Clause, Rule } from './access-rules.ts';
-import { anyPerson } from './callers.ts';
-import { ifCaller, isAboutCaller, leadsToClient } from './client-conditions.ts';
+import { ifCaller, isAboutCaller, isAnyPerson, leadsToClient, type CallerCondition } from './client-conditions.ts';
 import { not } from './logic.ts';
 
 /** The made-up association that leads to the other end of the association at which a rule stands. */
@@ -53,8 +53,42 @@ function implies(fact: Condition, goal: Condition): boolean {
   if (JSON.stringify(fact) === JSON.stringify(goal)) return true;
   if (fact.kind === 'any') return fact.of.every((where) => follows(where, [goal]));
   if (fact.kind === 'not' && goal.kind === 'not') return follows(goal.where, fact.where);
-  if (isAboutCaller(goal)) return goal.caller.key === anyPerson({ isOfDenial: false }).key && leadsToClient(fact);
-  if (fact.kind !== 'value' || goal.kind !== 'value' || fact.operator !== '=' || goal.operator !== '=') return false;
-  const isSameProperty = fact.property === goal.property && fact.isOfAssociation === goal.isOfAssociation;
-  return isSameProperty && fact.values.every((value) => goal.values.includes(value));
+  if (isAboutCaller(goal))
+    return isAboutCaller(fact)
+      ? callerImplies(fact.caller, goal.caller)
+      : isAnyPerson(goal.caller) && leadsToClient(fact);
+  if (fact.kind !== 'value') return false;
+  if (goal.kind === 'value') return valueImplies(fact, goal);
+  return (
+    goal.kind === 'not' &&
+    goal.where.some((each) => each.kind === 'value' && resultsFor(fact, each)?.includes(true) === false)
+  );
+}
+
+function callerImplies(fact: CallerCondition, goal: CallerCondition): boolean {
+  const hasEmail = goal.hasConfirmedEmail === null || goal.hasConfirmedEmail === fact.hasConfirmedEmail;
+  return isAnyPerson(goal) || (fact.isOfDenial === goal.isOfDenial && hasEmail && follows(fact.where, goal.where));
+}
+
+function valueImplies(fact: IndexCondition, goal: IndexCondition): boolean {
+  const results = resultsFor(fact, goal);
+  if (results !== null) return !results.includes(false);
+  const [known, wanted] = [operators[fact.operator].matches, operators[goal.operator].matches];
+  if (!isSameIndex(fact, goal) || known.kind !== 'bound' || wanted.kind !== 'bound') return false;
+  const isSameBound = fact.values[0] === goal.values[0] && !known.isInclusive;
+  return (
+    known.isLower === wanted.isLower &&
+    (isSameBound || operators[goal.operator].holds(fact.values[0] ?? '', goal.values))
+  );
+}
+
+/** Whether the other condition holds, for each value that meets the fact. Null: the fact does not list these. */
+function resultsFor(fact: IndexCondition, other: IndexCondition): readonly boolean[] | null {
+  const { holds, needsWholeText } = operators[other.operator];
+  if (fact.operator !== '=' || needsWholeText || !isSameIndex(fact, other)) return null;
+  return fact.values.map((value) => holds(value, other.values));
+}
+
+function isSameIndex(one: IndexCondition, other: IndexCondition): boolean {
+  return one.property === other.property && one.isOfAssociation === other.isOfAssociation;
 }

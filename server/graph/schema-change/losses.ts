@@ -1,6 +1,6 @@
 /**
- * Finds the stored data that would lose its meaning for a rule under a new schema. `check` and every node refuse such a
- * schema. The declarations alone tell what could be lost, so the data is read only after a suspect change.
+ * Finds the stored data that would lose its meaning for a rule under a new schema. `compare-rights.ts` decides whether
+ * that matters. The declarations alone tell what could be lost, so the data is read only after a suspect change.
  *
  * For example, the record says that the rule to read a Diary reads `Person.isPrivate`. The new schema lacks that
  * property, and the rule reads `isLocked`, which no rule has read before. That is a loss if any person has a value for
@@ -15,12 +15,12 @@ import { operators } from '../query/operators.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
 import { entityTypeName, propertyName, storedValue, valueIn } from '../schema-names.ts';
 import type { StoredSchema } from '../stored-schema.ts';
-import { dataName, deletionRule, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
+import { dataName, deletionRule, fieldName, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
 import type { AssociationInput, PropertyInput, RuleInput, UsedInput } from './rule-inputs.ts';
 import type { StoredValues } from './stored-values.ts';
 import { unrecordedInputs } from './unrecorded-inputs.ts';
 
-export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'ruleInputs'>;
+export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'guards' | 'ruleInputs'>;
 
 export interface Loss {
   /** What `@abandon` must state. It names the change too, so that it does not allow a later one of another kind. */
@@ -32,6 +32,12 @@ export interface Loss {
   readonly remedy: string;
   /** What may have been renamed without `@was`, and to what. With `value`, it is this value of an enum. */
   readonly renaming?: { readonly from: RuleInput; readonly to: readonly RuleInput[]; readonly value?: string };
+  /** The data, as the former rules have read it. */
+  readonly input?: RuleInput;
+  /** A field is replaced, or a default has changed. That may be harmless. Absent: stored values are misread or hidden. */
+  readonly kind?: 'replaced' | 'default';
+  /** It concerns all rules. */
+  readonly isOfSubject?: boolean;
   /** Whether the graph has such data. */
   readonly isIn: (data: StoredData) => Promise<boolean>;
 }
@@ -47,31 +53,18 @@ export interface StoredData {
   hasList(list: { readonly type: EntityType; readonly association: AssociationType }, length: 1 | 2): Promise<boolean>;
 }
 
-/** A node has refused its schema. Its code is that of all errors in a schema. */
-export class SchemaRefused extends Error {
-  readonly code = 'SCHEMA_CONTRADICTION';
-  readonly losses: readonly Loss[];
-  readonly record: SchemaRecord;
-
-  constructor(losses: readonly Loss[], record: SchemaRecord) {
-    super(losses.map(({ message }) => message).join('\n'));
-    this.losses = losses;
-    this.record = record;
-  }
-}
-
-export async function lossesIn(data: StoredData, own: Declarations, record: SchemaRecord): Promise<readonly Loss[]> {
+/** Those of these losses whose data is stored, each name once. */
+export async function lossesIn(data: StoredData, possible: readonly Loss[]): Promise<readonly Loss[]> {
   const found = new Map<string, Loss>();
-  for (const loss of possibleLosses(own, record))
-    if (!found.has(loss.name) && (await loss.isIn(data))) found.set(loss.name, loss);
+  for (const loss of possible) if (!found.has(loss.name) && (await loss.isIn(data))) found.set(loss.name, loss);
   return [...found.values()];
 }
 
-/** False if no record can make this schema lose anything. */
-export function readsStoredData(own: Declarations): boolean {
-  return ruleInputsOf(own).size > 0 || (own.rules?.subject ?? null) !== null;
+export function isAbandoned({ mayAbandon, name }: Loss, { abandoned }: Declarations): boolean {
+  return mayAbandon && abandoned?.has(name) === true;
 }
 
+/** Includes those that the schema abandons. */
 export function possibleLosses(own: Declarations, record: SchemaRecord): readonly Loss[] {
   const { ruleInputs: recorded } = record;
   if (recorded?.running.includes(own.digest) === true) return [];
@@ -89,9 +82,7 @@ export function possibleLosses(own: Declarations, record: SchemaRecord): readonl
     if (former.property === null) return changedAssociation(own, former, now);
     return property === undefined ? [] : changedProperty(former, property, now);
   });
-  return [...changedSubject(own, record), ...losses, ...used.flatMap((each) => madeSingle(own, each, record))].filter(
-    ({ name, mayAbandon }) => !mayAbandon || own.abandoned?.has(name) !== true,
-  );
+  return [...changedSubject(own, record), ...losses, ...used.flatMap((each) => madeSingle(own, each, record))];
 }
 
 interface FormerUse {
@@ -157,6 +148,8 @@ function replaced(own: Declarations, former: RuleInput, use: FormerUse): readonl
       message: `${reader} depends on ${fieldName(own, first.input)}, and would miss what is stored as ${name}`,
       remedy: 'restore its former declaration',
       renaming: { from: former, to },
+      kind: 'replaced',
+      input: former,
       isIn,
     },
   ];
@@ -166,11 +159,12 @@ function changedProperty(former: PropertyInput, property: PropertyDeclaration, n
   const losses: Loss[] = [];
   const data = dataName(former);
   const lose = (
-    { effect, ...loss }: Pick<Loss, 'name' | 'remedy' | 'renaming'> & { readonly effect: string },
+    { effect, ...loss }: Pick<Loss, 'kind' | 'name' | 'remedy' | 'renaming'> & { readonly effect: string },
     test: (value: JsonValue) => boolean,
   ): void =>
     void losses.push({
       ...loss,
+      input: former,
       mayAbandon: true,
       message: `${readerName(now, former)} depends on ${propertyName(property)}, and ${effect}`,
       isIn: (stored) => stored.hasProperties(former, (all) => test(valueIn(property, all) ?? null)),
@@ -196,7 +190,10 @@ function changedProperty(former: PropertyInput, property: PropertyDeclaration, n
     const [before, after] = [former.defaultValue, defaultValue].map((each) => JSON.stringify(each));
     const name = `${data} with the default ${before?.replaceAll('"', '')}`;
     const effect = `where no value is stored it would read ${after} instead of ${before}`;
-    lose({ name, effect, remedy: 'write these values before you change the default' }, (stored) => stored === null);
+    lose(
+      { kind: 'default', name, effect, remedy: 'write these values before you change the default' },
+      (stored) => stored === null,
+    );
   }
   return losses;
 }
@@ -225,6 +222,7 @@ function changedAssociation(own: Declarations, former: AssociationInput, now: Us
     message: `${depends}, whose stored associations lead to a ${entityTypeName(own, type)}, which it no longer allows`,
     remedy: 'let the field lead to that type until these associations are replaced',
     renaming: { from: former, to: [input] },
+    input: former,
     isIn: async (data) =>
       (await data.hasList(former, 1)) &&
       (inverse === null
@@ -261,6 +259,7 @@ function madeSingle(own: Declarations, now: UsedInput, { associations, ruleInput
       mayAbandon: !isCascading,
       message: `${readerName(now, input)} depends on ${fieldName(own, input)}, which was a list. A stored ${entityTypeName(own, input.type)} has several entries, and would show only the newest${effect}`,
       remedy: 'keep the list until each entity has at most one entry',
+      input,
       isIn: (data) => data.hasList(input, 2),
     },
   ];
@@ -277,6 +276,7 @@ function changedSubject(own: Declarations, { ruleInputs }: SchemaRecord): readon
       mayAbandon: true,
       message: `all rules depend on @subject, which is ${fieldName(own, now)}, while tokens name the stored people by ${dataName(former)}`,
       remedy: 'restore the former subject',
+      isOfSubject: true,
       renaming: { from: former, to: [now] },
       isIn: (data) =>
         data.hasProperties(
@@ -294,12 +294,4 @@ function readerName({ readers }: UsedInput, former: RuleInput, readersBefore: re
   const all = [...readers];
   const ofFormer = all.filter(([id]) => former.rules.includes(id));
   return (ofFormer.find(([id]) => !readersBefore.includes(id)) ?? ofFormer[0] ?? all[0])?.[1] ?? 'a rule';
-}
-
-/** Such as `Person.isLocked`, by the names in the schema. */
-export function fieldName(own: Declarations, input: RuleInput): string {
-  const type = entityTypeName(own, input.type);
-  if (input.property === null) return `${type}.${input.field ?? input.association}`;
-  const [owner, property] = [own.associations.get(input.association ?? '')?.properties, propertyAt(own, input)];
-  return `${owner?.type ?? type}.${property ? propertyName(property) : input.property}`;
 }

@@ -1,6 +1,8 @@
 /** The part of the cluster's record (`stored-schema.ts`) that says which stored data its rules have read. */
 import type { Declarations } from '../declarations.ts';
+import { withFormerEnds, type Guard } from '../former-rules.ts';
 import type { EntityType } from '../identifiers.ts';
+import { recordRules, type RecordedRules } from './recorded-rules.ts';
 import { dataName, inputKey, ruleInputsOf, type RuleInput } from './rule-inputs.ts';
 
 export type RecordedInputs = {
@@ -10,6 +12,8 @@ export type RecordedInputs = {
   readonly subject: { readonly type: EntityType; readonly property: string } | null;
   /** Those of the leader's schema, and then those of earlier ones, so that a change in two steps is noticed too. */
   readonly inputs: readonly RuleInput[];
+  /** Absent: the last leader was of 0.8.0, and has dropped them. */
+  readonly rules?: RecordedRules;
 };
 
 /** The oldest ones beyond these numbers are forgotten. */
@@ -18,7 +22,7 @@ const runningMax = 8;
 
 /** `isRunByAll`: every member has this schema. */
 export function recordInputs(
-  recorded: RecordedInputs | undefined,
+  { guards, ruleInputs: recorded }: { readonly guards: readonly Guard[]; readonly ruleInputs?: RecordedInputs },
   own: Declarations,
   isRunByAll: boolean,
 ): RecordedInputs {
@@ -31,5 +35,6 @@ export function recordInputs(
     running: [...new Set([own.digest, ...(isRunByAll ? [] : (recorded?.running ?? []))])].slice(0, runningMax),
     subject: subject && { type: subject.type, property: subject.property },
     inputs: [...used.values().map(({ input }) => input), ...former.slice(0, formerInputsMax)],
+    rules: recordRules(recorded?.rules, withFormerEnds(own, guards)),
   };
 }

@@ -8,8 +8,9 @@ import { oncePer } from '../once-per.ts';
 import type { Conditions, IndexCondition } from '../query/indexed-query.ts';
 import { formsOf } from '../query/property-indexes.ts';
 import { narrowedType } from '../query/touched-by.ts';
-import { associationRights, clausesOf, type Rule } from '../rules/access-rules.ts';
+import { clausesOf, type Clause } from '../rules/access-rules.ts';
 import { ifCaller, isAboutCaller } from '../rules/client-conditions.ts';
+import { placedRules, ruleName, type PlacedRule } from '../rules/placed-rules.ts';
 import { entityTypeName, propertyName, shownProperties } from '../schema-names.ts';
 
 /** What a rule reads of the entities of one type, and how it was declared. The cluster records it, by stored names. */
@@ -69,6 +70,14 @@ export function propertyAt(own: Declarations, place: Place): PropertyDeclaration
   return all && (all.get(name) ?? shownProperties(all).get(name));
 }
 
+/** Such as `Person.isLocked`, by the names in the schema. */
+export function fieldName(own: Declarations, input: RuleInput): string {
+  const type = entityTypeName(own, input.type);
+  if (input.property === null) return `${type}.${input.field ?? input.association}`;
+  const [owner, property] = [own.associations.get(input.association ?? '')?.properties, propertyAt(own, input)];
+  return `${owner?.type ?? type}.${property ? propertyName(property) : input.property}`;
+}
+
 function propertiesAt({ associations, entities }: Declarations, { type, association }: Omit<Place, 'property'>) {
   return (association === null ? entities.get(type) : associations.get(association)?.properties)?.properties;
 }
@@ -76,12 +85,10 @@ function propertiesAt({ associations, entities }: Declarations, { type, associat
 /** By `inputKey`. The rules of modules are left out, since no app can change what they read. */
 export const ruleInputsOf = oncePer((own: Declarations): ReadonlyMap<string, UsedInput> => {
   const inputs = new InputCollector(own);
-  for (const { key, name, rule, from, to } of placedRules(own))
-    for (const clause of clausesOf(rule).filter(({ isBuiltIn }) => isBuiltIn !== true)) {
-      const { where, after = [], ofTarget = [], caller, location } = clause;
-      const reader: Reader = [ruleHash(key), location === undefined ? name : `${name} (${location})`];
-      inputs.addConditions([...where, ...after, ...ifCaller(caller)], { reader, types: from });
-      inputs.addConditions(ofTarget, { reader, types: to ?? '' });
+  for (const placed of placedRules(own))
+    for (const clause of clausesOf(placed.rule).filter(({ isBuiltIn }) => isBuiltIn !== true)) {
+      const [name, { location }] = [ruleName(placed), clause];
+      inputs.addClause(clause, placed, [ruleHash(placed.key), location === undefined ? name : `${name} (${location})`]);
     }
   const ofRights = new Set(inputs.found.keys());
   for (const { type, fromType, toType, field, onDelete } of own.associations.values()) {
@@ -92,41 +99,13 @@ export const ruleInputsOf = oncePer((own: Declarations): ReadonlyMap<string, Use
   return new Map([...inputs.found].map(([key, used]) => [key, { ...used, isOnlyForDeletion: !ofRights.has(key) }]));
 });
 
-interface PlacedRule {
-  /** It stays the same if something is renamed with `@was`. */
-  readonly key: string;
-  readonly name: string;
-  readonly rule: Rule;
-  /** The types of the entities at which it stands, and for an association those at the other end. */
-  readonly from: string;
-  readonly to?: string;
-}
+type Ends = Pick<PlacedRule, 'from' | 'to'>;
 
-function* placedRules(own: Declarations): Generator<PlacedRule> {
-  const { rules, entities, associations } = own;
-  if (rules === undefined) return;
-  for (const [from, { properties }] of entities) {
-    const type = entityTypeName(own, from);
-    for (const [right, rule] of Object.entries<Rule>(rules.types.get(from) ?? {}))
-      yield { key: `${right} ${from}`, name: `the rule to ${right} ${type}`, rule, from };
-    for (const [stored, property] of properties)
-      for (const [right, rule] of Object.entries<Rule>(rules.properties.get(from)?.get(stored) ?? {})) {
-        const name = `the rule to ${right} ${type}.${propertyName(property)}`;
-        yield { key: `${right} ${from}.${stored}`, name, rule, from };
-      }
-    for (const [list, rule] of rules.lists.get(from) ?? [])
-      yield { key: `read ${from}.${list}`, name: `the rule to read ${type}.${list}`, rule, from };
-    for (const [right, rule] of rules.named?.get(from) ?? [])
-      yield { key: `may ${from}.${right}`, name: `the right ${right} of ${type}`, rule, from };
-  }
-  for (const { type, fromType: from, toType: to } of associations.values()) {
-    const stated = rules.associations.get(type);
-    if (stated === undefined) continue;
-    for (const right of associationRights)
-      yield { key: `${right} ${type}`, name: `the rule to ${right} ${stated.field}`, rule: stated[right], from, to };
-  }
-  for (const [action, rule] of rules.actions ?? [])
-    yield { key: `call ${action}`, name: `the rule of ${action}`, rule, from: '' };
+/** What these clauses of one rule read. */
+export function inputsOf(own: Declarations, at: Ends, clauses: readonly Clause[]): readonly RuleInput[] {
+  const inputs = new InputCollector(own);
+  for (const clause of clauses) inputs.addClause(clause, at, ['', '']);
+  return [...inputs.found.values()].map(({ input }) => input);
 }
 
 type Reader = readonly [hash: string, name: string];
@@ -153,6 +132,11 @@ class InputCollector {
 
   constructor(own: Declarations) {
     this.#own = own;
+  }
+
+  addClause({ where, after = [], ofTarget = [], caller }: Clause, { from, to = '' }: Ends, reader: Reader): void {
+    this.addConditions([...where, ...after, ...ifCaller(caller)], { reader, types: from });
+    this.addConditions(ofTarget, { reader, types: to });
   }
 
   addConditions(where: Conditions, outer: Scope): void {

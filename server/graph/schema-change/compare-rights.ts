@@ -1,0 +1,221 @@
+/**
+ * Judges a change of the schema by who gains a right to the stored data. `check` and every node do so.
+ *
+ * A gain is refused until `@open` accepts it, unless the author has stated it (`suspects.ts`). Data that would lose its
+ * meaning (`losses.ts`) is refused until `@abandon` accepts it, unless no right changes and nothing is missed.
+ */
+import type { Declarations } from '../declarations.ts';
+import { withFormerEnds } from '../former-rules.ts';
+import { clausesOf } from '../rules/access-rules.ts';
+import { excludingTypes } from '../rules/excluding-types.ts';
+import { never } from '../rules/logic.ts';
+import { rightsOf } from '../rules/read-rights.ts';
+import { GainCounter, type Answer, type Pace, type Question } from './count-gains.ts';
+import { describeGains, describeSample, describeWidening } from './describe-gains.ts';
+import { isAbandoned, lossesIn, possibleLosses, type Loss, type SchemaRecord, type StoredData } from './losses.ts';
+import type { SchemaChange } from './meanings.ts';
+import { formerSchema, hasRulesOf } from './recorded-rules.ts';
+import { conditionsOf, rightId, rightsIn, type Right } from './rights.ts';
+import { inputKey, inputsOf, propertyAt, ruleInputsOf, type RuleInput } from './rule-inputs.ts';
+import { ownConditions, suspectsOf, type Suspect } from './suspects.ts';
+
+/** What a new schema means for one right. */
+export interface RightsFinding {
+  /** Only the first refuses the schema. The last: a sample has shown no gain. */
+  readonly code: 'RIGHTS_GAINED' | 'RIGHTS_WIDENED' | 'RIGHTS_SAMPLED';
+  /** The right, such as `read Post`. */
+  readonly subject: string;
+  readonly message: string;
+  readonly advice: string;
+}
+
+export interface Verdict {
+  readonly losses: readonly Loss[];
+  readonly rights: readonly RightsFinding[];
+}
+
+/** A node has refused its schema. Its code is that of all errors in a schema. */
+export class SchemaRefused extends Error {
+  readonly code = 'SCHEMA_CONTRADICTION';
+  readonly verdict: Verdict;
+  readonly record: SchemaRecord;
+
+  constructor(verdict: Verdict, record: SchemaRecord) {
+    super([...verdict.losses, ...verdict.rights].map(({ message }) => message).join('\n'));
+    this.verdict = verdict;
+    this.record = record;
+  }
+}
+
+export function isRefused({ losses, rights }: Verdict): boolean {
+  return losses.length > 0 || rights.some(({ code }) => code === 'RIGHTS_GAINED');
+}
+
+/** Null if the record lacks the former rules, or if the cluster already runs this schema. */
+function changeTo(declared: Declarations, record: SchemaRecord): SchemaChange | null {
+  const own = withFormerEnds(declared, record.guards);
+  // The digest does not cover all rules, so the leader's schema is compared even if it has the same.
+  const isRunByOthers = record.ruleInputs?.running.includes(own.digest, 1) === true;
+  const former = isRunByOthers || hasRulesOf(record, own) ? null : formerSchema(record);
+  return former && { own, former, record };
+}
+
+/**
+ * Whether the conditions prove that an edit of the schema, such as a `@was`, gives nobody a right that they would lack without it.
+ * For stored data of 0.8.0 they cannot, unless nothing has had a rule.
+ */
+export function opensNothing(edited: Declarations, own: Declarations, record: SchemaRecord): boolean {
+  if (formerSchema(record) === null)
+    return (
+      !rightsOf(own).hidesByApp &&
+      (record.ruleInputs?.inputs ?? []).every((each) => each.property === null && each.onDelete !== null)
+    );
+  // An association that the cluster has never recorded is empty under any name.
+  const isOfEmpty = (key: string, value: unknown): boolean =>
+    key === 'inverse' || key === 'isShared' || (key === 'association' && !record.associations.has(String(value)));
+  const keyOf = ({ at }: Suspect): string =>
+    JSON.stringify([at.key, at.right, conditionsOf(at.rule)], (key, value: unknown) =>
+      isOfEmpty(key, value) ? undefined : value,
+    );
+  const known = new Set(suspectsIn(own, record).map(keyOf));
+  return suspectsIn(edited, record).every(
+    (each) => each.isOnlyRenamed === true || each.isRestored === true || known.has(keyOf(each)),
+  );
+}
+
+/** The rights of which the conditions do not prove that nobody gains them. */
+function suspectsIn(own: Declarations, record: SchemaRecord): readonly Suspect[] {
+  const change = changeTo(own, record);
+  return change === null ? [] : suspectsOf(change);
+}
+
+/** False if `judgeChange` would read no data, and find nothing. */
+export function needsStoredData(own: Declarations, record: SchemaRecord): boolean {
+  return possibleLosses(own, record).some((loss) => !isAbandoned(loss, own)) || suspectsIn(own, record).length > 0;
+}
+
+export async function judgeChange(
+  own: Declarations,
+  record: SchemaRecord,
+  data: StoredData,
+  pace: Pace,
+): Promise<Verdict> {
+  const [change, possible] = [changeTo(own, record), possibleLosses(own, record)];
+  const open = possible.filter((loss) => !isAbandoned(loss, own));
+  if (change === null) return { losses: await lossesIn(data, open), rights: [] };
+  const readers = new Map(possible.map((loss) => [loss, readersOf(change, loss)]));
+  const suspects = suspectsOf(change);
+  const affected = new Set(open.flatMap((loss) => readers.get(loss) ?? []));
+  const questions: readonly Question[] = [
+    ...suspects,
+    ...affected.values().flatMap((right) => askForLoss(change, right)),
+  ];
+  const [counter, answers] = [new GainCounter(change, data.values, pace), new Map<Question, Answer>()];
+  for (const [nth, question] of questions.entries())
+    answers.set(question, await counter.answer(question, questions.length - nth));
+  const concerns = (loss: Loss, { at }: Question): boolean =>
+    loss.isOfSubject === true || readers.get(loss)?.some((right) => isSameRight(own, right, at)) === true;
+  const isFelt = (loss: Loss): boolean =>
+    answers
+      .entries()
+      .some(([question, { isSample, unstated }]) => concerns(loss, question) && (isSample || unstated !== null));
+  const losses = await lossesIn(
+    data,
+    open.filter((loss) => isFelt(loss) || countsAnyway(change, loss, readers.get(loss) ?? [])),
+  );
+  const [rights, effects] = [new Array<RightsFinding>(), new Map<Loss, string>()];
+  for (const suspect of suspects) {
+    const answer = answers.get(suspect);
+    const causes = possible.filter((loss) => concerns(loss, suspect));
+    const cause = causes.find((loss) => losses.some(({ name }) => name === loss.name));
+    const finding =
+      answer &&
+      findingOf(
+        own,
+        suspect,
+        answer,
+        causes.some((loss) => isAbandoned(loss, own)),
+      );
+    if (cause === undefined) rights.push(...(finding ? [finding] : []));
+    else if (finding?.code === 'RIGHTS_GAINED' && !effects.has(cause)) effects.set(cause, finding.message);
+  }
+  const withEffect = (loss: Loss): Loss =>
+    effects.has(loss) ? { ...loss, message: `${loss.message}. ${effects.get(loss)}` } : loss;
+  return { losses: losses.map(withEffect), rights };
+}
+
+/** The former rights that have read the data, and that the new schema still has. */
+function readersOf({ former: { declarations }, own }: SchemaChange, { input }: Loss): readonly Right[] {
+  if (input === undefined) return [];
+  const reads = (right: Right): boolean =>
+    inputsOf(declarations, right, clausesOf(right.rule)).some((each) => inputKey(each) === inputKey(input));
+  return [...rightsIn(declarations).values()].filter(
+    (right) => right.isRepeated !== true && rightsIn(own).has(rightId(right)) && reads(right),
+  );
+}
+
+/** The rule of an association may have moved to its other end. */
+function isSameRight({ associations }: Declarations, one: Right, other: Right): boolean {
+  const isReversed = one.kind === 'association' && associations.get(one.member)?.inverse === other.member;
+  return one.kind === other.kind && one.right === other.right && (one.key === other.key || isReversed);
+}
+
+/** Who has had this right, and lacks it now? */
+function askForLoss({ own }: SchemaChange, former: Right): Question[] {
+  const at = rightsIn(own).get(rightId(former));
+  if (at === undefined) return [];
+  const now = [...ownConditions(former), ...former.needs];
+  return [{ at, now, before: ownConditions(at), stated: { granted: never, denied: never }, isReversed: true }];
+}
+
+/** Whether the loss counts although no right to the stored data changes. It does unless a migration or a new field explains it. */
+function countsAnyway(change: SchemaChange, { input, kind, renaming }: Loss, readers: readonly Right[]): boolean {
+  const { former, own, record } = change;
+  if (input === undefined || kind === undefined) return true;
+  if (readers.some(({ right }) => right === 'create' || right === 'add')) return true;
+  const successors = renaming?.to ?? [];
+  if (!own.entities.has(input.type)) {
+    // The data of a removed type is only missed if a new one has all its properties.
+    const names = new Set(former.declarations.entities.get(input.type)?.properties.keys());
+    return (
+      input.rules.length > 0 &&
+      successors.some(({ type }) => names.isSubsetOf(own.entities.get(type)?.properties ?? new Set()))
+    );
+  }
+  const excludes = ({ rules }: Declarations, { association, property }: RuleInput): boolean =>
+    property === null && rules !== undefined && excludingTypes(rules).has(association);
+  // An earlier schema has dropped a list, and an empty one of its kind comes with a denial.
+  if (input.rules.length === 0)
+    return successors.some((each) => excludes(own, each) && !record.associations.has(each.association ?? ''));
+  if (input.property === null && input.onDelete !== null) return true;
+  // A migration fills a field that is declared, and that no rule reads yet.
+  const isPrepared = (each: RuleInput): boolean =>
+    !ruleInputsOf(former.declarations).has(inputKey(each)) &&
+    (each.property === null
+      ? former.declarations.associations.has(each.association)
+      : propertyAt(former.declarations, each) !== undefined);
+  return successors.some((each) => !isPrepared(each) && excludes(own, each) === excludes(former.declarations, input));
+}
+
+function findingOf(own: Declarations, suspect: Suspect, answer: Answer, isAccepted: boolean): RightsFinding | null {
+  const { at, change, isOnlyRenamed, isUndecided } = suspect;
+  const { gains, unstated } = answer;
+  const subject = `${at.right} ${at.place}`;
+  if (unstated !== null && !isAccepted && own.opened?.has(`${subject} ${change}`) !== true) {
+    const acceptance = `extend schema @open(right: "${subject}", change: "${change}")`;
+    const advice = `to prevent that, change the schema or the data first; if it is intended, add \`${acceptance}\``;
+    return { code: 'RIGHTS_GAINED', subject, message: describeGains(own, suspect, answer, unstated), advice };
+  }
+  const notice = { code: 'RIGHTS_WIDENED', subject, advice: 'see whether that is intended' } as const;
+  if (gains !== null) return { ...notice, message: describeGains(own, suspect, answer, gains) };
+  if (isUndecided === 'always' || (isUndecided !== undefined && answer.stored === 0 && at.kind !== 'action'))
+    return { ...notice, message: describeWidening(suspect) };
+  if (!answer.isSample || isOnlyRenamed === true) return null;
+  const message = `nobody was found who gains this right. ${describeSample(own, at, answer)}`;
+  return {
+    code: 'RIGHTS_SAMPLED',
+    subject,
+    message,
+    advice: 'if a migration had to come first, make sure that it has ended',
+  };
+}
