@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { schemaText, unusedTypes } from '#server/declarations/read-schema.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
@@ -19,6 +20,7 @@ import { terminalColumns } from './fitted-table.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { queryTypes } from '#server/node/query-types.ts';
+import { refused } from '#server/node/recover.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
 import { graphAt } from './cluster-graph.ts';
@@ -41,7 +43,7 @@ export async function checkCommand(
   const { data, urls, json } = command;
   const schema = ownSchemaOf({ flags: command.flags, env: process.env });
   const read = await orErrors(async () => {
-    const found = readNodeSchema(schema);
+    const found = withEscalations(readNodeSchema(schema));
     return { ...found, triggerOf: await checkFunctions(schema, found) };
   });
   if ('errors' in read) {
@@ -98,7 +100,7 @@ export async function checkCommand(
 /** Adds to the warning of a change which triggers run for it. */
 function withTriggers(
   warning: string,
-  { declarations, escalations, triggerOf }: NodeSchema & { readonly triggerOf: TriggerOf },
+  { declarations, escalations, triggerOf }: ReturnType<typeof withEscalations> & { readonly triggerOf: TriggerOf },
 ): string {
   const [, { change } = {}] = escalations.entries().find(([message]) => warning.endsWith(message)) ?? [];
   const types = change ? triggeredBy(change, triggerOf).map((type) => entityTypeName(declarations, type)) : [];
@@ -111,7 +113,7 @@ export async function compareWithData(schema: NodeSchema, { data, urls }: Pick<C
     urls !== null
       ? await compareSchema(schema, await graphAt(urls))
       : data !== null
-        ? await withDatabase(databaseIn(data), (graph) => compareSchema(schema, graph))
+        ? await refused(withDatabase(databaseIn(data), (graph) => compareSchema(schema, graph)))
         : [];
   const errors = findings
     .filter(({ code }) => code === 'RENAME_REFUSED')
@@ -152,7 +154,7 @@ export async function orErrors<Result>(
 
 /** The schema as clients see it, in SDL. */
 export function schemaCommand(flags: Readonly<Record<string, string>>): string {
-  return clientSchemaText(readNodeSchema({ ...ownSchemaOf({ flags, env: process.env }), isQuiet: true }));
+  return clientSchemaText(readNodeSchema(ownSchemaOf({ flags, env: process.env })));
 }
 
 export function clientSchemaText({ typeDefs }: NodeSchema): string {
@@ -170,7 +172,7 @@ export function typesCommand(
 export async function writeTypes(
   own: OwnSchema,
   // An author needs the types of a mutation before its function exists, or the file of the functions.
-  { queries = false, schema = readNodeSchema({ functions: '', ...own, isQuiet: true }) } = {},
+  { queries = false, schema = readNodeSchema({ functions: '', ...own }) } = {},
 ): Promise<readonly string[]> {
   const file = await writeFunctionTypes(own, schema);
   if (file === null) throw new UsageError('There is no schema here: name its file with --schema.');

@@ -6,7 +6,7 @@ import { readSettings } from '#server/config/config-source.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import { withReplayed } from '#server/node/archive/replay.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
-import { commandOptions, recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
+import { recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
 import { forgetRemoved } from './start/added-nodes.ts';
 import { databaseOf } from './start/cluster-plan.ts';
@@ -20,6 +20,7 @@ import { asFile } from '#server/import-export/transfer/import-source.ts';
 import { backUpFiles, fillStore, fromBackup } from '#server/modules/files/backed-up-files.ts';
 import { checkRoomFor } from '#server/store/backup-room.ts';
 import { propertiesAt } from '#server/store/backup-store.ts';
+import { commandOptions } from '#server/store/open-store.ts';
 import { pictureStoreFor, reportUncopiedFiles, type PictureStoreFlags } from './picture-store.ts';
 
 interface DatabaseCommand extends PictureStoreFlags {

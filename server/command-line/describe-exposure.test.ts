@@ -9,7 +9,7 @@ function summaryOf(
   sdl: string,
   { triggerOf = () => undefined, stepsMax }: { triggerOf?: TriggerOf; stepsMax?: number } = {},
 ): string {
-  const schema = readNodeSchema({ social: false, functions: '', isQuiet: true }, withPeople(sdl));
+  const schema = readNodeSchema({ social: false, functions: '' }, withPeople(sdl));
   return describeExposure(exposureOf({ ...schema, triggerOf }, stepsMax), 120).join('\n');
 }
 

@@ -75,9 +75,7 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
 /** Checks the schema, and what its pictures need. */
 async function checkApp(config: Config): Promise<readonly Finding[]> {
   try {
-    return await Promise.all(
-      healthChecks(config, readNodeSchema({ ...config.schema, isQuiet: true }).declarations).map(checkPictures),
-    );
+    return await Promise.all(healthChecks(config, readNodeSchema(config.schema).declarations).map(checkPictures));
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error;
     return [problem('CONFIG', 'schema', { message: error.message, advice: 'correct it, then run doctor again' })];

@@ -2,6 +2,7 @@
 // place that its definition allows. It takes effect if the declarations differ from those without it.
 import { Kind } from 'graphql';
 import { describe, expect, test } from 'vitest';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { schemaWith, TestGateway } from '#server/gateway/testing/test-gateway.ts';
 import { readDeclarations } from './read-declarations.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
@@ -86,7 +87,9 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
 
 function read(sdl: string) {
   try {
-    const { declarations, warnings } = readNodeSchema({ social: false, functions: '' }, `${box}\n${sdl}`);
+    const { declarations, warnings } = withEscalations(
+      readNodeSchema({ social: false, functions: '' }, `${box}\n${sdl}`),
+    );
     const model = JSON.stringify({ ...declarations, modules: null }, (_, value: unknown) =>
       value instanceof Map || value instanceof Set ? [...value] : value,
     );

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { schemaWith, TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
 import { mysqlNameCharactersMax } from '#server/graph/limits.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
-const read = (text: string) => readNodeSchema({ social: false, functions: '' }, text);
+const read = (text: string) => withEscalations(readNodeSchema({ social: false, functions: '' }, text));
 
 /** Each association type as `stored name ⇄ stored inverse`, with its name in the schema in front if that differs. */
 function namesIn(text: string): readonly string[] {

@@ -1,13 +1,10 @@
 /** Derives the model of the graph from the schema files. Every error is reported with file and line, before anything is started. */
 import { basename } from 'node:path';
-import { GraphQLError, type DocumentNode } from 'graphql';
+import { GraphQLError, type DefinitionNode, type DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
-import type { ReadEdited } from '#server/checks/advice/adviser.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
 import { functionFieldsIn, warnOfOpenFunctions, type FunctionField } from './function-fields.ts';
-import type { Finding } from '#server/checks/escalations/finding.ts';
-import { warnOfEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { warnOfIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
@@ -35,16 +32,12 @@ export interface SchemaDeclarations {
   readonly functionFields: readonly FunctionField[];
   /** Directives that have no effect, or more than it seems, each with file and line. */
   readonly warnings: readonly string[];
-  /** What the warnings of privilege escalations are about, by their messages without file and line. */
-  readonly escalations: ReadonlyMap<string, Finding>;
-  /** Reads the schema again with an edit, so that advice can be tried. */
-  readonly readEdited: ReadEdited;
+  /** Reads the schema again with each definition of the app edited, so that advice can be tried. Null: it has an error. */
+  readonly readEdited: (edit: (definition: DefinitionNode) => DefinitionNode) => Declarations | null;
 }
 
 export interface ReadOptions extends SchemaOptions {
   readonly modules?: readonly (SchemaModule & GraphModule)[];
-  /** Nobody reads the warnings, so the search for privilege escalations is left out. */
-  readonly isQuiet?: boolean;
   /** Compares the schema with the resolvers. Its errors are reported with all others. `calls`: the mutations that functions answer. */
   readonly check?: (typeDefs: DocumentNode) => {
     readonly errors: readonly GraphQLError[];
@@ -66,26 +59,20 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   for (const { at, message } of warnings) late.warn(at, message);
   warnOfIdleDirectives(document, { sources, calls, errors: late });
   warnOfOpenFunctions(functionFields, declared.declarations, late);
-  const readEdited: ReadEdited = (edit) => declarationsIfValid({ ...options, edit });
-  const isSearched = sources.size > 0 && !options.isQuiet;
-  const escalations = isSearched
-    ? warnOfEscalations(document, declared.declarations, { errors: late, readEdited })
-    : new Map();
   return {
     typeDefs,
     ownDefinitions,
     functionFields,
     ...declared,
     declarations: { ...declared.declarations, calls: functionFields.map(({ action }) => action) },
-    escalations,
-    readEdited,
+    readEdited: (edit) => declarationsIfValid({ ...options, edit }),
     warnings: [...declared.warnings, ...late.warnings],
   };
 }
 
 function declarationsIfValid(options: ReadOptions): Declarations | null {
   try {
-    return readDeclarations({ ...options, isQuiet: true }).declarations;
+    return readDeclarations(options).declarations;
   } catch (error) {
     if (error instanceof SchemaError || error instanceof GraphQLError) return null;
     throw error;
@@ -97,7 +84,7 @@ export function declarationsOf(
   typeDefs: DocumentNode,
   reported: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
-): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields' | 'escalations' | 'readEdited'> {
+): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields' | 'readEdited'> {
   const errors = new SchemaErrors();
   const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();

@@ -1,6 +1,7 @@
 // Goal: a schema with contradictory or impossible rules is rejected, with the line of each mistake. Method: small schemas.
 import { print } from 'graphql';
 import { expect, test } from 'vitest';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { isClient } from '#server/graph/rules/client-conditions.ts';
 import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
 import { readDeclarations } from './read-declarations.ts';
@@ -168,7 +169,7 @@ test('warns of a condition on the caller that people can make true themselves', 
     const text = `${person}
       extend type Person @access(read: ["everybody"], write: ["self"]) { isBanned: Boolean @index ${rule} }
       extend type Mutation @deny(caller: { isBanned: { eq: true } })`;
-    return JSON.stringify(readDeclarations({ text }).warnings);
+    return JSON.stringify(withEscalations(readDeclarations({ text })).warnings);
   };
   expect(warningsWith('')).toContain('people can set their own isBanned');
   expect(warningsWith('@access(write: [])')).toBe('[]');

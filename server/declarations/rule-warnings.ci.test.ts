@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
 const strict = 'extend schema @strict';
@@ -8,7 +9,7 @@ const note = (rules: string) =>
   `type Note @entity ${rules} { author: Person @association(type: "by") editor: Person @association(type: "editedby") }`;
 
 function warningsOf(...lines: readonly string[]): readonly string[] {
-  return readNodeSchema({ social: false, functions: '' }, lines.join('\n')).warnings;
+  return withEscalations(readNodeSchema({ social: false, functions: '' }, lines.join('\n'))).warnings;
 }
 
 /** Matches a list with this one warning, or without any. */
@@ -47,11 +48,13 @@ describe('the rights to a type', () => {
   test('an app without rules is warned only if it has accounts', () => {
     const text = 'type Note @entity { text: String }';
     expect(warningsOf(text)).toEqual([]);
-    expect(readNodeSchema({ accounts: true }, text).warnings).toEqual(only('schema:1: no rule says'));
+    expect(withEscalations(readNodeSchema({ accounts: true }, text)).warnings).toEqual(only('schema:1: no rule says'));
   });
 
   test('a built-in type whose rules the app has replaced is reported in the file of the app', () => {
-    const { warnings } = readNodeSchema({ accounts: true }, 'extend type User @subject @access(read: [], write: [])');
+    const { warnings } = withEscalations(
+      readNodeSchema({ accounts: true }, 'extend type User @subject @access(read: [], write: [])'),
+    );
     expect(warnings).toEqual(
       only('schema:1: no rule says who may read, create, update and delete the built-in Status'),
     );

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { isPort } from '#server/config/address.ts';
 import { ConfigError, type Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
@@ -28,7 +29,9 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
   const text = /\{|^\s*extend\s/.test(options.schema ?? '') ? (options.schema ?? null) : null;
   const input = inputOf(options, text);
   const config = configOf(input, { memory, text });
-  const schema = readNodeSchema({ ...config.schema, isQuiet: takeLine === undefined }, text);
+  const read = readNodeSchema(config.schema, text);
+  // Without a log, nobody would see the warnings.
+  const schema = takeLine === undefined ? read : withEscalations(read);
   const { clusterName: cluster, dataFolder, logLevel } = config;
   const version = ownVersion();
   const log = createLogger({

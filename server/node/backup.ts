@@ -5,11 +5,11 @@ import { holdFile } from '#server/config/hold-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { assert } from '#server/graph/errors.ts';
 import { backUpStore, markAt, markOfBackup, restoreStore } from '#server/store/backup-store.ts';
-import { sqliteFileOf } from '#server/store/open-store.ts';
+import { commandOptions, sqliteFileOf } from '#server/store/open-store.ts';
 import { checkNoSessions } from '#server/store/recovered-store.ts';
 import { StoreError, type GraphMark } from '#server/graph/store-port.ts';
 import { withReplayed, type Replay } from './archive/replay.ts';
-import { recover, refused, whileStopped, commandOptions, type RecoverOptions, type RecoverPlan } from './recover.ts';
+import { recover, refused, whileStopped, type RecoverOptions, type RecoverPlan } from './recover.ts';
 import { isUnused } from './remove-data.ts';
 
 /** What the database holds now; null: nothing. Rejects with RecoverError, as all functions here do. */

@@ -44,7 +44,7 @@ const own: Partial<ThreadCalls> = {
   stop: () => process.exit(0),
 };
 const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
-const schema = readNodeSchema({ ...config.schema, isQuiet: true });
+const schema = readNodeSchema(config.schema);
 const tracing = await tracingOf(config, log, version);
 
 const { readView, service } = await openRemoteReadView({

@@ -1,6 +1,6 @@
 import type { DocumentNode } from 'graphql';
 import type { Config, OwnSchema } from '#server/config/config.ts';
-import { readDeclarations, type ReadOptions, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import { readDeclarations, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { unansweredFields } from '#server/gateway/resolvers/unanswered-fields.ts';
@@ -16,10 +16,7 @@ export interface NodeSchema extends SchemaDeclarations {
  * The schema of a node with this configuration. `text`: types that are in no file. Throws SchemaError, with all errors, if a node
  * could not start with it.
  */
-export function readNodeSchema(
-  schema: Partial<OwnSchema> & Pick<ReadOptions, 'isQuiet'> = {},
-  text: string | null = null,
-): NodeSchema {
+export function readNodeSchema(schema: Partial<OwnSchema> = {}, text: string | null = null): NodeSchema {
   const modules = modulesOf(schema);
   const functions = schema.functions !== undefined;
   const check = (typeDefs: DocumentNode) => {

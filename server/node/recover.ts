@@ -13,12 +13,10 @@ import { NodeDisk } from '#consensus/storage/disk.ts';
 import { recoveredIdentity, recoveredStart } from '#server/graph/cluster-identity.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import { checkNoSessions, openRecoveredStore } from '#server/store/recovered-store.ts';
+import { commandOptions } from '#server/store/open-store.ts';
 import { FolderRefused, lockFolder, lockNodeFolders, refuseHalfRemoved } from './folder-lock.ts';
 import type { FolderLock, FolderUser } from './folder-lock.ts';
 import { segmentBytesMax } from './node-storage.ts';
-
-/** How a command opens the database. */
-export const commandOptions = { timeoutMs: 10_000, log: { info: () => undefined, warn: () => undefined } };
 
 /** Nothing was changed, unless the message states otherwise. */
 export class RecoverError extends Error {

@@ -31,6 +31,9 @@ export interface OpenStoreOptions {
   readonly disk?: StoreDisk | undefined;
 }
 
+/** How a command opens the database. */
+export const commandOptions = { timeoutMs: 10_000, log: { info: () => undefined, warn: () => undefined } };
+
 /** Loads a database's code before the node joins its cluster: it blocks the event loop for longer than a new leader may be silent. */
 export async function loadStore(url: string): Promise<void> {
   if (url.startsWith('mysql:')) await loadDriver();

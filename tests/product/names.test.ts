@@ -3,6 +3,7 @@
 import { Kind, parse, print, visit } from 'graphql';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
+import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
 import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
@@ -51,7 +52,7 @@ test.for(schemas.map((each, seed) => [...each, seed] as const))('%s', ([, sdl, s
 });
 
 function resultsOf(text: string) {
-  const schema = readNodeSchema({ social: false, functions: '' }, text);
+  const schema = withEscalations(readNodeSchema({ social: false, functions: '' }, text));
   // Longer names move the lines.
   const warnings = schema.warnings.map((warning) => warning.replace(/^schema:\d+/, ''));
   return { warnings, exposure: exposureOf({ ...schema, triggerOf: () => undefined }) };
@@ -61,7 +62,7 @@ function resultsOf(text: string) {
 function manualSchemas(): readonly string[] {
   const isValid = (text: string): boolean => {
     try {
-      return Boolean(readNodeSchema({ social: false, functions: '', isQuiet: true }, text));
+      return Boolean(readNodeSchema({ social: false, functions: '' }, text));
     } catch (error) {
       if (error instanceof SchemaError) return false;
       throw error;

@@ -21,6 +21,6 @@ export function drawPlainApp(draws: Draws): App {
 
 export function served(app: App) {
   const modules = modulesOf({ social: app.isSocial });
-  const read = readDeclarations({ text: schemaOf(app), functions: true, modules, isQuiet: true });
+  const read = readDeclarations({ text: schemaOf(app), functions: true, modules });
   return { schema: executableSchema({ ...read, modules, functions: true }), declarations: read.declarations };
 }

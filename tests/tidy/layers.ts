@@ -135,12 +135,13 @@ export const layers: Readonly<Record<string, Layer>> = {
     ],
     packages: ['node:', 'cli-progress', 'lru-cache', 'papaparse', 'sax'],
   },
+  'server/checks': { imports: [...engine, 'server/import-export/transfer'], packages: ['graphql'] },
   'server/node': {
-    imports: [...engine, 'server/modules', 'server/import-export/transfer'],
+    imports: [...engine, 'server/modules', 'server/import-export/transfer', 'server/checks'],
     packages: ['node:', 'birpc', 'graphql', 'pino'],
   },
   'server/embedded': {
-    imports: [...engine, 'server/client', 'server/modules', 'server/node'],
+    imports: [...engine, 'server/client', 'server/modules', 'server/checks', 'server/node'],
     packages: ['node:', 'graphql'],
   },
   'server/small-server': {
@@ -162,6 +163,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'server/modules',
       'bot',
       'server/import-export/transfer',
+      'server/checks',
       'server/node',
       'server/small-server',
     ],

@@ -1,37 +1,33 @@
 /** Chooses the advice of a warning. Only this file puts an edit into words, and only after it has tried the edit on a copy of the schema. */
-import type { DefinitionNode } from 'graphql';
-import type { Declarations } from '#server/graph/declarations.ts';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { findingsOf } from '../escalations/all-findings.ts';
 import type { Finding } from '../escalations/finding.ts';
 import { forgery } from '../escalations/foreign-writes.ts';
 import { pathsText } from '../escalations/rule-texts.ts';
 import { Search } from '../escalations/search.ts';
-import { withEdit, type Edit, type StatedGrant } from './edits.ts';
+import { boundedTrials, type Edit, type StatedGrant } from './edits.ts';
 import { mayGiveRight } from './gained-rights.ts';
 import { stopsOtherUse } from './lost-uses.ts';
 import { recipes } from '#server/declarations/recipes.ts';
 
-/** Reads the schema again, with each definition of the app edited. Null: it has an error. */
-export type ReadEdited = (edit: (definition: DefinitionNode) => DefinitionNode) => Declarations | null;
-
 /** Each trial reads all types again, also when a node starts. So a schema with 10 types gets 20 trials, and one with 100 gets 2. */
 const triedTypesMax = 200;
 
-interface AdviserOptions {
+interface AdviserOptions extends Pick<SchemaDeclarations, 'readEdited'> {
   /** The search that has found the findings. Trials use up the rest of its steps. */
   readonly search: Search;
   /** All findings, and those among them that no `@intended` covers. */
   readonly findings: readonly Finding[];
   readonly open: readonly Finding[];
-  readonly readEdited: ReadEdited;
 }
 
 export class Adviser {
   readonly #options: AdviserOptions;
-  #triedTypes = 0;
+  readonly #try: ReturnType<typeof boundedTrials>;
 
   constructor(options: AdviserOptions) {
     this.#options = options;
+    this.#try = boundedTrials(options, triedTypesMax / options.search.empty.declarations.entities.size);
   }
 
   /** The first edit that passes its trial, or else a link to the manual. `others`: the further findings at the same place. */
@@ -43,11 +39,9 @@ export class Adviser {
   }
 
   #passes(edit: Edit, finding: Finding): boolean {
-    const { search, open, readEdited } = this.#options;
+    const { search, open } = this.#options;
     const before = search.empty.declarations;
-    if (search.isCut || this.#triedTypes >= triedTypesMax) return false;
-    this.#triedTypes += before.entities.size;
-    const after = readEdited((definition) => withEdit(definition, edit));
+    const after = search.isCut ? null : this.#try([edit]);
     if (after === null || mayGiveRight({ before, after })) return false;
     const again = new Search(after, { stepsMax: search.stepsMax - search.steps });
     const isGood =

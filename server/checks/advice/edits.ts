@@ -1,8 +1,11 @@
-/** The edits of rules that a warning can advise, and what each does to the definitions of an app. */
+/** The edits that can be advised, and their trial on a copy of the schema. */
 import { Kind, parse, print } from 'graphql';
-import type { ConstDirectiveNode, DefinitionNode } from 'graphql';
-import { directiveText, directiveValue, locatedAt, rightsIn } from '#server/declarations/type-nodes.ts';
+import type { ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { directiveOf, directiveText, directiveValue, locatedAt, rightsIn } from '#server/declarations/type-nodes.ts';
 
+/** An edit of the rules. */
 export type Edit =
   /** Adds directives to a field. */
   | { readonly kind: 'protect'; readonly place: string; readonly directives: string }
@@ -29,26 +32,83 @@ export interface StatedGrant {
   readonly conditions?: string;
 }
 
-type Directives = readonly ConstDirectiveNode[];
+/** States the stored name of something, in place of the names that it states so far. */
+export interface NameEdit {
+  /** A type, a field such as `Note.author`, or a value of an enum. */
+  readonly place: string;
+  readonly directive: 'was' | 'association';
+  readonly names: Readonly<Record<string, string>>;
+}
 
-/** Edits only object types. A rule that a type has from an interface stays, and so does its warning. */
-export function withEdit(definition: DefinitionNode, edit: Edit): DefinitionNode {
-  const [type, field = null] = (edit.kind === 'protect' ? edit : edit.grant).place.split('.');
-  const isObject = definition.kind === Kind.OBJECT_TYPE_DEFINITION || definition.kind === Kind.OBJECT_TYPE_EXTENSION;
-  if (!isObject || definition.name.value !== type) return definition;
-  const atField = (directives: Directives = []): Directives =>
-    edit.kind === 'protect'
-      ? [...directives, ...parseDirectives(edit.directives, definition)]
-      : directives.flatMap((each) => edited(each, edit));
-  return {
-    ...definition,
-    directives: (definition.directives ?? []).flatMap((each) =>
-      edit.kind !== 'protect' && directiveText(each, 'field') === field ? edited(each, edit) : each,
-    ),
-    fields: (definition.fields ?? []).map((each) =>
-      each.name.value === field ? { ...each, directives: atField(each.directives) } : each,
-    ),
+export function wasEdit(place: string, name: string): NameEdit {
+  return { place, directive: 'was', names: { name } };
+}
+
+type Directives = readonly ConstDirectiveNode[];
+type Fields = readonly FieldDefinitionNode[];
+type Editable = Pick<FieldDefinitionNode, 'name' | 'directives' | 'loc'>;
+
+/**
+ * Returns a function that reads the whole schema again with some edits. Its result is null if they give an error, or if the trials are used up.
+ * `repeatedFor`: the fields of interfaces that the type of an edit gets first. Without them, what it has from an interface stays.
+ */
+export function boundedTrials<Tried extends Edit | NameEdit>(
+  { readEdited }: Pick<SchemaDeclarations, 'readEdited'>,
+  trialsMax: number,
+  repeatedFor: (edit: Tried) => Fields = () => [],
+): (edits: readonly Tried[]) => Declarations | null {
+  const tried = new Map<string, Declarations | null>();
+  return (edits) => {
+    const key = JSON.stringify(edits);
+    const withAll = (start: DefinitionNode) => edits.reduce((each, edit) => withEdit(each, edit, repeatedFor(edit)), start);
+    if (!tried.has(key) && tried.size < trialsMax) tried.set(key, readEdited(withAll));
+    return tried.get(key) ?? null;
   };
+}
+
+function withEdit(definition: DefinitionNode, edit: Edit | NameEdit, repeated: Fields): DefinitionNode {
+  const [type, member = null] = ('grant' in edit ? edit.grant : edit).place.split('.');
+  const changed = <Node extends Editable>(node: Node): Node => ({ ...node, directives: directivesAfter(node, edit) });
+  const atMember = <Node extends Editable>(node: Node): Node => (node.name.value === member ? changed(node) : node);
+  if (definition.kind === Kind.ENUM_TYPE_DEFINITION || definition.kind === Kind.ENUM_TYPE_EXTENSION)
+    return definition.name.value === type
+      ? { ...definition, values: (definition.values ?? []).map(atMember) }
+      : definition;
+  if (!hasFields(definition) || definition.name.value !== type) return definition;
+  const isObject = definition.kind === Kind.OBJECT_TYPE_DEFINITION;
+  if (member === null && 'names' in edit) return isObject ? changed(definition) : definition;
+  const directives = (definition.directives ?? []).flatMap((each) =>
+    'grant' in edit && directiveText(each, 'field') === member ? edited(each, edit) : each,
+  );
+  const fields = [...(definition.fields ?? []), ...(isObject ? repeated : [])];
+  return { ...definition, directives, fields: fields.map(atMember) };
+}
+
+export function hasFields(definition: DefinitionNode) {
+  return (
+    definition.kind === Kind.OBJECT_TYPE_DEFINITION ||
+    definition.kind === Kind.OBJECT_TYPE_EXTENSION ||
+    definition.kind === Kind.INTERFACE_TYPE_DEFINITION ||
+    definition.kind === Kind.INTERFACE_TYPE_EXTENSION
+  );
+}
+
+function directivesAfter(node: Editable, edit: Edit | NameEdit): Directives {
+  const { directives = [] } = node;
+  if ('grant' in edit) return directives.flatMap((each) => edited(each, edit));
+  if ('directives' in edit) return [...directives, ...parseDirectives(edit.directives, node)];
+  const written = directiveOf(node, edit.directive);
+  const kept = written?.arguments?.filter(({ name }) => name.value === 'onDelete' || name.value === 'properties');
+  return [
+    ...directives.filter((each) => each !== written),
+    ...parseDirectives(namesText(edit, kept?.map(print)), node),
+  ];
+}
+
+/** Such as `@was(name: "title")`. */
+export function namesText({ directive, names }: NameEdit, kept: readonly string[] = []): string {
+  const stated = Object.entries(names).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
+  return `@${directive}(${[...stated, ...kept].join(', ')})`;
 }
 
 function edited(directive: ConstDirectiveNode, edit: Exclude<Edit, { kind: 'protect' }>): Directives {

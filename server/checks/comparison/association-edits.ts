@@ -3,7 +3,7 @@ import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from
 import { inverseName, isDerivedName, isInverseName } from '#server/graph/derived-names.ts';
 import type { SchemaRecord } from '#server/graph/schema-change/losses.ts';
 import { associationTypeName, entityTypeName } from '#server/graph/schema-names.ts';
-import { wasEdit, type NameEdit } from './schema-copy.ts';
+import { wasEdit, type NameEdit } from '../advice/edits.ts';
 import type { StoredAssociationType } from './stored-graph.ts';
 
 export interface Proposal {

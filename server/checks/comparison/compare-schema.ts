@@ -11,8 +11,9 @@ import { RuleComparison } from './rule-comparison.ts';
 import { SharedEmails } from './shared-emails.ts';
 import { formerLists } from './former-lists.ts';
 import { lossFindings } from './loss-findings.ts';
-import { SchemaCopy, wasEdit } from './schema-copy.ts';
-import type { NodeSchema } from '#server/node/node-schema.ts';
+import { wasEdit } from '../advice/edits.ts';
+import { SchemaCopy } from './schema-copy.ts';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { judgeChange } from '#server/graph/schema-change/compare-rights.ts';
 import { listedEntitiesMax, proposalsMax, type SchemaFinding } from './schema-finding.ts';
 import { dataOf, type StoredGraph } from './stored-graph.ts';
@@ -30,7 +31,7 @@ const shownMax = 10;
 
 /** Reads every entity whose type the schema declares, and every association whose properties it declares or hides. */
 export async function compareSchema(
-  schema: Pick<NodeSchema, 'declarations' | 'readEdited'>,
+  schema: Pick<SchemaDeclarations, 'declarations' | 'readEdited'>,
   graph: StoredGraph,
 ): Promise<readonly SchemaFinding[]> {
   const [{ declarations }, { record }] = [schema, graph];

@@ -7,9 +7,10 @@ import type { SchemaRefused } from '#server/graph/schema-change/compare-rights.t
 import { possibleLosses } from '#server/graph/schema-change/losses.ts';
 import type { Loss, SchemaRecord } from '#server/graph/schema-change/losses.ts';
 import { fieldName, type RuleInput } from '#server/graph/schema-change/rule-inputs.ts';
-import type { NodeSchema } from '#server/node/node-schema.ts';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { associationEdits } from './association-edits.ts';
-import { SchemaCopy, wasEdit, type NameEdit } from './schema-copy.ts';
+import { wasEdit, type NameEdit } from '../advice/edits.ts';
+import { SchemaCopy } from './schema-copy.ts';
 import { describeFinding, proposalsMax, refuses, type SchemaFinding } from './schema-finding.ts';
 
 interface Change {
@@ -19,7 +20,7 @@ interface Change {
 }
 
 /** The error with which a node ends. */
-export function refusalError({ verdict, record }: SchemaRefused, schema: NodeSchema): SchemaError {
+export function refusalError({ verdict, record }: SchemaRefused, schema: SchemaDeclarations): SchemaError {
   const change = { declarations: schema.declarations, record, copy: new SchemaCopy(schema, record) };
   const lines = [...lossFindings(verdict.losses, change), ...verdict.rights].filter(refuses).map(describeFinding);
   return new SchemaError(

@@ -14,7 +14,7 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 function schemaWith(flag: string, list: string): Declarations {
   const text = `type Person @entity(key: "name") @subject @deny(read: ["${list}"], where: { ${flag}: { eq: true } }) {
     name: String! ${flag}: Boolean @default(value: false) @index ${list}: [Person!]! }`;
-  return readNodeSchema({ social: false, isQuiet: true }, text).declarations;
+  return readNodeSchema({ social: false }, text).declarations;
 }
 
 const [before, after] = [schemaWith('isShy', 'blocked'), schemaWith('isCoy', 'foes')];
@@ -42,7 +42,7 @@ test('a refusal names the rule that reads something new', () => {
   const parse = (more: string, fields: string): Declarations => {
     const text = `type Person @entity(key: "name") @subject @access(read: ["helpers"], write: ["helpers"]) ${more} {
       name: String! helpers: [Person!]! ${fields} }`;
-    return readNodeSchema({ social: false, isQuiet: true }, text).declarations;
+    return readNodeSchema({ social: false }, text).declarations;
   };
   // Without `@strict`, the grant to delete replaces that of `write`.
   const former = parse('@access(read: ["self"], delete: ["self"], where: { age: { eq: 1 } })', 'age: Int @index');

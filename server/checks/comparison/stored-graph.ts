@@ -10,10 +10,9 @@ import { withoutHidden } from '#server/graph/schema-names.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from '#server/graph/stored-schema.ts';
 import { type GraphStore } from '#server/graph/store-port.ts';
-import { openStore } from '#server/store/open-store.ts';
+import { commandOptions, openStore } from '#server/store/open-store.ts';
 import { checkPresent } from '#server/store/recovered-store.ts';
 import { textIn, textReferences, withTexts } from '#server/graph/long-texts.ts';
-import { commandOptions, refused } from '#server/node/recover.ts';
 
 /** The content of a graph, as needed to compare it with a schema. Types have the names under which they are stored. */
 export interface StoredGraph extends GraphPages {
@@ -80,12 +79,12 @@ async function* listsOf(graph: StoredGraph, { type, association }: Lists) {
 const pageLength = 200;
 const edgesPerPage = 100;
 
-/** Reads the graph from its database, whose file no node may have open. Rejects with the code DATABASE_REFUSED if that is not possible. */
+/** Reads the graph from its database, whose file no node may have open. Rejects with StoreError if that is not possible. */
 export async function withDatabase<Result>(url: string, act: (graph: StoredGraph) => Promise<Result>): Promise<Result> {
-  await refused(checkPresent(url, commandOptions));
+  await checkPresent(url, commandOptions);
   const store = openStore(url, commandOptions);
   try {
-    return await refused(store.open().then(async () => act(await graphIn(store))));
+    return await store.open().then(async () => act(await graphIn(store)));
   } finally {
     await store.close();
   }

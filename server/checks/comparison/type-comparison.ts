@@ -5,7 +5,8 @@ import { checkEntityProperties } from '#server/graph/evaluation/validate-propert
 import { jsonEqual } from '#server/graph/json.ts';
 import { inStoredNames, propertyName, shownProperties, renamedParts, typeNamed } from '#server/graph/schema-names.ts';
 import { isOwnAssociationName, shownValue, storedValue, type RenamedPart } from '#server/graph/schema-names.ts';
-import { wasEdit, type SchemaCopy } from './schema-copy.ts';
+import { wasEdit } from '../advice/edits.ts';
+import type { SchemaCopy } from './schema-copy.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 

@@ -2,9 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
+import { withEscalations } from './warn-of-escalations.ts';
 
 function read(sdl: string) {
-  return readNodeSchema({ social: false, functions: '' }, withPeople(sdl));
+  return withEscalations(readNodeSchema({ social: false, functions: '' }, withPeople(sdl)));
 }
 
 describe.each(designs)('%s', (_, sdl, mistakes) => {

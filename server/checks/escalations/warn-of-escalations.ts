@@ -11,10 +11,11 @@ import { Kind, valueFromASTUntyped } from 'graphql';
 import type { ASTNode, ConstDirectiveNode, DocumentNode } from 'graphql';
 import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
-import { Adviser, type ReadEdited } from '../advice/adviser.ts';
+import { Adviser } from '../advice/adviser.ts';
 import { isBuiltIn } from '#server/declarations/later-files.ts';
 import { inWords } from '#server/declarations/in-words.ts';
-import type { SchemaErrors } from '#server/declarations/schema-errors.ts';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import { directiveText, directiveValue, isEntityType } from '#server/declarations/type-nodes.ts';
 import { findingsOf } from './all-findings.ts';
 import { needsValue } from './changes.ts';
@@ -27,13 +28,11 @@ interface Intention extends Pick<Finding, 'place' | 'who' | 'privilege'> {
   readonly directive: ConstDirectiveNode;
 }
 
-/** Returns the finding of each warning, by its message. */
-export function warnOfEscalations(
-  typeDefs: DocumentNode,
-  declarations: Declarations,
-  { errors, readEdited }: { readonly errors: SchemaErrors; readonly readEdited: ReadEdited },
-): ReadonlyMap<string, Finding> {
-  const warned = new Map<string, Finding>();
+/** The schema with the warnings of escalations among its `warnings`. `escalations` has their findings, by their messages without file and line. */
+export function withEscalations<Schema extends SchemaDeclarations>(schema: Schema) {
+  const { typeDefs, declarations, ownDefinitions, readEdited } = schema;
+  const [errors, escalations] = [new SchemaErrors(), new Map<string, Finding>()];
+  if (ownDefinitions.length === 0) return { ...schema, escalations };
   const search = new Search(declarations);
   const findings = findingsOf(search);
   const { isCut } = search;
@@ -56,7 +55,7 @@ export function warnOfEscalations(
     const advice = `${adviser.adviceOn(first, others)}, or state ${intentionOf(first, privileges, places.has(first.place))}`;
     const message = `${first.action}, and so ${inWords(privileges)}: ${advice}`;
     errors.warn(at, message);
-    warned.set(message, first);
+    escalations.set(message, first);
   }
   if (isCut)
     errors.warn(
@@ -66,7 +65,7 @@ export function warnOfEscalations(
   const idle = isCut ? [] : intentions.filter((each) => !found.has(keyOf(each)) && !mayBeOutdated(each, declarations));
   for (const { directive, place, who, privilege } of idle)
     errors.warn(directive, `@intended has no effect, since no warning of ${place} says that "${who}" may ${privilege}`);
-  return warned;
+  return { ...schema, escalations, warnings: [...schema.warnings, ...errors.warnings] };
 }
 
 /**

@@ -82,7 +82,7 @@ async function checkNodes([first]: readonly NodeProcessOptions[], options: Prepa
     // The nodes check the schema too, but after the removal. The check takes a good part of a second, so other starts leave it to the
     // nodes.
     const { readNodeSchema } = await import('#server/node/node-schema.ts');
-    const { declarations } = readNodeSchema({ ...config.schema, isQuiet: true });
+    const { declarations } = readNodeSchema(config.schema);
     // Without people or other tokens, the nodes would refuse every client and command.
     if (needsSubject && (declarations.rules?.subject ?? null) === null)
       throw new UsageError(

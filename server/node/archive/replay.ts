@@ -8,9 +8,9 @@ import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { GraphStore, MaterializedMark } from '#server/graph/store-port.ts';
 import { lastMutationOf } from '#server/store/backup-rows.ts';
 import { markOfBackup, restoreStore } from '#server/store/backup-store.ts';
-import { openStore } from '#server/store/open-store.ts';
+import { commandOptions, openStore } from '#server/store/open-store.ts';
 import { openRecoveredStore } from '#server/store/recovered-store.ts';
-import { commandOptions, refused } from '../recover.ts';
+import { refused } from '../recover.ts';
 
 /** A point in the log. */
 export type LogPoint =

@@ -87,7 +87,7 @@ export class InProcessHost implements Host {
     const node = await startNode({
       config,
       input: { flags, env },
-      schema: readNodeSchema({ ...config.schema, isQuiet: true }),
+      schema: readNodeSchema(config.schema),
       log: createLogger({ ...names, level: 'error', destination: { write: onError } }),
       metrics: createMetrics({ ...names, ofProcess: false }),
       lock: null,

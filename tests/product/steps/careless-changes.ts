@@ -34,7 +34,6 @@ export const carelessSteps = {
         social: app.isSocial,
         ...(app.hasAccounts && { accounts: app.hasAccounts }),
         functions: '',
-        isQuiet: true,
       };
       const refused: string[] = [];
       for (const { name, schema, meant, after } of draws.shuffled(carelessChanges(graph, draws)).slice(0, 8)) {
