@@ -1,11 +1,11 @@
-import { allAssociations, type StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
+import type { StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import { combinedKey, listText, spaceName } from '#server/graph/combinations.ts';
 import type { Combination, Declarations } from '#server/graph/declarations.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { SchemaFinding } from './schema-finding.ts';
-import type { StoredGraph } from './stored-graph.ts';
+import { listsAt, type StoredGraph } from './stored-graph.ts';
 
 /** Counts the stored entities that repeat a unique combination. */
 export class CombinationComparison {
@@ -36,8 +36,7 @@ export class CombinationComparison {
 
   async #newestEnds(type: AssociationType, entities: readonly StoredEntity[]) {
     const ends = new Map<string, string | undefined>();
-    const positions = entities.map(({ id }) => ({ type, isSymmetric: false, from: id, after: null }));
-    for await (const { of, associations } of allAssociations(this.#graph, positions))
+    for await (const { of, associations } of listsAt(this.#graph, entities, type))
       if (!ends.has(of.from)) ends.set(of.from, associations[0]?.node?.id);
     return ends;
   }

@@ -2,7 +2,6 @@ import { setImmediate } from 'node:timers/promises';
 import { associationsFrom, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
-import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import { CombinationComparison } from './combination-comparison.ts';
 import { formerTargets } from './former-targets.ts';
@@ -16,15 +15,10 @@ import { SchemaCopy } from './schema-copy.ts';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { judgeChange } from '#server/graph/schema-change/compare-rights.ts';
 import { listedEntitiesMax, proposalsMax, type SchemaFinding } from './schema-finding.ts';
-import { dataOf, type StoredGraph } from './stored-graph.ts';
+import { dataOf, listsAt, type StoredGraph } from './stored-graph.ts';
 import { UndeclaredProperties } from './undeclared-properties.ts';
 import { WidenedRules } from './widened-rules.ts';
-import {
-  allAssociations,
-  allEntities,
-  type ListPosition,
-  type StoredEntity,
-} from '#server/import-export/transfer/graph-pages.ts';
+import { allEntities, type StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 
 /** How many entities the message of a finding lists. */
 const shownMax = 10;
@@ -112,8 +106,7 @@ interface Missing {
 
 async function addMissing(missing: Missing, graph: StoredGraph, entities: readonly StoredEntity[]): Promise<void> {
   const having = new Set<string>();
-  const outline = { type: missing.association.type, isSymmetric: false };
-  for await (const { of, associations } of allAssociations(graph, positionsOf(outline, entities)))
+  for await (const { of, associations } of listsAt(graph, entities, missing.association.type))
     if (associations.length > 0) having.add(of.from);
   const found = entities.filter(({ id }) => !having.has(id));
   missing.count += found.length;
@@ -162,8 +155,8 @@ class AssociationProperties {
         );
         this.#comparisons.set(association, comparison);
       }
-      const outline = { type: association, isSymmetric: inverse === association };
-      for await (const { associations } of allAssociations(this.#graph, positionsOf(outline, entities))) {
+      const isSymmetric = inverse === association;
+      for await (const { associations } of listsAt(this.#graph, entities, association, { isSymmetric })) {
         for (const { properties } of associations) comparison?.add({ properties });
         this.#undeclared?.add(renamed, declared?.properties, associations);
       }
@@ -173,8 +166,4 @@ class AssociationProperties {
   findings(copy: SchemaCopy): readonly SchemaFinding[] {
     return [...this.#comparisons.values()].flatMap((comparison) => comparison.findings(copy));
   }
-}
-
-function positionsOf(association: AssociationOutline, entities: readonly StoredEntity[]): readonly ListPosition[] {
-  return entities.map(({ id }) => ({ ...association, from: id, after: null }));
 }

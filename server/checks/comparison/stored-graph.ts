@@ -64,15 +64,21 @@ async function* entitiesOf(graph: StoredGraph, type: string) {
   if (graph.types.some((each) => each.type === type)) yield* allEntities(graph, type);
 }
 
-async function* listsOf(graph: StoredGraph, { type, association }: Lists) {
+export async function* listsOf(graph: StoredGraph, { type, association }: Lists) {
   const recorded = graph.recordedAssociations.find((each) => each.type === association);
   if (recorded?.fromTypes.includes(type) !== true || !graph.associationTypes.includes(association)) return;
-  const first = { type: association, isSymmetric: false, after: null };
-  for await (const page of entitiesOf(graph, type))
-    yield* allAssociations(
-      graph,
-      page.map(({ id }) => ({ ...first, from: id })),
-    );
+  for await (const page of entitiesOf(graph, type)) yield* listsAt(graph, page, association);
+}
+
+/** The pages of one list of each of these entities. With `isSymmetric`, each association comes from only one of its ends. */
+export function listsAt(
+  graph: GraphPages,
+  entities: readonly { readonly id: string }[],
+  type: string,
+  { isSymmetric = false } = {},
+) {
+  const positions = entities.map(({ id }) => ({ type, isSymmetric, from: id, after: null }));
+  return allAssociations(graph, positions);
 }
 
 /** An entity may have a megabyte of long texts. */

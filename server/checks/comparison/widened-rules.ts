@@ -2,7 +2,7 @@
  * For stored data of 0.5.0. Where a path went on after a list, that release followed only the newest 100 entries. Now the older ones give their rights
  * too. This finds the longer lists, and the rules that go through them.
  */
-import { allAssociations, type GraphPages, type StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
+import type { GraphPages, StoredEntity } from '#server/import-export/transfer/graph-pages.ts';
 import { associationsFrom, declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
@@ -11,6 +11,7 @@ import { leadsToClient, plainPathOf } from '#server/graph/rules/client-condition
 import { nestedConditions } from '#server/graph/rules/logic.ts';
 import { associationName, entityTypeName } from '#server/graph/schema-names.ts';
 import { listedEntitiesMax, type SchemaFinding } from './schema-finding.ts';
+import { listsAt } from './stored-graph.ts';
 
 const formerlyFollowed = 100;
 /** How many entities the message names. */
@@ -45,8 +46,7 @@ export class WidenedRules {
       const owners = this.#lists.get(type)?.owners;
       if (owners === undefined) continue;
       const lengths = new Map<string, number>();
-      const positions = entities.map(({ id }) => ({ type, isSymmetric: false, from: id, after: null }));
-      for await (const { of, associations } of allAssociations(this.#graph, positions))
+      for await (const { of, associations } of listsAt(this.#graph, entities, type))
         lengths.set(of.from, (lengths.get(of.from) ?? 0) + associations.length);
       for (const [id, length] of lengths) if (length > formerlyFollowed) owners.push(id);
     }
