@@ -135,7 +135,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     ],
     packages: ['node:', 'cli-progress', 'lru-cache', 'papaparse', 'sax'],
   },
-  'server/checks': { imports: [...engine, 'server/import-export/transfer'], packages: ['graphql'] },
+  'server/checks': { imports: [...engine, 'server/import-export/transfer'], packages: ['node:timers', 'graphql'] },
   'server/node': {
     imports: [...engine, 'server/modules', 'server/import-export/transfer', 'server/checks'],
     packages: ['node:', 'birpc', 'graphql', 'pino'],

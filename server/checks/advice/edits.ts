@@ -60,7 +60,8 @@ export function boundedTrials<Tried extends Edit | NameEdit>(
   const tried = new Map<string, Declarations | null>();
   return (edits) => {
     const key = JSON.stringify(edits);
-    const withAll = (start: DefinitionNode) => edits.reduce((each, edit) => withEdit(each, edit, repeatedFor(edit)), start);
+    const withAll = (start: DefinitionNode) =>
+      edits.reduce((each, edit) => withEdit(each, edit, repeatedFor(edit)), start);
     if (!tried.has(key) && tried.size < trialsMax) tried.set(key, readEdited(withAll));
     return tried.get(key) ?? null;
   };
