@@ -2,8 +2,7 @@
 // graph is consistent: counts equal the length of their lists, and each association has its inverse.
 import { DatabaseSync } from 'node:sqlite';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { schemaEntityType } from '#server/graph/stored-schema.ts';
+import { schemaEntityType, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
 import { associationInverses } from '#tests/support/graphs/association-inverses.ts';
 import { askUntilAnswered, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';

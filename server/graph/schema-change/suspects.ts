@@ -169,12 +169,15 @@ function returning(change: SchemaChange, right: Right): Found {
   const ends = kind === 'entity' ? [] : [from, right.to ?? from].flatMap(typesIn);
   const isWithItsType = ends.some((type) => !former.declarations.entities.has(type));
   const wasShown = kind === 'property' && isOpen(last) && former.declarations.rules?.isStrict !== true;
+  // The manual says to show a hidden field again by declaring it with the rule that it should have.
+  const read = kind === 'association' ? rightsIn(own).get(`association read ${member}`)?.rule : rule;
+  const isShownAgain = kind !== 'entity' && !isWithItsType && (read?.grants ?? read?.openedBy) !== undefined;
   if (isRestored && (right.right !== 'read' || isWithItsType || wasShown || own.rules === undefined)) return null;
   return {
     at: right,
     now: [...ownConditions(right), ...right.needs],
     before: never,
-    stated: isRestored ? allStated : noneStated,
+    stated: isRestored || isShownAgain ? allStated : noneStated,
     reason: `${right.place} still has what an earlier schema has stored${isRestored ? '' : ', under another rule'}`,
     isRestored,
   };

@@ -1,5 +1,5 @@
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
-import { schemaEntityType } from '#server/graph/stored-schema.ts';
+import { schemaEntityType } from '#server/graph/identifiers.ts';
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
 import type { ClusterObservation, ClusterChecker } from './cluster-observation.ts';
 
