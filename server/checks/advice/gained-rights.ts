@@ -5,20 +5,15 @@
 import { declaredInverse, owningEnds, typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import {
-  associationRights,
-  entityRights,
-  noRule,
-  propertyRights,
-  ruleOfTakingBack,
-} from '#server/graph/rules/access-rules.ts';
-import type { AccessRules, Clause, Rule } from '#server/graph/rules/access-rules.ts';
+import { noRule, ruleOfTakingBack, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { placedRules } from '#server/graph/rules/placed-rules.ts';
+import { rightId } from '#server/graph/schema-change/rights.ts';
 import { isWithin } from '#server/graph/rules/within.ts';
 import { negatedConditions, nestedConditions, not } from '#server/graph/rules/logic.ts';
 
 /** Both schemas must have the same types and fields. */
 export function mayGiveRight({ before, after }: Readonly<Record<'before' | 'after', Declarations>>): boolean {
-  const [former, present] = [new Map(rulesIn(before.rules)), new Map(rulesIn(after.rules))];
+  const [former, present] = [rulesByPlace(before), rulesByPlace(after)];
   const isKept = (key: string): boolean => isWithin(present.get(key) ?? noRule, former.get(key) ?? noRule);
   return !(
     [...new Set([...former.keys(), ...present.keys()])].every(isKept) &&
@@ -26,21 +21,11 @@ export function mayGiveRight({ before, after }: Readonly<Record<'before' | 'afte
   );
 }
 
-function* rulesIn(rules: AccessRules | undefined): Generator<readonly [string, Rule]> {
-  if (rules === undefined) return;
-  for (const [type, stated] of rules.types) {
-    for (const right of entityRights) yield [`${right} ${type}`, stated[right]];
-    yield [`take back ${type}`, ruleOfTakingBack(stated.delete)];
-  }
-  for (const [type, byName] of rules.properties)
-    for (const [name, stated] of byName)
-      for (const right of propertyRights) yield [`${right} ${type}.${name}`, stated[right]];
-  for (const [type, stated] of rules.associations)
-    for (const right of associationRights) yield [`${right} association ${type}`, stated[right]];
-  for (const kind of ['lists', 'named'] as const)
-    for (const [type, byName] of rules[kind] ?? [])
-      for (const [name, rule] of byName) yield [`${kind} ${type}.${name}`, rule];
-  yield* rules.actions ?? [];
+function rulesByPlace(declarations: Declarations): ReadonlyMap<string, Rule> {
+  const rules = new Map(placedRules(declarations).map((placed) => [rightId(placed), placed.rule]));
+  for (const [type, stated] of declarations.rules?.types ?? [])
+    rules.set(`take back ${type}`, ruleOfTakingBack(stated.delete));
+  return rules;
 }
 
 /** The first grant to add or remove an association replaces the need to update its ends. So it must imply that right. */

@@ -1,16 +1,14 @@
 /** Decides the former and the new rules on the stored graph, and counts where somebody gains a right. */
 import { typesIn, type Declarations } from '../declarations.ts';
-import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { isAnyPerson, isAboutCaller } from '../rules/client-conditions.ts';
 import { nestedConditions } from '../rules/logic.ts';
-import { declaresProperty, valueIn, withoutHidden } from '../schema-names.ts';
 import { complement, has, intersection, isEmpty, noClients, only, visitor, type Audience } from './audience.ts';
-import { AudienceFinder, type Candidate } from './find-audiences.ts';
+import { AudienceFinder } from './find-audiences.ts';
 import { GraphSample } from './graph-sample.ts';
 import type { SchemaChange } from './meanings.ts';
-import { undeclaredProperties, type Right } from './rights.ts';
+import { ofAction, specimensAt, type Specimen } from './specimens.ts';
 import type { StoredValues } from './stored-values.ts';
 import type { Suspect } from './suspects.ts';
 
@@ -26,7 +24,7 @@ export interface Gains {
   isForAll: boolean;
   /** Otherwise these do. It stops growing at `peopleMax`. */
   readonly people: Set<EntityId>;
-  readonly example: { readonly entity: Entity; readonly target: EntityId | null };
+  readonly example: { readonly entity: Specimen['entity']; readonly target: EntityId | null };
 }
 
 export interface Answer {
@@ -88,8 +86,7 @@ export class GainCounter {
     const answer: Answer = { decided: 0, read: 0, stored, isSample: false, gains: null, unstated: null };
     const cuts = (): number => this.#finders.now.cuts + this.#finders.before.cuts;
     const cutsBefore = cuts();
-    if (types.length === 0)
-      await this.#decide(question, [{ entity: noEntity, candidate: { id: visitor, edge: null } }], answer);
+    if (types.length === 0) await this.#decide(question, [ofAction], answer);
     for (const [nth, type] of types.entries()) {
       const parts = left - 1 + types.length - nth;
       const share = Math.max(stepWorkMax, (workMax - sample.work) / parts);
@@ -103,7 +100,9 @@ export class GainCounter {
             break pages;
           }
           const [entities, workBefore] = [page.slice(start, (start += length)), sample.work];
-          await this.#decide(question, await this.#specimens(question.at, entities, answer), answer);
+          const { specimens, isCut } = await specimensAt(question.at, entities, { ...this.#change, sample });
+          await this.#decide(question, specimens, answer);
+          answer.isSample ||= isCut;
           read += entities.length;
           length = sample.work - workBefore > stepWorkMax ? Math.ceil(length / 2) : Math.min(2 * length, page.length);
           await pause();
@@ -140,47 +139,6 @@ export class GainCounter {
     }
   }
 
-  /** Where a right is decided. Stored entities and associations stand in for those that people will create and add. */
-  async #specimens(at: Right, entities: readonly Entity[], answer: Answer): Promise<readonly Specimen[]> {
-    const { own } = this.#change;
-    const computed = at.right === 'reveal' ? own.entities.get(at.from)?.properties.get(at.member)?.computed : undefined;
-    const association = at.kind === 'association' ? own.associations.get(at.member) : undefined;
-    const type = association?.type ?? computed?.association;
-    const lists =
-      type === undefined
-        ? []
-        : await this.#sample.lists(
-            entities.map(({ id }) => id),
-            type,
-          );
-    answer.isSample ||= lists.some(({ complete }) => !complete);
-    const others = at.right === 'add' ? await this.#someOf(at.to ?? '') : [];
-    return entities.flatMap((entity, nth): Specimen | Specimen[] => {
-      const [{ id }, edges] = [entity, lists[nth]?.edges ?? []];
-      if (association === undefined) {
-        const hasData = computed === undefined ? hasValue(this.#change, at, entity) : edges.length > 0;
-        return hasData ? { entity, candidate: { id, edge: null } } : [];
-      }
-      // A symmetric association is in the lists of both ends.
-      const isRepeated = (to: EntityId): boolean => at.right === 'read' && association.inverse === at.member && to < id;
-      const shown = association.single && at.right === 'read' ? edges.slice(0, 1) : edges;
-      const targets = [
-        ...shown.flatMap((edge) => (isRepeated(edge.to) ? [] : { id: edge.to, edge })),
-        ...others.flatMap((other) => (edges.some(({ to }) => to === other) ? [] : { id: other, edge: null })),
-      ];
-      return targets.map((target) => ({ entity, candidate: { id, edge: null, target } }));
-    });
-  }
-
-  async #someOf(types: string): Promise<readonly EntityId[]> {
-    const ids: EntityId[] = [];
-    for (const type of typesIn(types)) {
-      const { value: page = [] } = (await this.#sample.pages(type).next()) as { value?: readonly Entity[] };
-      ids.push(...page.slice(0, firstLength).map(({ id }) => id));
-    }
-    return ids;
-  }
-
   #callers() {
     return (this.#people ??= (async () => {
       const type = this.#change.own.rules?.subject?.type ?? this.#change.former.declarations.rules?.subject?.type;
@@ -196,42 +154,8 @@ export class GainCounter {
   }
 }
 
-interface Specimen {
-  readonly entity: Entity;
-  readonly candidate: Candidate;
-}
-
-/** The rule of an action is about no entity. */
-const noEntity: Entity = {
-  id: visitor,
-  type: '',
-  properties: {},
-  createdAt: 0,
-  updatedAt: 0,
-  version: 0,
-  deletingKey: null,
-} as Entity;
-
 function asksAboutCaller(where: Conditions): boolean {
   return nestedConditions(where).some((each) => isAboutCaller(each) && !isAnyPerson(each.caller));
-}
-
-/** False if the right is to read a property, and the entity has nothing to show. */
-function hasValue(
-  { own, record }: SchemaChange,
-  { kind, member, right }: Right,
-  { properties, type }: Entity,
-): boolean {
-  if (kind !== 'property' || right !== 'read') return true;
-  const declared = own.entities.get(type)?.properties;
-  const isGuarded = (name: string) =>
-    record.guards.some((each) => each.type === type && each.name === name && each.right === 'read');
-  if (member === undeclaredProperties)
-    return Object.keys(withoutHidden(properties, declared)).some(
-      (name) => !declaresProperty(declared, name) && !isGuarded(name),
-    );
-  const property = declared?.get(member);
-  return property !== undefined && (valueIn(property, properties) ?? property.defaultValue ?? null) !== null;
 }
 
 function counted(known: Gains | null, { candidate, entity }: Specimen, gained: Audience): Gains {
