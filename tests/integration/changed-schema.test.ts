@@ -103,7 +103,8 @@ test('an export has every association while the file of a type is missing', { ti
   }`);
   const whole = await graph.exported();
   expect(whole).toHaveLength(9);
-  await graph.start(owners);
+  await expect(graph.start(owners)).rejects.toThrow('If its file is missing, put it back');
+  await graph.start(`${owners} extend schema @abandon(data: "keptby to Band") @abandon(data: "hosts to Band")`);
   expect(await graph.exported()).toEqual(whole);
   expect(await graph.check(`${owners}\n${band}`)).toEqual({ usable: true, findings: [] });
 });
@@ -154,7 +155,7 @@ test('`check` finds the same in a running cluster as in a stopped one', { timeou
   const forgotten: readonly (readonly [schema: string, ...found: readonly string[]])[] = [
     [clubs(chair, members)],
     [clubs(chair, '"members", properties: "Duty"'), 'TYPES_HIDDEN has'],
-    [clubs('CHAIR', members), 'VALUES_REFUSED Duty.part'],
+    [clubs('CHAIR', members), 'ENTITIES_UNREADABLE Duty.part'],
     [clubs(chair, members).replace('type Person', 'type Human').replace('Person!', 'Human!'), 'TYPES_HIDDEN Person'],
   ];
   const running = [];
@@ -475,12 +476,15 @@ test('`check` counts the associations that lead to a former type', { timeout: bo
   await graph.start(notes({}));
   expect((await graph.check(changed)).findings).toEqual([]);
   await addNote(graph);
-  const running = await graph.check(changed);
+  const refusal = { code: 'ENTITIES_UNREADABLE', subject: 'Note.author', message: expect.stringContaining('1 stored') };
+  expect(await graph.check(changed)).toMatchObject({ usable: false, findings: [refusal] });
+  const accepted = `${changed} extend schema @abandon(data: "Note.author to Person")`;
+  const running = await graph.check(accepted);
   const message = expect.stringContaining('1 stored lead to a Person, and not to a Note');
   expect(running.findings).toMatchObject([{ code: 'VALUES_REFUSED', subject: 'Note.author', message }]);
   const widened = `union Author = Person | Note ${notes({ author: 'author: Author', back: '' })}`;
   expect((await graph.check(widened)).findings).toEqual([]);
-  await graph.start(changed);
+  await graph.start(accepted);
   expect(await graph.check(changed)).toEqual(running);
   await graph.stop();
   expect(await graph.check(changed)).toEqual(running);

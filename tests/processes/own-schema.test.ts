@@ -82,9 +82,9 @@ test('types of a file are served, kept over a restart, and exported', { timeout:
     extend type User { photos: [Photo!]! @association(of: "owner", properties: "Owning") }`;
   writeFileSync(join(app, 'next.graphql'), next);
   const served = instaface('check', '--schema', 'next.graphql', '--url', url);
-  expect(served.status).toBe(0);
+  expect(served.status).toBe(1);
   expect(served.stdout).toMatch(
-    /^VALUES_MISSING Photo\.width: .* 2 stored[^]*^VALUES_MISSING Owning\.since: .* 1 stored/m,
+    /^ENTITIES_UNREADABLE Photo\.width: .* 2 stored[^]*^ENTITIES_UNREADABLE Owning\.since: .* 1 stored/m,
   );
   expect(instaface('export', join(app, 'graph.jsonl'), '--url', url).status).toBe(0);
   expect(readFileSync(join(app, 'graph.jsonl'), 'utf8')).toContain('"Photo"');
@@ -92,9 +92,11 @@ test('types of a file are served, kept over a restart, and exported', { timeout:
 
   const stopped = instaface('check', '--json', '--schema', 'next.graphql', '--data', join(app, 'data'));
   expect(JSON.parse(stopped.stdout)).toMatchObject({
-    usable: true,
+    usable: false,
     findings: [{ subject: 'Photo.width' }, { subject: 'Owning.since' }],
   });
+  expect(await up(`${data} --schema next.graphql`)).toContain('ENTITIES_UNREADABLE Photo.width');
+  await stop();
   await up(data);
   expect(await askForData(url, find)).toEqual(found);
 });

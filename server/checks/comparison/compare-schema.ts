@@ -4,7 +4,7 @@ import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import { CombinationComparison } from './combination-comparison.ts';
-import { formerTargets } from './former-targets.ts';
+import { formerTargets, isAmong } from './former-targets.ts';
 import { hiddenAssociations } from './hidden-associations.ts';
 import { RuleComparison } from './rule-comparison.ts';
 import { SharedEmails } from './shared-emails.ts';
@@ -22,6 +22,8 @@ import { allEntities, type StoredEntity } from '#server/import-export/transfer/g
 
 /** How many entities the message of a finding lists. */
 const shownMax = 10;
+/** These would repeat an `ENTITIES_UNREADABLE` of the same field. */
+const ofValues: ReadonlySet<SchemaFinding['code']> = new Set(['VALUES_MISSING', 'VALUES_REFUSED']);
 
 /** Reads every entity whose type the schema declares, and every association whose properties it declares or hides. */
 export async function compareSchema(
@@ -31,8 +33,9 @@ export async function compareSchema(
   const [{ declarations }, { record }] = [schema, graph];
   const copy = new SchemaCopy(schema, record);
   const pace = { nowMs: () => performance.now(), pause: () => setImmediate() };
-  const { losses, rights } = await judgeChange(declarations, record, dataOf(graph), pace);
-  const findings = [...lossFindings(losses, { declarations, record, copy }), ...rights];
+  const { losses, rights, unreadable } = await judgeChange(declarations, record, dataOf(graph), pace);
+  const findings = [...lossFindings(losses, { declarations, record, copy }), ...rights, ...unreadable];
+  const refused = new Set(unreadable.map(({ subject }) => subject));
   const undeclared = declarations.rules?.isStrict === true ? new UndeclaredProperties() : null;
   const edges = new AssociationProperties(declarations, graph, undeclared);
   const rules = new RuleComparison(declarations, record);
@@ -89,12 +92,15 @@ export async function compareSchema(
       ...(emails?.findings() ?? []),
       ...combinations.flatMap((each) => each.findings()),
     );
-    for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
+    for (const each of missing)
+      if (each.count > 0 && !isAmong(refused, each.association, declarations))
+        findings.push(missingFinding(declarations, type, each));
   }
   findings.push(...rules.findings(graph.associationTypes), ...widened.findings(), ...(undeclared?.findings() ?? []));
   findings.push(...edges.findings(copy), ...refusedAssociations(declarations, graph.associationTypes));
   findings.push(...hiddenAssociations(declarations, graph, copy), ...(await formerLists(declarations, graph)));
-  return [...findings, ...(await formerTargets(declarations, graph))];
+  findings.push(...(await formerTargets(declarations, graph, refused)));
+  return findings.filter(({ code, subject }) => !(refused.has(subject) && ofValues.has(code)));
 }
 
 /** The entities of one type that lack an association which the schema requires. */

@@ -1,15 +1,21 @@
 /** Finds stored associations that lead to a type which their field no longer allows. It reads them from that end. */
-import { isOneOf, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
+import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { placeOf } from './association-edits.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import { listsOf, type StoredGraph } from './stored-graph.ts';
 
-export async function formerTargets(declarations: Declarations, graph: StoredGraph): Promise<readonly SchemaFinding[]> {
+/** `refused`: the fields that have a finding already. */
+export async function formerTargets(
+  declarations: Declarations,
+  graph: StoredGraph,
+  refused: ReadonlySet<string>,
+): Promise<readonly SchemaFinding[]> {
   const findings: SchemaFinding[] = [];
   for (const declared of declarations.associations.values()) {
     const back = graph.recordedAssociations.find(({ type }) => type === declared.inverse);
-    if (declared.field === undefined || back?.inverse !== declared.type) continue;
+    if (declared.field === undefined || back?.inverse !== declared.type || isAmong(refused, declared, declarations))
+      continue;
     // A type that is no longer declared has a finding of its own.
     const former = back.fromTypes.filter((type) => declarations.entities.has(type) && !isOneOf(declared.toType, type));
     for (const target of former.filter((each) => graph.types.some(({ type }) => type === each))) {
@@ -20,6 +26,15 @@ export async function formerTargets(declarations: Declarations, graph: StoredGra
     }
   }
   return findings;
+}
+
+/** Whether one of these fields, such as `Note.author`, shows the association. */
+export function isAmong(
+  fields: ReadonlySet<string>,
+  { fromType, field }: AssociationDeclaration,
+  declarations: Declarations,
+): boolean {
+  return typesIn(fromType).some((type) => fields.has(`${entityTypeName(declarations, type)}.${field}`));
 }
 
 function findingOf(

@@ -22,7 +22,9 @@ interface Change {
 /** The error with which a node ends. */
 export function refusalError({ verdict, record }: SchemaRefused, schema: SchemaDeclarations): SchemaError {
   const change = { declarations: schema.declarations, record, copy: new SchemaCopy(schema, record) };
-  const lines = [...lossFindings(verdict.losses, change), ...verdict.rights].filter(refuses).map(describeFinding);
+  const lines = [...lossFindings(verdict.losses, change), ...verdict.rights, ...verdict.unreadable]
+    .filter(refuses)
+    .map(describeFinding);
   return new SchemaError(
     'schema',
     'this change is refused. The data is unchanged, and the former schema starts',

@@ -28,6 +28,8 @@ export interface SchemaFinding {
     | 'ENTRIES_HIDDEN'
     /** A rule or a deletion would misread stored data, so the schema is refused. */
     | 'MEANING_LOST'
+    /** A field would fail for stored entities, so the schema is refused. Where it fails already, other codes say so. */
+    | 'ENTITIES_UNREADABLE'
     | 'RENAMED'
     /** A property seems to have been renamed without `@was`. */
     | 'WAS_MISSING'
@@ -52,5 +54,5 @@ export function describeFinding({ code, subject, message, advice }: SchemaFindin
 }
 
 export function refuses({ code }: SchemaFinding): boolean {
-  return code === 'MEANING_LOST' || code === 'RIGHTS_GAINED';
+  return code === 'MEANING_LOST' || code === 'RIGHTS_GAINED' || code === 'ENTITIES_UNREADABLE';
 }

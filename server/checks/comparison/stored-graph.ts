@@ -1,10 +1,16 @@
 import { isRanking } from '#server/graph/computed/ranking-types.ts';
 import { decodeCursor, encodeCursor, decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { allAssociations, allEntities, type GraphPages } from '#server/import-export/transfer/graph-pages.ts';
+import {
+  allAssociations,
+  allEntities,
+  type GraphPages,
+  type ListPosition,
+} from '#server/import-export/transfer/graph-pages.ts';
 import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts';
-import type { JsonValue, Properties } from '#server/graph/entity.ts';
+import type { Association, JsonValue, Properties } from '#server/graph/entity.ts';
 import type { SchemaRecord, StoredData } from '#server/graph/schema-change/losses.ts';
 import { storedValuesOf } from '#server/graph/schema-change/read-stored-values.ts';
+import { searchesIn, type Lists, type StoredPages } from '#server/graph/schema-change/stored-pages.ts';
 import type { StoredValues } from '#server/graph/schema-change/stored-values.ts';
 import { withoutHidden } from '#server/graph/schema-names.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -36,21 +42,33 @@ export interface StoredAssociationType {
   readonly isList: boolean;
 }
 
-type Lists = Parameters<StoredData['hasList']>[0];
-
 export function dataOf(graph: StoredGraph): StoredData {
-  return {
-    values: graph.values,
-    async hasProperties({ type, association }, test) {
-      for await (const page of association === null ? entitiesOf(graph, type) : listsOf(graph, { type, association })) {
-        const owners = 'associations' in page ? page.associations : page;
-        // They came as JSON.
-        if (owners.some(({ properties }) => test(properties as Properties))) return true;
-      }
-      return false;
+  // The properties came as JSON.
+  const pages: StoredPages = {
+    async *entities(type) {
+      for await (const page of entitiesOf(graph, type))
+        yield page.map(({ id, properties }) => ({ id, properties: properties as Properties }));
     },
-    hasList: async (lists, length) => (await ownersOfLists(graph, lists, length).next()).done !== true,
+    async *associations(lists, { withEndTypes } = { withEndTypes: false }) {
+      for await (const { of, associations } of listsOf(graph, lists))
+        yield associations.map(({ node, properties }, nth) => ({
+          id: of.from,
+          properties: properties as Properties,
+          isNewest: of.after === null && nth === 0,
+          endType: withEndTypes ? decodeGlobalId(node.id).type : null,
+        }));
+    },
+    async *withoutList(lists) {
+      for await (const page of entitiesOf(graph, lists.type)) {
+        const having = new Set<string>();
+        if (isUsed(graph, lists))
+          for await (const { of, associations } of listsAt(graph, page, lists.association))
+            if (associations.length > 0) having.add(of.from);
+        yield page.filter(({ id }) => !having.has(id));
+      }
+    },
   };
+  return { values: graph.values, pages, isReadWhole: true, ...searchesIn(pages) };
 }
 
 /** The ids of the entities that have at least this many of these associations. */
@@ -64,10 +82,14 @@ async function* entitiesOf(graph: StoredGraph, type: string) {
   if (graph.types.some((each) => each.type === type)) yield* allEntities(graph, type);
 }
 
-export async function* listsOf(graph: StoredGraph, { type, association }: Lists) {
+export async function* listsOf(graph: StoredGraph, lists: Lists) {
+  if (!isUsed(graph, lists)) return;
+  for await (const page of entitiesOf(graph, lists.type)) yield* listsAt(graph, page, lists.association);
+}
+
+function isUsed(graph: StoredGraph, { type, association }: Lists): boolean {
   const recorded = graph.recordedAssociations.find((each) => each.type === association);
-  if (recorded?.fromTypes.includes(type) !== true || !graph.associationTypes.includes(association)) return;
-  for await (const page of entitiesOf(graph, type)) yield* listsAt(graph, page, association);
+  return recorded?.fromTypes.includes(type) === true && graph.associationTypes.includes(association);
 }
 
 /** The pages of one list of each of these entities. With `isSymmetric`, each association comes from only one of its ends. */
@@ -139,22 +161,32 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       const last = ids.length < pageLength ? undefined : ids.at(-1);
       return { items, next: last === undefined ? null : encodeGlobalId(type, last) };
     },
-    associations: async (positions) => {
-      const all = { kind: 'page', since: null, until: null, length: edgesPerPage } as const;
-      const queries = positions.map(({ type, from, after }) => {
-        return { ...all, type, from: decodeGlobalId(from).id, after: after === null ? null : decodeCursor(after) };
-      });
-      const { results } = await store.read({ keys: [], queries, mutations: [] });
-      return positions.map((of, nth) => {
-        const { edges, complete } = results[nth]?.kind === 'page' ? results[nth] : noEdges;
-        const last = complete ? undefined : edges.at(-1);
-        const { type } = decodeGlobalId(of.from);
-        // The ends are only compared with each other and with the start, so their types do not matter.
-        const items = edges.map(({ to, properties }) => ({ properties, node: { id: encodeGlobalId(type, to) } }));
-        return { of, items, next: last === undefined ? null : encodeCursor(last) };
-      });
-    },
+    associations: (positions) => listsIn(store, record, positions),
   };
+}
+
+async function listsIn(store: GraphStore, record: SchemaRecord, positions: readonly ListPosition[]) {
+  const all = { kind: 'page', since: null, until: null, length: edgesPerPage } as const;
+  const queries = positions.map(({ type, from, after }) => {
+    return { ...all, type, from: decodeGlobalId(from).id, after: after === null ? null : decodeCursor(after) };
+  });
+  const { results } = await store.read({ keys: [], queries, mutations: [] });
+  const pages = results.map((result) => (result.kind === 'page' ? result : noEdges));
+  const onlyEnd = ({ type }: Association): string | undefined => {
+    const [first, other] = typesIn(record.associations.get(type)?.toType ?? '');
+    return other === undefined ? first : undefined;
+  };
+  const unknown = pages.flatMap(({ edges }) => edges.filter((edge) => onlyEnd(edge) === undefined).map(({ to }) => to));
+  const types = new Map((unknown.length === 0 ? [] : await valuesOf(store, unknown)).map(({ id, type }) => [id, type]));
+  return positions.map((of, nth) => {
+    const { edges, complete } = pages[nth] ?? noEdges;
+    const last = complete ? undefined : edges.at(-1);
+    const items = edges.map((edge) => {
+      const type = onlyEnd(edge) ?? types.get(edge.to);
+      return { properties: edge.properties, node: type === undefined ? null : { id: encodeGlobalId(type, edge.to) } };
+    });
+    return { of, items, next: last === undefined ? null : encodeCursor(last) };
+  });
 }
 
 const noEdges = { edges: [], complete: true };

@@ -1,4 +1,5 @@
 // Goal: while nothing is stored, a wider rule is still reported, and a narrower one is not.
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { readConfig } from '#server/config/read-config.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
@@ -16,7 +17,10 @@ function declared({ name = 'Run', type = '', note = 'note: String', runner = '' 
 }
 
 const [no, none] = [async () => false, async () => []];
+const noPages = () => Readable.from([]);
 const nothing: StoredData = {
+  isReadWhole: false,
+  pages: { entities: noPages, associations: noPages, withoutList: noPages },
   hasList: no,
   hasProperties: no,
   values: { count: async () => 0, ids: none, entities: none, lists: none },

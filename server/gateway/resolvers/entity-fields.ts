@@ -1,18 +1,16 @@
-import { Kind, specifiedScalarTypes, type ObjectTypeDefinitionNode } from 'graphql';
+import { Kind, type ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import type {
   DeclaredProperties,
   Declarations,
   EntityDeclaration,
   PropertyDeclaration,
-  PropertyKind,
 } from '#server/graph/declarations.ts';
 import { notComputedYet } from '#server/graph/computed/progress.ts';
 import type { Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { isOfKind } from '#server/graph/evaluation/validate-properties.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
+import { isReadable } from '#server/graph/readable-values.ts';
 import {
   entityTypeName,
   propertyName,
@@ -138,8 +136,7 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
     const value =
       valueIn(property, holder.properties) ?? defaultValue ?? (required ? undeclaredThen(holder, type, shown) : null);
     if (isText && typeof value === 'string') return value;
-    // `isWritable` comes last, since it refuses a reference by making an error.
-    if (value === null || isTextReference(value) || isWritable(property, value)) return value;
+    if (value === null || isTextReference(value) || isReadable(property, value)) return value;
     if (property.computed !== undefined)
       throw new GraphError('LIMIT_EXCEEDED', `${shown} of this ${type} is too large for the type ${property.kind}`);
     const declared = property.list ? `a list of ${property.kind}` : property.kind;
@@ -157,34 +154,6 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
     const message = `${shown} of this ${type} is ${JSON.stringify(strange)}, which its enum does not declare (any more)`;
     throw schemaDiffers(holder, message);
   };
-}
-
-/** How stored times begin. The complete check, which inputs get, would take longer than the rest of reading a property. */
-const timeBeginning = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/;
-
-/** Whether clients can get the value as the type that the schema declares. It may have been written under another one. */
-function isWritable(property: PropertyDeclaration, value: JsonValue): boolean {
-  if (!property.list) return isWritableAs(property, value);
-  return Array.isArray(value) && value.every((item) => item === null || isWritableAs(property, item));
-}
-
-function isWritableAs(property: PropertyDeclaration, value: JsonValue): boolean {
-  const { kind } = property;
-  if (kind === 'DateTime')
-    return typeof value === 'string'
-      ? timeBeginning.test(value)
-      : typeof value === 'number' && value >= timeMsMin && value <= timeMsMax;
-  return isOfKind(property, value) || isConvertible(kind, value);
-}
-
-/** Whether the scalar converts the value, such as the text "12" to a number. */
-function isConvertible(kind: PropertyKind, value: JsonValue): boolean {
-  try {
-    specifiedScalarTypes.find(({ name }) => name === kind)?.serialize(value);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function undeclaredThen(holder: Holder, type: string, name: string): never {

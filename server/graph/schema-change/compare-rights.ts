@@ -18,6 +18,7 @@ import { formerSchema, hasRulesOf } from './recorded-rules.ts';
 import { conditionsOf, rightId, rightsIn, type Right } from './rights.ts';
 import { inputKey, inputsOf, propertyAt, ruleInputsOf, type RuleInput } from './rule-inputs.ts';
 import { ownConditions, suspectsOf, type Suspect } from './suspects.ts';
+import { mayBeUnreadable, unreadableIn, type UnreadableFinding } from './unreadable-entities.ts';
 
 /** What a new schema means for one right. */
 export interface RightsFinding {
@@ -32,6 +33,7 @@ export interface RightsFinding {
 export interface Verdict {
   readonly losses: readonly Loss[];
   readonly rights: readonly RightsFinding[];
+  readonly unreadable: readonly UnreadableFinding[];
 }
 
 /** A node has refused its schema. Its code is that of all errors in a schema. */
@@ -41,14 +43,14 @@ export class SchemaRefused extends Error {
   readonly record: SchemaRecord;
 
   constructor(verdict: Verdict, record: SchemaRecord) {
-    super([...verdict.losses, ...verdict.rights].map(({ message }) => message).join('\n'));
+    super([...verdict.losses, ...verdict.rights, ...verdict.unreadable].map(({ message }) => message).join('\n'));
     this.verdict = verdict;
     this.record = record;
   }
 }
 
-export function isRefused({ losses, rights }: Verdict): boolean {
-  return losses.length > 0 || rights.some(({ code }) => code === 'RIGHTS_GAINED');
+export function isRefused({ losses, rights, unreadable }: Verdict): boolean {
+  return losses.length + unreadable.length > 0 || rights.some(({ code }) => code === 'RIGHTS_GAINED');
 }
 
 /** Null if the record lacks the former rules, or if the cluster already runs this schema. */
@@ -91,6 +93,7 @@ function suspectsIn(own: Declarations, record: SchemaRecord): readonly Suspect[]
 
 /** False if `judgeChange` would read no data, and find nothing. */
 export function needsStoredData(own: Declarations, record: SchemaRecord): boolean {
+  if (mayBeUnreadable(own, record)) return true;
   return possibleLosses(own, record).some((loss) => !isAbandoned(loss, own)) || suspectsIn(own, record).length > 0;
 }
 
@@ -100,6 +103,16 @@ export async function judgeChange(
   data: StoredData,
   pace: Pace,
 ): Promise<Verdict> {
+  const verdict = await judgeRights(own, record, data, pace);
+  return { ...verdict, unreadable: await unreadableIn(data, { own, record }, verdict.losses) };
+}
+
+async function judgeRights(
+  own: Declarations,
+  record: SchemaRecord,
+  data: StoredData,
+  pace: Pace,
+): Promise<Omit<Verdict, 'unreadable'>> {
   const [change, possible] = [changeTo(own, record), possibleLosses(own, record)];
   const open = possible.filter((loss) => !isAbandoned(loss, own));
   if (change === null) return { losses: await lossesIn(data, open), rights: [] };

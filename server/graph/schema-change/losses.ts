@@ -7,9 +7,8 @@
  * `isPrivate`. If the rule read nothing in its place, its own text would say who gains a right, and nothing is refused.
  */
 import { isOneOf, typesIn, type Declarations, type PropertyDeclaration } from '../declarations.ts';
-import type { JsonValue, Properties } from '../entity.ts';
+import type { JsonValue } from '../entity.ts';
 import { isOfKind } from '../evaluation/validate-properties.ts';
-import type { AssociationType, EntityType } from '../identifiers.ts';
 import { jsonEqual } from '../json.ts';
 import { operators } from '../query/operators.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
@@ -17,10 +16,12 @@ import { entityTypeName, propertyName, storedValue, valueIn } from '../schema-na
 import type { StoredSchema } from '../stored-schema.ts';
 import { dataName, deletionRule, fieldName, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
 import type { AssociationInput, PropertyInput, RuleInput, UsedInput } from './rule-inputs.ts';
+import type { StoredPages, StoredSearches } from './stored-pages.ts';
 import type { StoredValues } from './stored-values.ts';
 import { unrecordedInputs } from './unrecorded-inputs.ts';
 
-export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'guards' | 'ruleInputs'>;
+export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'guards' | 'ruleInputs'> &
+  Partial<Pick<StoredSchema, 'keys'>>;
 
 export interface Loss {
   /** What `@abandon` must state. It names the change too, so that it does not allow a later one of another kind. */
@@ -42,15 +43,11 @@ export interface Loss {
   readonly isIn: (data: StoredData) => Promise<boolean>;
 }
 
-export interface StoredData {
+export interface StoredData extends StoredSearches {
   readonly values: StoredValues;
-  /** Whether an entity of the type passes the test. With an association type: whether one of their associations does. */
-  hasProperties(
-    owner: Pick<PropertyInput, 'type' | 'association'>,
-    test: (properties: Properties) => boolean,
-  ): Promise<boolean>;
-  /** Whether an entity of the type has at least this many of these associations. */
-  hasList(list: { readonly type: EntityType; readonly association: AssociationType }, length: 1 | 2): Promise<boolean>;
+  readonly pages: StoredPages;
+  /** True for `check`, which reads the whole graph anyway, and for which no node waits. */
+  readonly isReadWhole: boolean;
 }
 
 /** Those of these losses whose data is stored, each name once. */
