@@ -83,7 +83,7 @@ async function checkRights(reader: ExportReader): Promise<void> {
   if (guarded === null) process.stderr.write(`Attention: ${unknownRights}\n`);
   if (await missesUndeclared(reader.client))
     process.stderr.write(
-      'Attention: undeclared properties are not compared, since only the role operate reads them.\n',
+      'Attention: rights and undeclared properties are not compared, since only the role operate reads them.\n',
     );
   // Only operators read jobs, but no schema of an app can change their type.
   const hidden = (guarded ?? []).filter((type) => !isJobType(reader.types, type));

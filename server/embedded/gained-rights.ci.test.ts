@@ -230,6 +230,13 @@ test('a type returns under its former rule, and not under a wider one', async ()
   expect((await app.deploy(first)).found).toEqual(['RIGHTS_WIDENED read Report']);
 });
 
+test('only operators read the recorded rules', async () => {
+  await using graph = await startPatiently({ memory: true, schema: first, social: false });
+  const query = '{ undeclared { ruleInputs } }';
+  expect(await graph.query(query)).toHaveProperty('undeclared.ruleInputs.rules');
+  expect(await graph.as('eve').query(query)).not.toHaveProperty('undeclared.ruleInputs.rules');
+});
+
 test('@open accepts no other change of the same right', async () => {
   const app = await storedApp();
   const { accepted } = await app.deploy(edited(byEnum));

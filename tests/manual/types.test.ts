@@ -44,6 +44,31 @@ describePage('docs/reference/types.md', (page) => {
     expect(await stored()).not.toContain('ada@example.org');
   });
 
+  test('refuses a gained right, until it is accepted', async () => {
+    const machine = await newMachine();
+    const schema = (where: string, field = '') => `enum Profile { PUBLIC PRIVATE }
+      type Person @entity(key: "name") @subject { name: String! isPrivate: Boolean @index ${field} }
+      type Post @entity @access(read: ["everybody"], where: { author: { ${where} } }) { author: Person }`;
+    machine.write('instaface.graphql', schema('isPrivate: { eq: false }'));
+    const up = await machine.up();
+    for (const [name, isPrivate, count] of [
+      ['ada', true, 1_204],
+      ['bob', false, 3_796],
+    ] as const) {
+      const post = `{ createPost: { author: "${await machine.create('Person', { name, isPrivate })}" } }`;
+      for (let left = count; left > 0; left -= 100)
+        await machine.data(`mutation { batch(input: { operations: [${post.repeat(Math.min(left, 100))}] }) { ids } }`);
+    }
+    const next = schema('profile: { eq: PUBLIC }', 'profile: Profile! @default(value: PUBLIC) @index');
+    machine.write('instaface.graphql', next);
+    const pattern = RegExp.escape(page.take('RIGHTS_GAINED').trim())
+      .replace('UG9zdDoxNw', '\\w+')
+      .replace('3fa9c1', '\\w+');
+    await up.prints(new RegExp(pattern));
+    machine.write('instaface.graphql', `${next} ${/extend schema @open\(.*\)/.exec(up.stdout + up.stderr)?.[0]}`);
+    await up.prints('All nodes use instaface.graphql');
+  });
+
   test('refuses a forgotten @was, until the data is given up', async () => {
     const machine = await newMachine();
     const schema = (list: string) => `type Person @entity(key: "name") @subject { name: String! ${list}: [Person!]! }

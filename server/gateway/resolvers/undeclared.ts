@@ -34,7 +34,13 @@ export const undeclaredResolvers: ResolverMap = {
   Undeclared: {
     ...storedValueResolvers,
     guards: (_, _args, { service }) => service.storedSchema()?.guards ?? [],
-    ruleInputs: (_, _args, { service }) => service.storedSchema()?.ruleInputs ?? null,
+    ruleInputs(_, _args, { isOperator, service }) {
+      const recorded = service.storedSchema()?.ruleInputs ?? null;
+      if (recorded === null || isOperator) return recorded;
+      // The conditions of rules may hold values that are not for everybody.
+      const { running, subject, inputs } = recorded;
+      return { running, subject, inputs };
+    },
     formerLists: (_, _args, { declarations, service }) =>
       [...declarations.associations.keys()].filter((type) => service.wasList(type)),
     entityTypes: ({ entities }: WantedTypes) => entities,
