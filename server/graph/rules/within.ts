@@ -34,8 +34,9 @@ export function conditionsAtStart({ where, ofTarget = [], caller }: Clause): Con
 }
 
 /** Whether the goals hold wherever the known conditions do. */
-export function follows(known: Conditions, goals: Conditions): boolean {
-  return goals.every(
+export function follows(given: Conditions, goals: Conditions): boolean {
+  const known = withoutDoubleNots(given);
+  return withoutDoubleNots(goals).every(
     (goal) =>
       (goal.kind === 'any' && goal.of.some((where) => follows(known, where))) ||
       (goal.kind === 'associated' && goal.newest === 1 && goal.where.length > 1
@@ -47,10 +48,17 @@ export function follows(known: Conditions, goals: Conditions): boolean {
   );
 }
 
+function withoutDoubleNots(where: Conditions): Conditions {
+  return where.flatMap((each) => {
+    const inner = each.kind === 'not' && each.where.length === 1 ? each.where[0] : undefined;
+    return inner?.kind === 'not' ? withoutDoubleNots(inner.where) : each;
+  });
+}
+
 function implies(fact: Condition, goal: Condition): boolean {
   if (fact.kind === 'associated' && goal.kind === 'associated')
     return fact.association === goal.association && follows(fact.where, goal.where);
-  if (JSON.stringify(fact) === JSON.stringify(goal)) return true;
+  if (textOf(fact) === textOf(goal)) return true;
   if (fact.kind === 'any') return fact.of.every((where) => follows(where, [goal]));
   if (fact.kind === 'not' && goal.kind === 'not') return follows(goal.where, fact.where);
   if (isAboutCaller(goal))
@@ -63,6 +71,11 @@ function implies(fact: Condition, goal: Condition): boolean {
     goal.kind === 'not' &&
     goal.where.some((each) => each.kind === 'value' && resultsFor(fact, each)?.includes(true) === false)
   );
+}
+
+/** `former` is only for digests, and the rules that a cluster has recorded lack it. */
+function textOf(condition: Condition): string {
+  return JSON.stringify(condition, (key, member: unknown) => (key === 'former' ? undefined : member));
 }
 
 function callerImplies(fact: CallerCondition, goal: CallerCondition): boolean {
