@@ -153,3 +153,23 @@ test('a denial through an inverse that was declared later includes the older ass
   await expect.poll(() => count('p1'), { timeout: 20_000 }).toEqual({ posts: { totalCount: 119 } });
   expect(await count('ada')).toEqual({ posts: { totalCount: 0 } });
 });
+
+test('a condition on a text is the same as the recorded one, also with two negations', async () => {
+  const app = storedApp();
+  const schema = (where: string, more = '') => `${person()}
+    type Doc @entity @access(create: ["everybody"], where: ${where}) ${more} { title: String @index }`;
+  const where = '{ title: { contains: "draft" } }';
+  await batch(await app.restart(schema(where)), { createDoc: { title: 'final' } });
+  expect(await app.check(schema(`{ not: { not: ${where} } }`))).toEqual([]);
+  await batch(await app.restart(schema(where)), { createPerson: { name: 'ada' } });
+  expect(await app.check(schema(where, '@access(create: ["signedIn"])'))).toEqual(['RIGHTS_WIDENED create Doc']);
+});
+
+test('@strict is refused where it lets write give a right that another grant has replaced', async () => {
+  const app = storedApp();
+  const schema = `${person()} type Doc @entity @access(read: ["everybody"], write: ["editor"], delete: ["owner"]) {
+    owner: Person editor: Person }`;
+  const people = ['ada', 'bob'].map((name) => ({ createPerson: { name } }));
+  await batch(await app.restart(schema), ...people, { createDoc: { owner: '#0', editor: '#1' } });
+  expect(await app.check(`${schema} extend schema @strict`)).toEqual(['RIGHTS_GAINED delete Doc']);
+});

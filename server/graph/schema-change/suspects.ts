@@ -99,6 +99,7 @@ function statedGains(change: SchemaChange, right: Right, former: Right): Suspect
   const [now, was] = [right.rule, former.rule];
   const [grants, formerGrants] = [now, was].map(({ grants: stated }): Rule => ({ grants: stated, denials: [] }));
   if (isMissing(right, former) || grants === undefined || formerGrants === undefined) return noneStated;
+  if (beginsToAdd(change, right)) return noneStated;
   const isFirstGrant = former.owners !== undefined && right.owners === undefined;
   if (!isFirstGrant && former.owners?.ends !== right.owners?.ends) return noneStated;
   if (!isWithin(formerGrants, grants) && !isWithin(grants, formerGrants)) return noneStated;
@@ -107,6 +108,12 @@ function statedGains(change: SchemaChange, right: Right, former: Right): Suspect
   const unsettled = now.denials.filter((denial) => !isSettled(denial));
   const misread = was.denials.filter((denial) => unsettled.some((each) => isIn(each, denial) || isIn(denial, each)));
   return { granted: now.grants === null ? [] : anyClause(now.grants.filter(isSettled)), denied: anyClause(misread) };
+}
+
+/** With a new `@strict`, the grants of `write` also count beside those that have replaced them so far. */
+function beginsToAdd({ former, own }: SchemaChange, { kind, right }: Right): boolean {
+  const isNewlyStrict = own.rules?.isStrict === true && former.declarations.rules?.isStrict !== true;
+  return isNewlyStrict && kind === 'entity' && right !== 'read';
 }
 
 /** Whether the grants are gone, and nothing says that the right is for everybody. */
@@ -142,6 +149,7 @@ function reasonOf(change: SchemaChange, right: Right, former: Right): string {
   const parts = [
     ...meanings,
     ...(gained.length > 0 ? [granted] : []),
+    ...(gained.length > 0 && beginsToAdd(change, right) ? ['with @strict, write adds to the other grants'] : []),
     ...(lifted ? [`it is no longer denied to ${lifted}`] : []),
   ];
   return (
