@@ -51,17 +51,7 @@ export async function compareSchema(
       continue;
     }
     if (declaration === undefined) {
-      const fitting = newTypes
-        .filter((name) => copy.defines(name))
-        .slice(0, proposalsMax)
-        .filter((name) => copy.passes([wasEdit(name, type)], ({ entities }) => entities.has(type)));
-      const renaming = `if ${type} was renamed, add @was(name: "${type}") to its new name (${fitting.join(', ')}?); otherwise `;
-      findings.push({
-        code: 'TYPES_HIDDEN',
-        subject: type,
-        message: `${count} stored, and the schema does not declare the type: they are hidden and not deleted`,
-        advice: `${fitting.length > 0 ? renaming : ''}declare it again, or delete them after the restart with \`instaface purge ${type}\``,
-      });
+      findings.push(hiddenType({ type, count }, newTypes, copy));
       continue;
     }
     const comparison = new TypeComparison(declaration, key, (property) =>
@@ -101,6 +91,25 @@ export async function compareSchema(
   findings.push(...hiddenAssociations(declarations, graph, copy), ...(await formerLists(declarations, graph)));
   findings.push(...(await formerTargets(declarations, graph, refused)));
   return findings.filter(({ code, subject }) => !(refused.has(subject) && ofValues.has(code)));
+}
+
+/** `newTypes`: the declared types without entities, of which one may be its new name. */
+function hiddenType(
+  { type, count }: { readonly type: string; readonly count: number },
+  newTypes: readonly string[],
+  copy: SchemaCopy,
+): SchemaFinding {
+  const fitting = newTypes
+    .filter((name) => copy.defines(name))
+    .slice(0, proposalsMax)
+    .filter((name) => copy.passes([wasEdit(name, type)], ({ entities }) => entities.has(type)));
+  const renaming = `if ${type} was renamed, add @was(name: "${type}") to its new name (${fitting.join(', ')}?); otherwise `;
+  return {
+    code: 'TYPES_HIDDEN',
+    subject: type,
+    message: `${count} stored, and the schema does not declare the type: they are hidden and not deleted`,
+    advice: `${fitting.length > 0 ? renaming : ''}declare it again, or delete them after the restart with \`instaface purge ${type}\``,
+  };
 }
 
 /** The entities of one type that lack an association which the schema requires. */
