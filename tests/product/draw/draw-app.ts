@@ -12,7 +12,7 @@ import {
   type Rule,
   type Through,
 } from '../model/app.ts';
-import { withFields, withLists, withoutStatements, withRules } from '../model/features.ts';
+import { withConditions, withFields, withLists, withoutStatements } from '../model/features.ts';
 import { newNames, storedAssociationType } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
@@ -105,24 +105,23 @@ export const schemaChanges = {
   'a new computed property': (draws: Draws, app: App): App => withComputed(draws, app, draws.pick(app.types).name),
 };
 
+/** The lists that can become single associations. */
+export function possibleSingles(app: App): Field[] {
+  return manyToMany(app).filter(({ name, hasRank }) => /(Fans|Peers|crew)$/.test(name) && !hasRank);
+}
+
+export function manyToMany(app: App): Field[] {
+  return app.fields.filter(
+    ({ inverse, isSingle, isUndeclared }) => !isUndeclared && !isSingle && !fieldOf(app, inverse).isSingle,
+  );
+}
+
 /** A list becomes a single association. The conditions of rules about it take the form that this needs. */
 export function withSingle(app: App, field: string): App {
-  const adapted = (where: Condition): Condition => {
-    if (where.kind === 'not') return { ...where, of: [adapted(where.of[0])] };
-    if ('of' in where) return { ...where, of: where.of.map(adapted) };
-    return 'to' in where
-      ? { ...where, kind: where.field === field ? 'leadsTo' : where.kind, to: adapted(where.to) }
-      : where;
-  };
   const single = withFields(({ name }) => (name === field ? { isSingle: true } : {}))(app);
-  return withRules((rule) =>
-    rule?.map((each) => ({
-      ...each,
-      where: each.where && adapted(each.where),
-      after: each.after && adapted(each.after),
-      caller: each.caller && adapted(each.caller),
-    })),
-  )(abandoning(single, `${storedAssociationType(app, fieldOf(app, field)).replace('.inverse', '')} as a list`));
+  return withConditions((part) => ('to' in part && part.field === field ? { ...part, kind: 'leadsTo' } : part))(
+    abandoning(single, `${storedAssociationType(app, fieldOf(app, field)).replace('.inverse', '')} as a list`),
+  );
 }
 
 function abandoning(app: App, data: string): App {
@@ -359,7 +358,7 @@ function withUnion(draws: Draws, app: App, type: string): App {
   };
 }
 
-function withType(app: App, name: string, change: (type: EntityType) => Partial<EntityType>): App {
+export function withType(app: App, name: string, change: (type: EntityType) => Partial<EntityType>): App {
   return { ...app, types: app.types.map((type) => (type.name === name ? { ...type, ...change(type) } : type)) };
 }
 

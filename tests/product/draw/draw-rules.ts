@@ -127,7 +127,7 @@ interface Place {
   readonly richness: number;
 }
 
-function drawRule(draws: Draws, app: App, { type, paths: plain, probability, richness }: Place): Rule {
+export function drawRule(draws: Draws, app: App, { type, paths: plain, probability, richness }: Place): Rule {
   const paths = draws.hasRoles ? withRicherPaths(draws, app, plain) : plain;
   const singles = fieldsOf(app, type).filter(({ isSingle, to }) => isSingle && !abstractOf(app, to));
   // A condition that an association is missing may hold halfway through a deletion.

@@ -86,7 +86,7 @@ export interface Field {
   readonly isRequired?: boolean;
   /** The association has the property `rank`. */
   readonly hasRank?: boolean;
-  readonly onDelete?: 'CASCADE' | 'DETACH' | 'RESTRICT';
+  readonly onDelete?: 'CASCADE' | 'DETACH' | 'RESTRICT' | undefined;
   /** At most one of the two ends has it. */
   readonly read?: Rule;
   readonly add?: Rule;

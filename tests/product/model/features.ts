@@ -7,6 +7,7 @@ import {
   partsOfStatement,
   throughOf,
   type App,
+  type Condition,
   type Field,
   type Rule,
   type Statement,
@@ -181,6 +182,23 @@ export function withRules(change: (rule: Rule, right: string, place: Place) => R
     ...at('function', app, 'call'),
     throughs: app.throughs.map((list) => ({ ...list, ...at('list', list, 'read') })),
   });
+}
+
+/** Changes each part of each condition of the rules, the inner parts first. */
+export function withConditions(change: (part: Condition) => Condition): Without {
+  const changed = (where: Condition): Condition => {
+    if (where.kind === 'not') return change({ ...where, of: [changed(where.of[0])] });
+    if ('of' in where) return change({ ...where, of: where.of.map(changed) });
+    return change('to' in where ? { ...where, to: changed(where.to) } : where);
+  };
+  return withRules((rule) =>
+    rule?.map((each) => ({
+      ...each,
+      where: each.where && changed(each.where),
+      after: each.after && changed(each.after),
+      caller: each.caller && changed(each.caller),
+    })),
+  );
 }
 
 function withoutListConditions(argument: 'paths' | 'except', pattern: RegExp): Without {

@@ -24,6 +24,18 @@ export function faultsOfRights(given: Graphs, changes: readonly Change[]): reado
   return faults.length > 0 || isFounded(commit) ? faults : ['FORBIDDEN', unfounded];
 }
 
+/** The single rights of a commit, each by itself. `after` is the graph that an update would leave. */
+export function rightsOf(before: Graph, actor: Actor, after = before) {
+  const commit = { before, after, actor, claims: { rights: [], links: [] } };
+  return {
+    update: (entity: Entity): boolean => !isHidden(commit, entity.tag) && mayUpdate(commit, entity.tag),
+    delete: (entity: Entity): boolean =>
+      before.may(actor, 'delete', entity) && (!isHidden(commit, entity.tag) || isOwn(commit, entity)),
+    link: (how: 'add' | 'remove', from: Entity, field: string, to: Entity): boolean =>
+      mayChangeEnds(commit, how, fieldOf(before.app, field), [from.tag, to.tag]),
+  };
+}
+
 /** Whether a right to an entity holds after the commit. It is noted, since it must be founded too. */
 function claim({ after, claims }: Commit, tag: string, holds: (graph: Graph, entity: Entity) => boolean): boolean {
   const holdsIn = (graph: Graph): boolean => {
@@ -157,7 +169,7 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
 }
 
 /** An association belongs to its single end, or else to both. Without an inverse, it belongs to its start. */
-function ownersOf(field: Field, inverse: Field, [from, to]: readonly [string, string]): readonly string[] {
+export function ownersOf(field: Field, inverse: Field, [from, to]: readonly [string, string]): readonly string[] {
   if (field.isOneWay) return [from];
   return Boolean(field.isSingle) === Boolean(inverse.isSingle) ? [from, to] : [field.isSingle ? from : to];
 }

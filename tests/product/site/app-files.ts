@@ -16,9 +16,9 @@ import { filterOf, literal } from './documents.ts';
 import { writingSizes } from '../model/triggers.ts';
 import { builtInType, withNewNames } from './names.ts';
 
-/** Writes the schema and the functions of an app, as its author would. */
-export function writeApp(folder: string, app: App): void {
-  writeFileSync(join(folder, 'instaface.graphql'), schemaOf(app));
+/** Writes the schema and the functions of an app, as its author would. `schema`: the text, if the author has edited it. */
+export function writeApp(folder: string, app: App, schema = schemaOf(app)): void {
+  writeFileSync(join(folder, 'instaface.graphql'), schema);
   copyFileSync(join(import.meta.dirname, 'functions.mjs'), join(folder, 'functions.mjs'));
   const migrations = `export const migrations = { visit: '${app.types[0]?.name}' };`;
   const triggers = `export const triggers = ${JSON.stringify({ Mark: { create: true, update: watchedOfMarks(app), delete: true } })};`;

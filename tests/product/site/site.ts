@@ -13,7 +13,8 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';
 import type { Actor } from '../model/graph.ts';
-import { writeApp } from './app-files.ts';
+import { advisedLines, findingsAt } from './acceptance.ts';
+import { schemaOf, writeApp } from './app-files.ts';
 import type { Request } from './documents.ts';
 import { EmbeddedHost, InProcessHost, UpHost, type Host } from './hosts.ts';
 import { withNewNames } from './names.ts';
@@ -73,6 +74,8 @@ export class Site {
   clusters = 0;
 
   #app: App;
+  /** The schema of the app, with the `@open` that its last change has needed. */
+  #schema: string;
   #host: Host | undefined;
   #providers: readonly [Provider, Provider] | undefined;
   #database = '';
@@ -81,6 +84,7 @@ export class Site {
   constructor(setup: Setup, app: App) {
     this.setup = setup;
     this.#app = app;
+    this.#schema = schemaOf(app);
     writeApp(this.folder, app);
     mkdirSync(join(this.folder, 'archive'));
     mkdirSync(join(this.folder, 'pages/api'), { recursive: true });
@@ -109,6 +113,8 @@ export class Site {
     this.#atLeast = 0;
     this.#database = newDatabase?.() ?? `sqlite:${join(data, 'graph.db')}`;
     await prepare?.(this.#database);
+    // A backup has the rules of its own time.
+    if (prepare) await this.#write(this.#app, this.#database);
     writeFileSync(join(data, 'secret'), secret);
     if (this.#app.hasAccounts) this.operator = { actor: 'operator', token: await operatorToken(secret) };
     const env = {
@@ -178,8 +184,8 @@ export class Site {
 
   /** Restarts one node after the other, with the files of this app. */
   async deploy(app: App): Promise<void> {
-    this.#app = app;
-    writeApp(this.folder, app);
+    await this.catchUp();
+    await this.#write(app, `sqlite:${await this.copyDatabase()}`);
     for (const nth of this.urls.keys()) {
       await this.#host?.restart(nth, false);
       await this.#leader();
@@ -190,7 +196,7 @@ export class Site {
   async failToStart(nth: number, schema: string): Promise<string> {
     writeFileSync(join(this.folder, 'instaface.graphql'), schema);
     const failure = await this.#host?.restart(nth, false).then(() => undefined, String);
-    writeApp(this.folder, this.#app);
+    writeApp(this.folder, this.#app, this.#schema);
     await this.#host?.restart(nth, false);
     await this.#leader();
     return failure ?? 'it has started';
@@ -272,6 +278,14 @@ export class Site {
     if (back === pageOfApp) return answer;
     const { headers } = await fetch(`${back}${answer}`, { redirect: 'manual' });
     return new URL(headers.get('location') ?? '').search;
+  }
+
+  /** Writes the files of an app. Its author accepts the gains of rights that `check` finds in this database. */
+  async #write(app: App, database: string): Promise<void> {
+    const findings = await findingsAt(database, app, schemaOf(app));
+    this.#app = app;
+    this.#schema = [schemaOf(app), ...advisedLines(findings, 'open')].join('\n');
+    writeApp(this.folder, app, this.#schema);
   }
 
   /** All clusters of the app have the same providers: one without a name, and `secondProvider`. */

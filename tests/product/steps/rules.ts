@@ -1,9 +1,9 @@
 /** Steps that bring rules to where they may fail: long lists, half finished deletions, and data that is older than its schema. */
 import { auditPeople } from '../checks/people.ts';
 import { auditTables } from '../checks/tables.ts';
-import { withoutSecrets, withSingle } from '../draw/draw-app.ts';
+import { manyToMany, possibleSingles, withoutSecrets, withSingle } from '../draw/draw-app.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, fieldsOf, hasSecret, throughOf, type App, type Field, type Property } from '../model/app.ts';
+import { fieldOf, fieldsOf, hasSecret, throughOf, type Field, type Property } from '../model/app.ts';
 import { deletionOf, type Change, type Link } from '../model/changes.ts';
 import { followedLists } from '../model/features.ts';
 import { hasSurplus, type Entity } from '../model/graph.ts';
@@ -93,17 +93,6 @@ async function takeBack(run: Run, draws: Draws): Promise<void> {
   await sendTyped(run, draws, client, change);
   if (run.graph !== graph)
     run.saw(change.act === 'delete' ? 'a hidden entity is taken back' : 'an association is taken back');
-}
-
-/** The lists that can become single associations. */
-export function possibleSingles(app: App): Field[] {
-  return manyToMany(app).filter(({ name, hasRank }) => /(Fans|Peers|crew)$/.test(name) && !hasRank);
-}
-
-function manyToMany(app: App): Field[] {
-  return app.fields.filter(
-    ({ inverse, isSingle, isUndeclared }) => !isUndeclared && !isSingle && !fieldOf(app, inverse).isSingle,
-  );
 }
 
 /** Adds up to three entries to one list. */
