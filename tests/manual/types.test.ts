@@ -61,7 +61,10 @@ describePage('docs/reference/types.md', (page) => {
     }
     const next = schema('profile: { eq: PUBLIC }', 'profile: Profile! @default(value: PUBLIC) @index');
     machine.write('instaface.graphql', next);
-    const pattern = RegExp.escape(page.take('RIGHTS_GAINED').trim())
+    const pattern = page
+      .take('RIGHTS_GAINED')
+      .trim()
+      .replaceAll(/[().]/g, '\\$&')
       .replace('UG9zdDoxNw', '\\w+')
       .replace('3fa9c1', '\\w+');
     await up.prints(new RegExp(pattern));

@@ -13,8 +13,9 @@ import { lossFindings } from './loss-findings.ts';
 import { wasEdit } from '../advice/edits.ts';
 import { SchemaCopy } from './schema-copy.ts';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import { keepsType } from '#server/graph/schema-change/recorded-rules.ts';
 import { judgeChange } from '#server/graph/schema-change/compare-rights.ts';
-import { listedEntitiesMax, proposalsMax, type SchemaFinding } from './schema-finding.ts';
+import { listedEntitiesMax, proposalsMax, refuses, type SchemaFinding } from './schema-finding.ts';
 import { dataOf, listsAt, type StoredGraph } from './stored-graph.ts';
 import { UndeclaredProperties } from './undeclared-properties.ts';
 import { WidenedRules } from './widened-rules.ts';
@@ -25,7 +26,10 @@ const shownMax = 10;
 /** These would repeat an `ENTITIES_UNREADABLE` of the same field. */
 const ofValues: ReadonlySet<SchemaFinding['code']> = new Set(['VALUES_MISSING', 'VALUES_REFUSED']);
 
-/** Reads every entity whose type the schema declares, and every association whose properties it declares or hides. */
+/** A larger type is not read if the change leaves it alone, or is refused anyway. */
+const alwaysReadMax = 20_000;
+
+/** Reads the entities whose types the schema declares, and the associations whose properties it declares or hides. */
 export async function compareSchema(
   schema: Pick<SchemaDeclarations, 'declarations' | 'readEdited'>,
   graph: StoredGraph,
@@ -35,14 +39,12 @@ export async function compareSchema(
   const pace = { nowMs: () => performance.now(), pause: () => setImmediate() };
   const { losses, rights, unreadable } = await judgeChange(declarations, record, dataOf(graph), pace);
   const findings = [...lossFindings(losses, { declarations, record, copy }), ...rights, ...unreadable];
+  const isRefused = findings.some(refuses);
   const refused = new Set(unreadable.map(({ subject }) => subject));
   const undeclared = declarations.rules?.isStrict === true ? new UndeclaredProperties() : null;
   const edges = new AssociationProperties(declarations, graph, undeclared);
   const rules = new RuleComparison(declarations, record);
   const widened = new WidenedRules(declarations, graph);
-  const newTypes = [...declarations.entities.values()]
-    .filter(({ type, renamed }) => renamed === undefined && graph.types.every((stored) => stored.type !== type))
-    .map(({ type }) => type);
   for (const { type, count, key } of graph.types) {
     const declaration = declarations.entities.get(type);
     const renamed = declaration === undefined ? typeNamed(declarations.entities, type) : undefined;
@@ -51,9 +53,10 @@ export async function compareSchema(
       continue;
     }
     if (declaration === undefined) {
-      findings.push(hiddenType({ type, count }, newTypes, copy));
+      findings.push(hiddenType({ type, count }, newTypesOf(declarations, graph), copy));
       continue;
     }
+    if (count > alwaysReadMax && (isRefused || keepsType(record, declarations, type))) continue;
     const comparison = new TypeComparison(declaration, key, (property) =>
       graph.defaultOf({ kind: 'entity', type }, property),
     );
@@ -93,7 +96,14 @@ export async function compareSchema(
   return findings.filter(({ code, subject }) => !(refused.has(subject) && ofValues.has(code)));
 }
 
-/** `newTypes`: the declared types without entities, of which one may be its new name. */
+/** The declared types without entities. */
+function newTypesOf({ entities }: Declarations, graph: StoredGraph): readonly string[] {
+  return [...entities.values()]
+    .filter(({ type, renamed }) => renamed === undefined && graph.types.every((stored) => stored.type !== type))
+    .map(({ type }) => type);
+}
+
+/** One of `newTypes` may be its new name. */
 function hiddenType(
   { type, count }: { readonly type: string; readonly count: number },
   newTypes: readonly string[],

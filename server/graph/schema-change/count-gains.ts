@@ -48,7 +48,7 @@ export interface Pace {
 
 /** The work of one comparison (`GraphSample.work`). It is counted, so that `check` and the nodes read the same sample. */
 const workMax = 100_000;
-/** On a slow machine it ends sooner: after this long, each question gets only its first entities. */
+/** On a slow machine it ends sooner: after this long, each question gets only the work of one step. */
 const msMax = 7_000;
 const firstLength = 8;
 /** The work between two pauses. */
@@ -62,7 +62,7 @@ export class GainCounter {
   readonly #pace: Pace;
   readonly #sample: GraphSample;
   readonly #finders: Readonly<Record<'now' | 'before', AudienceFinder>>;
-  readonly #endMs: number;
+  #endMs: number | undefined;
   #people:
     | Promise<{ readonly ids: readonly EntityId[]; readonly all: Audience; readonly isSample: boolean }>
     | undefined;
@@ -74,7 +74,6 @@ export class GainCounter {
     const finder = (declarations: Declarations) =>
       new AudienceFinder(declarations, this.#sample, async () => (await this.#callers()).ids);
     this.#finders = { now: finder(change.own), before: finder(change.former.declarations) };
-    this.#endMs = pace.nowMs() + msMax;
   }
 
   /** `left`: how many questions remain, with this one. They share the rest of the work and of the time. */
@@ -82,6 +81,8 @@ export class GainCounter {
     const [sample, { nowMs, pause }] = [this.#sample, this.#pace];
     const types = question.at.from === '' ? [] : typesIn(question.at.from);
     const counts = await Promise.all(types.map((type) => sample.count(type)));
+    // The first read may have waited for the database to catch up.
+    const allEndMs = (this.#endMs ??= nowMs() + msMax);
     const stored = counts.reduce((sum, count) => sum + count, 0);
     const answer: Answer = { decided: 0, read: 0, stored, isSample: false, gains: null, unstated: null };
     const cuts = (): number => this.#finders.now.cuts + this.#finders.before.cuts;
@@ -90,12 +91,13 @@ export class GainCounter {
     for (const [nth, type] of types.entries()) {
       const parts = left - 1 + types.length - nth;
       const share = Math.max(stepWorkMax, (workMax - sample.work) / parts);
-      const [endWork, endMs] = [sample.work + share, nowMs() + (this.#endMs - nowMs()) / parts];
+      const [endWork, endMs] = [sample.work + share, nowMs() + (allEndMs - nowMs()) / parts];
+      const leastWork = sample.work + stepWorkMax;
       sample.workMax = endWork + Math.max(share, 5 * stepWorkMax);
       let [length, read] = [firstLength, 0];
       pages: for await (const page of sample.pages(type))
         for (let start = 0; start < page.length;) {
-          if (read > 0 && (sample.work > endWork || nowMs() > endMs)) {
+          if (read > 0 && sample.work > (nowMs() > endMs ? leastWork : endWork)) {
             answer.isSample = true;
             break pages;
           }

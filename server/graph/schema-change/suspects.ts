@@ -142,6 +142,7 @@ function reasonOf(change: SchemaChange, right: Right, former: Right): string {
   const gained = was.grants === null && former.owners === undefined ? [] : added(grants, formerGrants);
   const list = (clauses: readonly Clause[]): string => textsOf(clauses).join(', ');
   const [replaced, lifted] = [list(added(formerGrants, grants)), list(added(was.denials, now.denials))];
+  if (replaced && meanings.length > 0) return meanings.join(', and ');
   const isInherited = gained.length > 0 && textsOf(gained).every((text) => textsOf(formerGrants).includes(text));
   const granted = isInherited
     ? `${list(gained)} holds for other people`
