@@ -39,6 +39,12 @@ test('the warning names both types and the right place, and @intended ends it', 
   expect(warningsWith(`extend type Person { avatar: Photo ${cascade} ${intended} }`)).toEqual([]);
 });
 
+test('between entities of one type, no other end is advised', () => {
+  expect(warningsWith(`extend type Person { mentor: Person ${cascade} }`)).toEqual([
+    expect.stringContaining('to keep the Person when the other one is deleted, leave CASCADE out'),
+  ]);
+});
+
 test.each([
   [`extend type Person { avatar: Photo! ${cascade} }`, ['Person.avatar']],
   [`extend type Person { invitedBy: Person ${cascade} }`, ['Person.invitedBy']],

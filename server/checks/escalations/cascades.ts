@@ -22,7 +22,10 @@ export function* upwardCascades({ empty }: Search): Generator<Finding> {
             who,
             privilege: `delete ${whole}`,
             action: `"${who}" may delete the ${part} of ${place}`,
-            hint: `to delete the ${part} with its ${whole} instead, CASCADE belongs at a field of ${part} that leads to ${whole}`,
+            hint:
+              part === whole
+                ? `to keep the ${whole} when the other one is deleted, leave CASCADE out`
+                : `to delete the ${part} with its ${whole} instead, CASCADE belongs at a field of ${part} that leads to ${whole}`,
             recipe: 'cascades',
             edits: () => [],
             location: undefined,
