@@ -27,7 +27,7 @@ export function refusalError({ verdict, record }: SchemaRefused, schema: SchemaD
     .map(describeFinding);
   return new SchemaError(
     'schema',
-    'this change is refused. The data is unchanged, and the former schema starts',
+    'this change is refused. The data is unchanged, and you can start the former schema again',
     lines,
   );
 }
@@ -38,7 +38,7 @@ export function lossFindings(losses: readonly Loss[], change: Change): readonly 
     const keep =
       renamings.length > 0
         ? renamings.join('; ')
-        : `to keep the data, ${loss.remedy}${loss.renaming ? `, or see ${recipes.renaming}` : ''}`;
+        : `to keep the data, ${loss.remedy}${loss.renaming ? `, or see ${recipes.renaming}. If a new field replaces it, declare both, fill the new one, and then change the rule` : ''}`;
     const abandon = `; to give the data up, add \`extend schema @abandon(data: ${JSON.stringify(loss.name)})\``;
     const advice = loss.mayAbandon ? keep + abandon : keep;
     return { code: 'MEANING_LOST', subject: loss.name, message: loss.message, advice };

@@ -11,11 +11,10 @@ import type { Suspect } from './suspects.ts';
 export function describeGains(own: Declarations, { at, reason }: Suspect, answer: Answer, gains: Gains): string {
   const { count, example, ofVisitors } = gains;
   const { entity, target } = example;
-  const ends = target === null ? '' : ` and ${nameOf(own, { type: at.to ?? '', id: target })}`;
-  const such =
-    at.kind === 'action'
-      ? ''
-      : `, such as ${ends && at.right !== 'delete' ? 'between ' : ''}${nameOf(own, entity)}${at.right === 'delete' ? '' : ends}`;
+  const isOfEdge = target !== null && at.right !== 'delete' && at.right !== 'release';
+  const start = at.kind === 'action' ? '' : nameOf(own, entity);
+  const named = isOfEdge ? `between ${start} and ${nameOf(own, { type: at.to ?? '', id: target })}` : start;
+  const such = named && `, such as ${named}`;
   const visitors = ofVisitors > 0 && ofVisitors < count ? `. For ${figure(ofVisitors)} of them, visitors can too` : '';
   const sample = answer.isSample ? `. ${describeSample(own, at, answer)}` : '';
   return `${who(own, gains)} can now ${what(own, at, count, answer)}${such}, because ${reason}${visitors}${sample}`;
@@ -59,6 +58,7 @@ function what(own: Declarations, { from, kind, member, place, right }: Right, co
     case 'named':
       return `act as ${member} of ${some}`;
     case 'action':
+      if (right === 'bypass') return 'do what @strict has prevented';
       return member === anyChange ? 'send mutations' : member === sendingPictures ? 'send files' : `call ${field}`;
     case 'association':
       if (right === 'delete') return `delete ${some} by deleting their ${field}`;

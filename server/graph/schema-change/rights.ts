@@ -73,7 +73,7 @@ function byType(types: string, conditionsFor: (type: string) => Conditions): Con
 }
 
 /** Only a person with an entity changes anything, if the schema has a subject. */
-function mayChange({ rules }: Declarations): Conditions {
+export function mayChange({ rules }: Declarations): Conditions {
   return rules?.subject ? ifCaller(anyPerson({ isOfDenial: false })) : [];
 }
 

@@ -6,18 +6,19 @@ import { hash } from 'node:crypto';
 import { isOneOf, typesIn, type AssociationDeclaration } from '../declarations.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { clausesOf, isOpen, nobody, textsOf, type Clause, type Rule } from '../rules/access-rules.ts';
+import { anyChange, sendingPictures } from '../rules/actions.ts';
 import { never } from '../rules/logic.ts';
 import { isStatedByApp } from '../rules/read-rights.ts';
 import { revealedBy } from '../rules/revealed.ts';
 import { cascadesUpwards } from '../rules/upward-cascades.ts';
 import { conditionsAtStart, follows, isWithin } from '../rules/within.ts';
 import { mayReadOtherValues, newMeaningOf, type SchemaChange } from './meanings.ts';
-import { anyClause, atTarget, conditionsOf, mayDelete, rightId, rightsIn, type Right } from './rights.ts';
+import { anyClause, atTarget, conditionsOf, mayChange, mayDelete, rightId, rightsIn, type Right } from './rights.ts';
 import { inputsOf } from './rule-inputs.ts';
 
 /** A right that somebody may gain. */
 export interface Suspect {
-  /** Beside those of rules, `right` is `delete` for a new CASCADE, `release` for a former RESTRICT, and `reveal` for a computed property. */
+  /** Beside those of rules, `right` is `delete` for a new CASCADE, `release` for a former RESTRICT, `reveal` for a computed property, and `bypass` for a dropped `@strict`. */
   readonly at: Right;
   /** Who has the right now, under the new schema. */
   readonly now: Conditions;
@@ -50,6 +51,7 @@ export function suspectsOf(change: SchemaChange): readonly Suspect[] {
     const found = [
       former === undefined ? returning(change, right) : changed(change, right, former),
       right.kind === 'property' && right.right === 'read' ? revealing(change, right) : null,
+      right.kind === 'action' && right.member === anyChange ? bypassing(change, right) : null,
     ];
     if (right.kind === 'association' && right.right === 'read')
       for (const type of new Set([right.member, association?.inverse ?? right.member]))
@@ -69,6 +71,7 @@ function changed(change: SchemaChange, right: Right, former: Right): Found {
   // A later release may change the rules of its modules.
   if (!isStatedByApp(right.rule) && !isStatedByApp(former.rule) && right.owners?.ends === former.owners?.ends)
     return null;
+  if (follows(right.needs, never)) return null;
   // A gain of the right to update is found at the entities.
   const hasSameOwners = former.owners === undefined || former.owners.ends === right.owners?.ends;
   const isNoWider = isWithin(right.rule, former.rule);
@@ -136,7 +139,8 @@ function reasonsIn(change: SchemaChange, right: Right, clauses: readonly Clause[
 
 function reasonOf(change: SchemaChange, right: Right, former: Right): string {
   const [now, was] = [right.rule, former.rule];
-  if (isMissing(right, former)) return 'its rule is gone';
+  if (isMissing(right, former))
+    return endsStrict(change) && was.grants?.length === 0 ? 'it has no rule, and @strict is gone' : 'its rule is gone';
   const meanings = reasonsIn(change, right, clausesOf(now));
   const [grants, formerGrants] = [now.grants ?? now.openedBy ?? [], was.grants ?? []];
   const gained = was.grants === null && former.owners === undefined ? [] : added(grants, formerGrants);
@@ -207,6 +211,27 @@ function revealing({ former: { declarations }, own }: SchemaChange, right: Right
     before: never,
     stated: isUnstated ? noneStated : allStated,
     reason: `it has includeHidden, and tells of ${news.map(({ name }) => name).join(', ')}, which not all of its readers may read`,
+  };
+}
+
+function endsStrict({ former, own }: SchemaChange): boolean {
+  return former.declarations.rules?.isStrict === true && own.rules?.isStrict !== true;
+}
+
+/** What `@strict` has protected beside the rights. Functions may rely on it, and their code is not compared. */
+function bypassing(change: SchemaChange, right: Right): Found {
+  if (!endsStrict(change)) return null;
+  const { own } = change;
+  const hasFunctions = own.calls?.some((call) => call.startsWith('Mutation.')) === true;
+  const stored = own.entities.values().flatMap(({ properties }) => properties.values());
+  const hasPictures = stored.some(({ kind }) => kind.endsWith(sendingPictures));
+  const pictures = hasPictures ? ", pictures show the camera's location," : '';
+  return {
+    at: { ...right, right: 'bypass', place: '@strict' },
+    now: [...ownConditions(right), ...mayChange(own)],
+    before: never,
+    stated: hasFunctions || hasPictures ? noneStated : allStated,
+    reason: `without it, functions and triggers have all rights${pictures} and people can store undeclared properties`,
   };
 }
 
