@@ -230,6 +230,24 @@ test('a type returns under its former rule, and not under a wider one', async ()
   expect((await app.deploy(first)).found).toEqual(['RIGHTS_WIDENED read Report']);
 });
 
+test('a new property with a default needs no advice', async () => {
+  const edits = { 'reviewers:': 'views: Int! @default(value: 0) reviewers:' };
+  expect((await (await storedApp()).deploy(edited(edits))).advice).toBe('');
+});
+
+test('a flag that an enum replaces at once gets the order of the steps', async () => {
+  const edits = { ...byEnum, 'isPrivate: Boolean! @default(value: false) @index': '' };
+  const { advice, found } = await (await storedApp()).deploy(edited(edits));
+  expect(found).toEqual(['MEANING_LOST Person.isPrivate']);
+  expect(advice).toContain('declare both, fill the new one, and then change the rule');
+});
+
+test('a lifted RESTRICT names the entity that it has protected', async () => {
+  const app = await storedApp();
+  await app.deploy(edited({ '{ post: Post }': '{ post: Post! }' }));
+  expect((await app.deploy(first)).said).toContain('delete the post of 1 of 1 reports, such as Report ID, because');
+});
+
 test('only operators read the recorded rules', async () => {
   await using graph = await startPatiently({ memory: true, schema: first, social: false });
   const query = '{ undeclared { ruleInputs } }';

@@ -10,6 +10,8 @@ import { typesIn, type PropertyDeclaration } from '#server/graph/declarations.ts
 import type { Association, JsonValue, Properties } from '#server/graph/entity.ts';
 import type { SchemaRecord, StoredData } from '#server/graph/schema-change/losses.ts';
 import { storedValuesOf } from '#server/graph/schema-change/read-stored-values.ts';
+import { formerDeclarations } from '#server/graph/schema-change/recorded-rules.ts';
+import { propertyAt } from '#server/graph/schema-change/rule-inputs.ts';
 import { searchesIn, type Lists, type StoredPages } from '#server/graph/schema-change/stored-pages.ts';
 import type { StoredValues } from '#server/graph/schema-change/stored-values.ts';
 import { withoutHidden } from '#server/graph/schema-names.ts';
@@ -118,6 +120,15 @@ export async function withDatabase<Result>(url: string, act: (graph: StoredGraph
   }
 }
 
+/** False if the record lacks the former declarations. */
+function isNew(record: SchemaRecord, { kind, type }: PropertyOwner, property: string): boolean {
+  const former = formerDeclarations(record);
+  return (
+    former !== null &&
+    propertyAt(former, { type, association: kind === 'entity' ? null : type, property }) === undefined
+  );
+}
+
 async function graphIn(store: GraphStore): Promise<StoredGraph> {
   const [entity] = await valuesOf(store, [schemaEntityId]);
   const record = storedSchemaOf(entity ?? null);
@@ -143,7 +154,8 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       values: async (keys) => (await store.read({ keys, queries: [], mutations: [] })).values,
       result: async (query) => (await store.read({ keys: [], queries: [query], mutations: [] })).results[0],
     }),
-    defaultOf: (owner, { name }) => defaults.get(defaultName(owner, name)) ?? null,
+    defaultOf: (owner, { name }) =>
+      isNew(record, owner, name) ? undefined : (defaults.get(defaultName(owner, name)) ?? null),
     entities: async (type, after) => {
       const before = after === null ? null : decodeGlobalId(after).id;
       const query = { kind: 'entities-of-type', type, before, length: pageLength } as const;
