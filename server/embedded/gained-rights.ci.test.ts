@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
-import { change, newFolder } from './testing/app-with-functions.ts';
+import { newFolder } from './testing/app-with-functions.ts';
 import { startPatiently } from './testing/start-patiently.ts';
 
 const first = `extend schema @strict
@@ -58,7 +58,9 @@ async function storedApp() {
   let [graph, running] = [await start(first), first];
   onTestFinished(() => graph.stop());
   const batch = '($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-  await change(graph, batch, { operations });
+  const write = async (all: readonly object[]) =>
+    (await graph.mutate<{ batch: { ids: string[] } }>(`mutation ${batch}`, { operations: all })).batch.ids;
+  const ids = await write(operations);
   const check = async (source: { data: string | null; urls: string[] | null }) => {
     const { text, usable } = await checkCommand({ flags: { schema: file, social: '0' }, json: true, ...source });
     const { errors, findings } = JSON.parse(text) as { errors: string[]; findings: SchemaFinding[] };
@@ -70,6 +72,8 @@ async function storedApp() {
     };
   };
   return {
+    ids,
+    write,
     /** If the schema is refused, the former one runs again. */
     async deploy(text: string) {
       writeFileSync(file, text);
@@ -246,6 +250,22 @@ test('a lifted RESTRICT names the entity that it has protected', async () => {
   const app = await storedApp();
   await app.deploy(edited({ '{ post: Post }': '{ post: Post! }' }));
   expect((await app.deploy(first)).said).toContain('delete the post of 1 of 1 reports, such as Report ID, because');
+});
+
+test.for([
+  [true, []],
+  [false, ['MEANING_LOST Post.reviewers']],
+] as const)('a list gives way to entities that a migration has written: %s', async ([isMigrated, refused]) => {
+  const app = await storedApp();
+  const schema = (path: string, list: string) =>
+    `${edited({
+      'read: ["author"], write: ["author"]': `read: ["author", "${path}"], write: ["author"]`,
+      'reviewers: [Person!]!': `${list} reviews: [Review!]! @association(of: "post")`,
+    })} type Review @entity @access(read: ["person"], create: ["post.${path}"]) { post: Post person: Person }`;
+  await app.deploy(schema('reviewers', 'reviewers: [Person!]!'));
+  if (isMigrated) await app.write([{ createReview: { post: app.ids[4], person: app.ids[0] } }]);
+  const { found } = await app.deploy(schema('reviews.person', ''));
+  expect(found.filter((each) => !each.startsWith('RIGHTS_WIDENED create'))).toEqual(refused);
 });
 
 test('only operators read the recorded rules', async () => {

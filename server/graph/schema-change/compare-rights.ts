@@ -185,14 +185,15 @@ function askForLoss({ own }: SchemaChange, former: Right): Question[] {
 function countsAnyway(change: SchemaChange, { input, kind, renaming }: Loss, readers: readonly Right[]): boolean {
   const { former, own, record } = change;
   if (input === undefined || kind === undefined) return true;
-  if (readers.some(({ right }) => right === 'create' || right === 'add')) return true;
+  if (kind === 'default') return readers.some(({ right }) => right === 'create' || right === 'add');
   const successors = renaming?.to ?? [];
   if (!own.entities.has(input.type)) {
     // The data of a removed type is only missed if a new one has all its properties.
     const names = new Set(former.declarations.entities.get(input.type)?.properties.keys());
+    const added = successors.filter(({ type }) => !former.declarations.entities.has(type));
     return (
       input.rules.length > 0 &&
-      successors.some(({ type }) => names.isSubsetOf(own.entities.get(type)?.properties ?? new Set()))
+      added.some(({ type }) => names.isSubsetOf(own.entities.get(type)?.properties ?? new Set()))
     );
   }
   const excludes = ({ rules }: Declarations, { association, property }: RuleInput): boolean =>
@@ -201,12 +202,13 @@ function countsAnyway(change: SchemaChange, { input, kind, renaming }: Loss, rea
   if (input.rules.length === 0)
     return successors.some((each) => excludes(own, each) && !record.associations.has(each.association ?? ''));
   if (input.property === null && input.onDelete !== null) return true;
-  // A migration fills a field that is declared, and that no rule reads yet.
-  const isPrepared = (each: RuleInput): boolean =>
-    !ruleInputsOf(former.declarations).has(inputKey(each)) &&
-    (each.property === null
-      ? former.declarations.associations.has(each.association)
-      : propertyAt(former.declarations, each) !== undefined);
+  // A migration fills a field that is declared already. A flag that another rule reads has a meaning of its own.
+  const isPrepared = (each: RuleInput): boolean => {
+    if (each.property === null) return former.declarations.associations.has(each.association);
+    const isAlike = input.property !== null && each.kind === input.kind && each.type === input.type;
+    const isTaken = isAlike && ruleInputsOf(former.declarations).has(inputKey(each));
+    return !isTaken && propertyAt(former.declarations, each) !== undefined;
+  };
   return successors.some((each) => !isPrepared(each) && excludes(own, each) === excludes(former.declarations, input));
 }
 
