@@ -173,3 +173,17 @@ test('@strict is refused where it lets write give a right that another grant has
   await batch(await app.restart(schema), ...people, { createDoc: { owner: '#0', editor: '#1' } });
   expect(await app.check(`${schema} extend schema @strict`)).toEqual(['RIGHTS_GAINED delete Doc']);
 });
+
+test('a grant may be added beside one that inherits a denial', async () => {
+  const app = storedApp();
+  const schema = (more = '') => `${person()}
+    type Club @entity @access(read: ["members"]) @deny(read: ["banned"]) { members: [Person!]! banned: [Person!]! }
+    type Doc @entity @access(read: ["mayRead(club)" ${more}]) { club: Club author: Person }`;
+  const operations = [
+    { createPerson: { name: 'ada' } },
+    { createClub: {} },
+    { createDoc: { author: '#0', club: '#1' } },
+  ];
+  await batch(await app.restart(schema()), ...operations);
+  expect(await app.check(schema('"author"'))).toEqual(['RIGHTS_WIDENED read Doc']);
+});

@@ -35,7 +35,7 @@ export function conditionsAtStart({ where, ofTarget = [], caller }: Clause): Con
 
 /** Whether the goals hold wherever the known conditions do. */
 export function follows(given: Conditions, goals: Conditions): boolean {
-  const known = withoutDoubleNots(given);
+  const known = withExclusions(withoutDoubleNots(given));
   return withoutDoubleNots(goals).every(
     (goal) =>
       (goal.kind === 'any' && goal.of.some((where) => follows(known, where))) ||
@@ -52,6 +52,20 @@ function withoutDoubleNots(where: Conditions): Conditions {
   return where.flatMap((each) => {
     const inner = each.kind === 'not' && each.where.length === 1 ? each.where[0] : undefined;
     return inner?.kind === 'not' ? withoutDoubleNots(inner.where) : each;
+  });
+}
+
+/** What no entry of an association meets, a known entry does not meet either. A rule has inherited denials in both forms. */
+function withExclusions(known: Conditions): Conditions {
+  const excluded = known.flatMap((each) => (each.kind === 'not' && each.where.length === 1 ? each.where : []));
+  if (excluded.length === 0) return known;
+  return known.map((fact) => {
+    if (fact.kind !== 'associated') return fact;
+    const more = excluded.flatMap((each) => {
+      const isAlike = each.kind === 'associated' && each.association === fact.association;
+      return isAlike && each.type === fact.type && each.newest === fact.newest ? not(each.where) : [];
+    });
+    return { ...fact, where: [...fact.where, ...more] };
   });
 }
 

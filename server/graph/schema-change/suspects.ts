@@ -105,7 +105,8 @@ function statedGains(change: SchemaChange, right: Right, former: Right): Suspect
   if (beginsToAdd(change, right)) return noneStated;
   const isFirstGrant = former.owners !== undefined && right.owners === undefined;
   if (!isFirstGrant && former.owners?.ends !== right.owners?.ends) return noneStated;
-  if (!isWithin(formerGrants, grants) && !isWithin(grants, formerGrants)) return noneStated;
+  // The only grant of a rule leaves the denials that it inherits to the rule. Beside another grant, it contains them.
+  if (!isWithin(was, grants) && !isWithin(grants, formerGrants)) return noneStated;
   if (added(now.denials, was.denials).length > 0 && added(was.denials, now.denials).length > 0) return noneStated;
   const isSettled = (clause: Clause): boolean => reasonsIn(change, right, [clause]).length === 0;
   const unsettled = now.denials.filter((denial) => !isSettled(denial));
