@@ -41,6 +41,8 @@ export function allRights(graph: Graph, handles: readonly string[]): Rights {
     ...fields.flatMap((field) => [...asker.ofField(field)]),
     ...throughs.map(({ type, name, read }) => [`read ${type}.${name}`, read, asker.reading(type, read)] as const),
     ['call Mutation.callUnderRule', call, asker.calling()],
+    // Without it, functions have all rights, and people store undeclared properties.
+    ['bypass @strict', [], [['everybody', decided(!graph.app.isStrict)]]],
   ];
   const stated = (rule: Rule, isDenial: boolean): readonly Statement[] =>
     withInherited(

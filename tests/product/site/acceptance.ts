@@ -13,8 +13,10 @@ export async function findingsAt(database: string, app: App, schema: string): Pr
   return withDatabase(database, (stored) => compareSchema(read, stored));
 }
 
+export type Accepting = 'open' | 'open|abandon';
+
 /** The lines with these directives that the findings advise. */
-export function advisedLines(findings: readonly SchemaFinding[], directives: 'open' | 'open|abandon'): string[] {
+export function advisedLines(findings: readonly SchemaFinding[], directives: Accepting): string[] {
   const line = new RegExp(`extend schema @(?:${directives})\\((?:[^()"]|"[^"]*")*\\)`, 'g');
   return [...new Set(findings.flatMap(({ advice }) => advice.match(line) ?? []))];
 }

@@ -13,7 +13,7 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';
 import type { Actor } from '../model/graph.ts';
-import { advisedLines, findingsAt } from './acceptance.ts';
+import { advisedLines, findingsAt, type Accepting } from './acceptance.ts';
 import { schemaOf, writeApp } from './app-files.ts';
 import type { Request } from './documents.ts';
 import { EmbeddedHost, InProcessHost, UpHost, type Host } from './hosts.ts';
@@ -74,7 +74,7 @@ export class Site {
   clusters = 0;
 
   #app: App;
-  /** The schema of the app, with the `@open` that its last change has needed. */
+  /** The schema of the app, with the lines that have accepted its last change. */
   #schema: string;
   #host: Host | undefined;
   #providers: readonly [Provider, Provider] | undefined;
@@ -113,8 +113,8 @@ export class Site {
     this.#atLeast = 0;
     this.#database = newDatabase?.() ?? `sqlite:${join(data, 'graph.db')}`;
     await prepare?.(this.#database);
-    // A backup has the rules of its own time.
-    if (prepare) await this.#write(this.#app, this.#database);
+    // A backup has the rules of its own time, so all later changes come at once. One may then seem to replace a field.
+    if (prepare) await this.#write(this.#app, this.#database, 'open|abandon');
     writeFileSync(join(data, 'secret'), secret);
     if (this.#app.hasAccounts) this.operator = { actor: 'operator', token: await operatorToken(secret) };
     const env = {
@@ -185,7 +185,7 @@ export class Site {
   /** Restarts one node after the other, with the files of this app. */
   async deploy(app: App): Promise<void> {
     await this.catchUp();
-    await this.#write(app, `sqlite:${await this.copyDatabase()}`);
+    await this.#write(app, `sqlite:${await this.copyDatabase()}`, 'open');
     for (const nth of this.urls.keys()) {
       await this.#host?.restart(nth, false);
       await this.#leader();
@@ -280,11 +280,11 @@ export class Site {
     return new URL(headers.get('location') ?? '').search;
   }
 
-  /** Writes the files of an app. Its author accepts the gains of rights that `check` finds in this database. */
-  async #write(app: App, database: string): Promise<void> {
+  /** Writes the files of an app. Its author accepts with these directives what `check` refuses for this database. */
+  async #write(app: App, database: string, directives: Accepting): Promise<void> {
     const findings = await findingsAt(database, app, schemaOf(app));
     this.#app = app;
-    this.#schema = [schemaOf(app), ...advisedLines(findings, 'open')].join('\n');
+    this.#schema = [schemaOf(app), ...advisedLines(findings, directives)].join('\n');
     writeApp(this.folder, app, this.#schema);
   }
 
