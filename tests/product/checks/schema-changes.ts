@@ -176,6 +176,9 @@ export class Judge {
     const isNamed = (name: string): boolean => words.has(name) || words.has(withNewNames(app, name));
     const fields = app.fields.filter(({ name, association, inverse }) => [name, association, inverse].some(isNamed));
     const names = [...fields.map(({ name }) => name), ...['size', 'shade', 'due', 'secret'].filter(isNamed)];
+    // A rule that loses the data of a renamed field has a loss, also if it still decides alike.
+    const stated = new Set(statementsOf(app).split(/\W/));
+    if (names.some((name) => stated.has(name) && isCutOff(version, name) && !isCutOff(this.running, name))) return true;
     const read = new Set(JSON.stringify(ofNew).split(/\W/));
     return names.some((name) => read.has(name)) || fields.some(({ onDelete, isRequired }) => onDelete ?? isRequired);
   }
