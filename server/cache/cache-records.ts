@@ -178,12 +178,17 @@ export class CacheRecords {
     return { edges, complete: this.isComplete(record) && length >= held };
   }
 
-  endsAt(record: number, length: number): ListEnds {
-    return this.#lists.ends(this.#second(record), length, this.isComplete(record));
+  endsAt(record: number, length: number, after?: ListPosition): ListEnds | undefined {
+    return this.#lists.ends(this.#second(record), length, this.isComplete(record), after);
   }
 
-  newestAt<Name extends keyof ListPosition>(record: number, name: Name): ListPosition[Name] | null {
-    return this.#lists.ofNewest(this.#second(record), name);
+  newestAt<Name extends keyof ListPosition>(
+    record: number,
+    name: Name,
+    after?: ListPosition,
+  ): ListPosition[Name] | null | undefined {
+    if (after === undefined) return this.#lists.ofNewest(this.#second(record), name);
+    return this.#lists.ofNewestAfter(this.#second(record), name, after) ?? (this.isComplete(record) ? null : undefined);
   }
 
   /** An edge of a list, or null if the prefix does not hold it. */

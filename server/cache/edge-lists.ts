@@ -112,19 +112,28 @@ export class EdgeLists {
     return edges;
   }
 
-  /** The same without objects. `isComplete`: the prefix is the whole list. */
-  ends(list: number, length: number, isComplete: boolean): ListEnds {
+  /** The newest ends beyond a position. `isComplete`: the prefix is the whole list. Undefined: it is too short. */
+  ends(list: number, length: number, isComplete: boolean, after?: ListPosition): ListEnds | undefined {
     const packed = this.#get(list);
-    const count = Math.min(length, edgesIn(packed));
+    const end = after === undefined ? packed.length : offsetFor(packed, after);
+    const count = Math.min(length, end / numbersPerEdge);
+    if (count < length && !isComplete) return undefined;
     // oxlint-disable-next-line unicorn/no-new-array -- As above.
     const ids = new Array<EntityId>(count);
     // A slice already holds bare doubles.
     const times = packed.slice(0, count);
-    for (let nth = 0, offset = packed.length - numbersPerEdge; nth < count; nth++, offset -= numbersPerEdge) {
+    for (let nth = 0, offset = end - numbersPerEdge; nth < count; nth++, offset -= numbersPerEdge) {
       ids[nth] = asId(packed[offset] ?? 0);
       times[nth] = packed[offset + 1] ?? 0;
     }
-    return { ids, times, complete: isComplete && count === edgesIn(packed) };
+    return { ids, times, complete: isComplete && count * numbersPerEdge === end };
+  }
+
+  /** One member of the newest edge beyond a position. Null if the prefix has none. */
+  ofNewestAfter(list: number, name: keyof ListPosition, after: ListPosition): EntityId | null {
+    const packed = this.#get(list);
+    const offset = offsetFor(packed, after) - numbersPerEdge;
+    return offset < 0 ? null : asId(packed[offset + (name === 'to' ? 0 : 1)] ?? 0);
   }
 
   /** One member of the newest edge, or null if there is none. */

@@ -167,17 +167,19 @@ export class GraphCache implements GraphView {
   }
 
   /** See `CachedEnds`. */
-  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
+  ends(from: EntityId, type: AssociationType, length: number, after?: ListPosition): ListEnds | undefined {
     const record = this.#records.listRecord(from, type);
     if (record < 0) return this.coverage.isEmpty(from, type) ? this.#counted(noEnds) : undefined;
     const isCached = this.#reaches(record, length) && this.#reached(record);
-    return isCached ? this.#counted(this.#records.endsAt(record, length)) : undefined;
+    const ends = isCached ? this.#records.endsAt(record, length, after) : undefined;
+    return ends && this.#counted(ends);
   }
 
-  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
+  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name, after?: ListPosition) {
     const record = this.#records.listRecord(from, type);
     if (record < 0) return this.coverage.isEmpty(from, type) ? this.#counted(null) : undefined;
-    return this.#reached(record) ? this.#counted(this.#records.newestAt(record, name)) : undefined;
+    const value = this.#reached(record) ? this.#records.newestAt(record, name, after) : undefined;
+    return value === undefined ? undefined : this.#counted(value);
   }
 
   /** A page of a list; undefined if the cached prefix does not reach it. */

@@ -38,14 +38,15 @@ export function endsOfPrefix({ edges, complete }: ListPrefix): ListEnds {
   return { ids: edges.map(({ to }) => to), times: edges.map(({ time }) => time), complete };
 }
 
-/** Reads cached lists without an object for each edge. Undefined is no miss: ask for the edges instead. */
+/** Reads cached lists without an object for each edge. Undefined is no miss: ask for the edges instead. `after`: only the edges beyond this position count. */
 export interface CachedEnds {
-  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined;
+  ends(from: EntityId, type: AssociationType, length: number, after?: ListPosition): ListEnds | undefined;
   /** One member of the newest edge. Null if the list is empty. */
   newest<Name extends keyof ListPosition>(
     from: EntityId,
     type: AssociationType,
     name: Name,
+    after?: ListPosition,
   ): ListPosition[Name] | null | undefined;
 }
 

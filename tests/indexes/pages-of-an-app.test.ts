@@ -4,7 +4,7 @@ import { CachedIndexes } from '#server/cache/indexes/cached-indexes.ts';
 import { StoreReads } from '#server/cluster/leader/store-reads.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { prefixLengthMax } from '#server/gateway/resolvers/pages.ts';
+import { prefixLengthMax } from '#server/gateway/context/edges-after.ts';
 import { fileLease } from '#server/modules/files/stored-files.ts';
 import { waitFor } from '#tests/support/wait.ts';
 

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Operations } from '#server/client/operations.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { prefixLengthMax } from '#server/gateway/resolvers/pages.ts';
+import { prefixLengthMax } from '#server/gateway/context/edges-after.ts';
 import { drawer } from '#server/gateway/testing/answer-comparison.ts';
 
 const schema = `

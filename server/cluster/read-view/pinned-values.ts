@@ -121,12 +121,12 @@ export class PinnedValues implements GraphView {
   }
 
   /** See `CachedEnds`. */
-  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
-    return this.#isAsCached(from, type) ? this.#cache.ends(from, type, length) : undefined;
+  ends(from: EntityId, type: AssociationType, length: number, after?: ListPosition): ListEnds | undefined {
+    return this.#isAsCached(from, type) ? this.#cache.ends(from, type, length, after) : undefined;
   }
 
-  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
-    return this.#isAsCached(from, type) ? this.#cache.newest(from, type, name) : undefined;
+  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name, after?: ListPosition) {
+    return this.#isAsCached(from, type) ? this.#cache.newest(from, type, name, after) : undefined;
   }
 
   /** Whether no entry has changed a list since the index at which look-ups answer. A run that has paused finds nearly all lists so. */

@@ -275,13 +275,13 @@ export class NodeReadSession implements ReadSession {
     return this.#seen(this.#pinned.list(from, type, length));
   }
 
-  ends(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
-    const ends = this.#pinned.ends(from, type, length);
+  ends(from: EntityId, type: AssociationType, length: number, after?: ListPosition): ListEnds | undefined {
+    const ends = this.#pinned.ends(from, type, length, after);
     return ends && this.#seen(ends);
   }
 
-  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name) {
-    const value = this.#pinned.newest(from, type, name);
+  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name, after?: ListPosition) {
+    const value = this.#pinned.newest(from, type, name, after);
     return value === undefined ? undefined : this.#seen(value);
   }
 

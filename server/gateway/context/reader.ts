@@ -9,6 +9,7 @@ import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/g
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { loopThresholds } from '#server/graph/query/thresholds.ts';
+import { edgesAfter } from './edges-after.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice } from './time-slices.ts';
@@ -263,22 +264,23 @@ export class Reader {
     return this.#isPlain ? this.storedList(from, type, length) : this.#withoutDoomed.list(from, type, length);
   }
 
-  /** The same as ids and times. */
-  ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
-    const cached = this.#cachedEnds?.ends(from, type, length);
-    if (cached === undefined) return andThen(this.list(from, type, length), endsOfPrefix);
+  /** A list as ids and times: at least `length` edges, or all. `after`: only the edges beyond this position count. */
+  ends(from: EntityId, type: AssociationType, length: number, after?: ListPosition): MaybePromise<ListEnds> {
+    const cached = this.#cachedEnds?.ends(from, type, length, after);
+    if (cached === undefined) return andThen(edgesAfter(this, { from, type, length, after }), endsOfPrefix);
     this.#noteList(from, type);
     return cached;
   }
 
-  /** One member of the newest edge. Null if the list is empty. */
+  /** One member of the first of these edges. Null if there is none. */
   newest<Name extends keyof ListPosition>(
     from: EntityId,
     type: AssociationType,
     name: Name,
+    after?: ListPosition,
   ): MaybePromise<ListPosition[Name] | null> {
-    const cached = this.#cachedEnds?.newest(from, type, name);
-    if (cached === undefined) return newestOf(this.list(from, type, 1), name);
+    const cached = this.#cachedEnds?.newest(from, type, name, after);
+    if (cached === undefined) return newestOf(edgesAfter(this, { from, type, length: 1, after }), name);
     this.#noteList(from, type);
     return cached;
   }

@@ -11,7 +11,8 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { quickItems } from '../context/long-work.ts';
-import { prefixLengthMax, readPage } from '../resolvers/pages.ts';
+import { prefixLengthMax } from '../context/edges-after.ts';
+import { readPage } from '../resolvers/pages.ts';
 import {
   compareEntries,
   distinct,

@@ -4,7 +4,7 @@ import type { Operation } from '#server/graph/evaluation/command.ts';
 import { encodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { at, TestGateway, textAt, type Data } from '../testing/test-gateway.ts';
-import { prefixLengthMax } from './pages.ts';
+import { prefixLengthMax } from '../context/edges-after.ts';
 
 const page = `query($id: ID!, $first: Int, $after: String, $since: DateTime, $until: DateTime) { user(id: $id) {
   friends(first: $first, after: $after, since: $since, until: $until) {

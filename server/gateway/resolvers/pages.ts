@@ -17,9 +17,6 @@ export interface Page<Item> {
   readonly firstChecked?: Item | undefined;
 }
 
-/** The longest prefix, from the head of a list, that a path reads at once. Beyond it, the path reads pages. */
-export const prefixLengthMax = 2_000;
-
 export interface PageRequest {
   readonly from: EntityId;
   readonly type: AssociationType;
