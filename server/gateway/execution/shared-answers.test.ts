@@ -5,10 +5,9 @@ import { scaled } from '#consensus/collections/testing/scale.ts';
 import { PublicEntities } from '../rules/public-entities.ts';
 import { ReadAuthorizer } from '../rules/read-authorizer.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
-import { ask, forum, logins, queries as withParts, randomHistory } from '../testing/changing-rights.ts';
+import { ask, forum, logins, markShared, queries as withParts, randomHistory } from '../testing/changing-rights.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
-import type { TestGateway } from '../testing/test-gateway.ts';
-import { CacheBenefit, wholeAnswer } from './response-cache.ts';
+import { CacheBenefit } from './response-cache.ts';
 
 const best = '{ notes(orderBy: { stars: DESC }, first: 2) { nodes { id } pageInfo { hasNextPage } } }';
 const queries = [
@@ -17,6 +16,7 @@ const queries = [
   '{ notes { totalCount } }',
   '{ notes(where: { author: { phone: { gte: "0" } } }) { nodes { id } } }',
   '{ notes(where: { author: { id: { isMe: true } } }) { nodes { id } } }',
+  '{ notes(where: { voters: { none: { id: { isMe: true } } } }, first: 2) { nodes { id } } }',
   '{ people(orderBy: { phone: ASC }) { nodes { login } } }',
   '{ person(login: "bob") { phone } }',
   '{ person(login: "bob") { news { nodes { stars author { phone } } } } }',
@@ -41,12 +41,6 @@ async function differing(asked: readonly string[], steps = 30): Promise<Readonly
     }
   }
   return found;
-}
-
-/** From now on, who gets the answer of somebody else gets `{ isShared: true }`. */
-function markShared({ responseCache }: TestGateway): void {
-  const setPart = responseCache.setPart.bind(responseCache);
-  responseCache.setPart = (part) => setPart(part.id === wholeAnswer ? { ...part, data: '{"isShared":true}' } : part);
 }
 
 stopClock();

@@ -1,17 +1,19 @@
 /** Decides the `where` of a list along paths, and the conditions of its steps. Both hold in the graph that the client sees. */
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { clientParameter } from '#server/graph/query/id-parameters.ts';
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { formsOf } from '#server/graph/query/property-indexes.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { noCallers } from '#server/graph/rules/callers.ts';
 import { conditionsFor } from '#server/graph/rules/clause-conditions.ts';
-import { namesIds } from '#server/graph/rules/logic.ts';
+import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
 import type { ThroughStep } from '#server/graph/through-fields.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { personOfCaller } from '../rules/id-of-caller.ts';
+import { checkIsMe, conditionsForReader } from '../resolvers/caller-in-where.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { ScannedReader } from '../rules/scanned-reader.ts';
+import { VisibleGraph } from '../rules/visible-graph.ts';
 
 /** How entities of one type are found and sorted. */
 interface Asked {
@@ -23,24 +25,36 @@ interface Asked {
 export class SeenConditions {
   readonly #context: OperationContext;
   readonly #asked: Asked;
-  readonly #bound: MaybePromise<Conditions>;
-  #seen: MaybePromise<Conditions> | undefined;
+  readonly #exclusion: Exclusion | null;
+  /** The results of `#asSeen`. */
+  readonly #seen = new Map<Conditions, MaybePromise<Conditions>>();
   #scanned: ScannedReader | undefined;
   #properties: readonly string[] | undefined;
 
-  /** `bound`: the conditions with the id of the client, if they name it. */
-  constructor(context: OperationContext, asked: Asked, bound: MaybePromise<Conditions> = asked.where) {
+  /** The conditions may have the client as a parameter. */
+  constructor(context: OperationContext, asked: Asked) {
+    checkIsMe(context.declarations, asked.type, asked.where);
     this.#context = context;
     this.#asked = asked;
-    this.#bound = bound;
+    this.#exclusion = exclusionIn(asked.where);
   }
 
-  /** The conditions as they must be decided on the whole graph. They do not check that the client may read the entity and its values. */
+  /**
+   * The conditions as they must be decided on the whole graph, without parameters. They do not check that the client may read
+   * the entity and its values.
+   */
   where(): MaybePromise<Conditions> {
-    if (this.#seen !== undefined) return this.#seen;
-    const seen = andThen(this.#bound, (where) => (where.length === 0 ? where : this.#context.asSeen(where)));
+    return this.#asSeen(this.#asked.where);
+  }
+
+  #asSeen(where: Conditions): MaybePromise<Conditions> {
+    const known = where.length === 0 ? where : this.#seen.get(where);
+    if (known !== undefined) return known;
+    const seen = andThen(conditionsForReader(this.#context, where), (own) => this.#context.asSeen(own));
     // The result replaces its promise, so that later entries need not wait.
-    return (this.#seen = andThen(seen, (where) => (this.#seen = where)));
+    const kept = andThen(seen, (ready) => (this.#seen.set(where, ready), ready));
+    this.#seen.set(where, kept);
+    return kept;
   }
 
   /** As in other lists, an entity is left out if the client may not read a value by which it would be found or sorted. */
@@ -50,8 +64,16 @@ export class SeenConditions {
   /** Whether the entity is readable, and meets the conditions. */
   readonly holdsFor = (id: EntityId): MaybePromise<boolean> => andThen(this.#context.reader.entity(id), this.#meets);
 
-  readonly #meets = (entity: VisibleEntity | null): MaybePromise<boolean> =>
-    entity !== null && !this.#hasHiddenValue(entity) && andThen(this.where(), (where) => this.#scan(entity, where));
+  readonly #meets = (entity: VisibleEntity | null): MaybePromise<boolean> => {
+    if (entity === null || this.#hasHiddenValue(entity)) return false;
+    const [exclusion, { reader }] = [this.#exclusion, this.#context];
+    if (exclusion === null || !(reader instanceof VisibleGraph)) return this.#meetsAll(entity, this.#asked.where);
+    return andThen(this.#meetsAll(entity, exclusion.shared), (yes) => yes && reader.allows(exclusion.rule, entity.id));
+  };
+
+  #meetsAll(entity: VisibleEntity, where: Conditions): MaybePromise<boolean> {
+    return andThen(this.#asSeen(where), (seen) => this.#scan(entity, seen));
+  }
 
   #scan(entity: VisibleEntity, where: Conditions): MaybePromise<boolean> {
     if (where.length === 0) return true;
@@ -105,18 +127,16 @@ export class StepConditions {
     let known = this.#steps.get(step);
     if (known === undefined) {
       const { toType: type, where } = step;
-      const seen = new SeenConditions(this.#context, { type, where, order: [] }, this.#bound(where));
+      const seen = new SeenConditions(this.#context, { type, where: this.#searched(where), order: [] });
       this.#steps.set(step, (known = { seen, decided: new Map() }));
     }
     return known;
   }
 
-  /** Only conditions with `isMe` ask who the client is, since others could then not share the answer. */
-  #bound(where: Conditions): MaybePromise<Conditions> {
+  /** Says for each association how it can be searched now. The client stays a parameter. */
+  #searched(where: Conditions): Conditions {
     const context = this.#context;
-    const { declarations, unfiltered } = context;
     const isPaired = (type: string): boolean => context.isPaired(type);
-    const person = where.some(namesIds) ? personOfCaller(context.client, unfiltered, declarations) : null;
-    return andThen(person, (subject) => conditionsFor(declarations, where, { subject, callers: noCallers, isPaired }));
+    return conditionsFor(context.declarations, where, { subject: clientParameter, callers: noCallers, isPaired });
   }
 }

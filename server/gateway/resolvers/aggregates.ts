@@ -29,10 +29,10 @@ export function aggregateResolvers(aggregate: Aggregate): ResolverMap {
   const isGrouped = aggregate.grouped.length + aggregate.associated.length > 0;
   return {
     Query: {
-      [field]: (_, args: ListArguments, context, info) => {
+      [field]: withTraits({ bindsCaller: true }, (_, args: ListArguments, context, info) => {
         const list = { type: declaredEntity(context.declarations, type).type, association: null };
         return new Aggregation(context, planList(context, list, args, info), null);
-      },
+      }),
     },
     [result]: { ...parts, ...(isGrouped ? groupResolvers : {}) },
     ...(isGrouped

@@ -11,6 +11,7 @@ import { planned } from '../context/explain-lists.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { numberIn } from './connections.ts';
+import { conditionsForReader } from './caller-in-where.ts';
 import { available, tooMany, type RowList } from './filtered-list.ts';
 import type { ListField } from './list-field.ts';
 import type { ListPlan } from './list-plan.ts';
@@ -123,8 +124,9 @@ export class Aggregation implements Summary {
 
   #ask(queryOf: (where: Conditions) => StoreQuery): MaybePromise<StoreResult> {
     const { asked, where } = this.#plan;
-    const found = andThen(this.#row?.field.conditionsAt(this.#row.from, where) ?? where, (own) =>
-      this.#context.reader.query(queryOf(own)),
+    const found = andThen(
+      this.#row?.field.conditionsAt(this.#row.from, where) ?? conditionsForReader(this.#context, where),
+      (own) => this.#context.reader.query(queryOf(own)),
     );
     return andThen(found, (result) => {
       if (result.kind === 'too-many') throw tooMany(result.checked, where);

@@ -74,8 +74,9 @@ export function entityResolvers(
     };
   }
   for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
-    resolvers[name] = (start: Entity, args: ListArguments, context, info) =>
-      twoWayConnection(new ThroughList(context, { field, start }, args, info), args);
+    resolvers[name] = withTraits({ bindsCaller: true }, (start: Entity, args: ListArguments, context, info) =>
+      twoWayConnection(new ThroughList(context, { field, start }, args, info), args),
+    );
   for (const field of type.fields ?? []) {
     const holder = directiveText(directiveOf(field, 'propertiesOf'), 'association');
     if (holder !== null) resolvers[field.name.value] = propertiesOfOnly(storedAssociation(holder, declarations));

@@ -29,6 +29,7 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
+import { conditionsForReader } from './caller-in-where.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
 import { cursorOfEdge, type Connection, type Edge } from './connections.ts';
 import { presentCursor } from './former-cursors.ts';
@@ -190,8 +191,9 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const byValue = (): ListPlan => sorted.withForm(valueForm);
     const row = this.#row;
     const resultOf = (plan: ListPlan): MaybePromise<StoreResult> =>
-      andThen(row?.field.conditionsAt(row.from, plan.where) ?? plan.where, (where) =>
-        this.#context.reader.query(queryOf(where === plan.where ? plan : { ...plan, where })),
+      andThen(
+        row?.field.conditionsAt(row.from, plan.where) ?? conditionsForReader(this.#context, plan.where),
+        (where) => this.#context.reader.query(queryOf(where === plan.where ? plan : { ...plan, where })),
       );
     const ask = (plan: ListPlan): MaybePromise<Answer> =>
       andThen(resultOf(plan), (result) =>

@@ -23,10 +23,11 @@ import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { oncePerRun } from '../context/once-per-run.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { personOfCaller } from '../rules/id-of-caller.ts';
 import { isIntact } from '../rules/schema-history.ts';
+import { VisibleGraph } from '../rules/visible-graph.ts';
 import { declaredAssociation } from './arguments.ts';
 import { CachedGraph, inMemory, loopEnded } from './cached-graph.ts';
+import { conditionsForReader, personOfClient } from './caller-in-where.ts';
 import type { Connection } from './connections.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { LoopPlan } from './loop-plan.ts';
@@ -91,7 +92,7 @@ export class ListField {
   #seesClient: boolean | undefined;
   /** The key that finds the only match, if the conditions name one. */
   readonly #key: NamedKey | undefined;
-  #person: MaybePromise<readonly EntityId[]> | undefined;
+  #person: readonly EntityId[] | undefined;
 
   constructor(context: OperationContext, association: AssociationDeclaration, plan: ListPlan) {
     const { loop } = plan;
@@ -115,9 +116,9 @@ export class ListField {
     return { from, association: this.#association.type, isIntact: this.#isIntact };
   }
 
-  /** The conditions for a query about the list of an entity, with the client in place of `isMe`. */
+  /** The conditions for a query about the list of an entity, as `conditionsForReader` returns them. */
   conditionsAt(from: EntityId, where: Conditions): MaybePromise<Conditions> {
-    if (this.#loop.ofClient === null) return where;
+    if (this.#loop.ofClient === null) return conditionsForReader(this.#context, where);
     return andThen(this.#clientAt(from, Infinity), (ids) => boundConditions(where, new Map([[clientParameter, ids]])));
   }
 
@@ -217,7 +218,7 @@ export class ListField {
     if (!this.#bindClient(from, count)) return nobody;
     return (row.matches = this.#visibleMatches(this.#candidateEnds(from, count), (ids) => {
       const visible = inMemory(context.visibleEndsAmong(from, type, ids));
-      if (this.#loop.associated.length > 0) context.noteVisibleEnds(visible, type);
+      if (this.#loop.associated.length > 0 || this.#loop.exclusion !== null) context.noteVisibleEnds(visible, type);
       return visible;
     }));
   }
@@ -283,9 +284,8 @@ export class ListField {
   }
 
   #client(): MaybePromise<readonly EntityId[]> {
-    // Reading it marks the row as personal.
-    const { client } = this.#context;
-    return (this.#person ??= andThen(personInRun(null, this.#context, client), (ids) => (this.#person = ids)));
+    const person = personOfClient(this.#context);
+    return this.#person ?? andThen(person, (id) => (this.#person = id === null ? nobody : [id]));
   }
 
   /** At least the entries that meet the conditions, hidden ones too. Null if reading the list itself is less work. */
@@ -318,7 +318,7 @@ export class ListField {
       for (let start = 0; start < edges.length;) {
         // No entry is checked beyond the last match that is needed, since the answer would depend on it.
         const some = edges.slice(start, (start += length - matches.length));
-        if (matches.push(...this.#meeting(some, this.#loop.where)) === length) return matches;
+        if (matches.push(...this.#notExcluded(this.#meeting(some, this.#loop.where))) === length) return matches;
         checked += some.length;
         if (checked > thresholds.shortList + loopThresholds.sparseness * matches.length && checked < count) return;
       }
@@ -347,7 +347,16 @@ export class ListField {
     candidates: readonly Entry[],
     visibleOf: (entries: readonly Entry[]) => readonly Entry[],
   ): readonly Entry[] {
-    return this.#meeting(visibleOf(candidates), this.#loop.associated);
+    return this.#notExcluded(this.#meeting(visibleOf(candidates), this.#loop.associated));
+  }
+
+  /** Under rules, the exclusion is decided as one of them, so that other clients can repeat that and share the row. */
+  #notExcluded<Entry extends EntityId | Association>(entries: readonly Entry[]): readonly Entry[] {
+    const [{ exclusion }, { reader }] = [this.#loop, this.#context];
+    if (exclusion === null || entries.length === 0) return entries;
+    if (reader instanceof VisibleGraph) return inMemory(reader.allowedAmong(exclusion.rule, entries, idOfEntry));
+    this.#parameters.set(clientParameter, inMemory(this.#client()));
+    return this.#meeting(entries, exclusion.where);
   }
 
   #meeting<Entry extends EntityId | Association>(
@@ -372,6 +381,6 @@ export class ListField {
   }
 }
 
-const personInRun = oncePerRun((_: null, { unfiltered, declarations }, client: OperationContext['client']) =>
-  andThen(personOfCaller(client, unfiltered, declarations), (id) => (id === null ? nobody : [id])),
-);
+function idOfEntry(entry: EntityId | Association): EntityId {
+  return typeof entry === 'number' ? entry : entry.to;
+}

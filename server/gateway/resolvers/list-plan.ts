@@ -16,6 +16,7 @@ import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { documentBytes } from '../memory/estimates.ts';
+import { checkIsMe } from './caller-in-where.ts';
 import type { ConnectionArguments } from './connections.ts';
 import { filterableOf, hasShortenedBound } from './filterable.ts';
 import { isForLoop, planLoop, type LoopPlan } from './loop-plan.ts';
@@ -129,6 +130,7 @@ function newPlan(
   const { since = null, until = null } = args;
   const hasTimes = association !== null && (since !== null || until !== null);
   const filter = args.where ? conditionsOf(asked, args.where, formOf) : [];
+  checkIsMe(context.declarations, type, filter);
   const stated = args.words ? [args.words, ...filter] : filter;
   const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...stated] : stated;
   const orders =

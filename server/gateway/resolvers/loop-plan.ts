@@ -1,7 +1,6 @@
 /** What the loop of `list-field.ts` needs to know about the conditions of a list. It is the same for all rows and all clients. */
 import { LRUCache } from 'lru-cache';
-import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
-import { GraphError } from '#server/graph/errors.ts';
+import { typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery, AssociatedCondition, Condition, Conditions } from '#server/graph/query/indexed-query.ts';
 import { operators } from '#server/graph/query/operators.ts';
@@ -11,9 +10,9 @@ import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import { associated } from '#server/graph/query/where.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { isClient, leadsToClient, namesClient } from '#server/graph/rules/client-conditions.ts';
+import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
 import { followsAssociation, leafConditions, nestedConditions, rewritten } from '#server/graph/rules/logic.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
-import { entityTypeName } from '#server/graph/schema-names.ts';
 import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 
 export interface LoopPlan {
@@ -45,6 +44,8 @@ export interface LoopPlan {
   readonly namesEnds: boolean;
   /** How the conditions depend on the client. Null if they do not. */
   readonly ofClient: ClientInList | null;
+  /** It is checked last. If there is one, all other members are about the conditions without it. */
+  readonly exclusion: Exclusion | null;
 }
 
 /** The entries that meet `own`, with the ends of a single association if these are then looked for in a set of the client. */
@@ -64,12 +65,29 @@ interface ClientInList {
 }
 
 export function planLoop(declarations: Declarations, list: AssociationDeclaration, stated: Conditions): LoopPlan {
-  const where = rewritten(stated, (each) => [each.kind === 'associated' ? withCombination(declarations, each) : each]);
+  const whole = planConditions(declarations, list, stated);
+  // One look-up for the list costs less than a decision for each entry.
+  const exclusion = whole.ofClient?.isKeyed === false ? exclusionIn(stated) : null;
+  if (exclusion === null) return { ...whole, exclusion };
+  const shared = planConditions(declarations, list, exclusion.shared);
+  return {
+    ...shared,
+    isDense: !shared.where.some(hasReverseLookup),
+    exclusion: { ...exclusion, where: withCombinations(declarations, exclusion.where) },
+  };
+}
+
+function planConditions(
+  declarations: Declarations,
+  list: AssociationDeclaration,
+  stated: Conditions,
+): Omit<LoopPlan, 'exclusion'> {
+  const where = withCombinations(declarations, stated);
   const search = (each: Conditions) => withCombination(declarations, associated(list, list.inverse, each));
   const isThroughList = (each: Condition): boolean =>
     leadsToClient(each) && hasReverseLookup(each) && followsList(each);
   const start = where.find(({ kind }) => kind === 'ids') ?? where.find(isThroughList);
-  const paths = pathsToClient(declarations, list.toType, stated);
+  const paths = pathsToClient(stated);
   const ofClient = paths.length > 0 && {
     isRequired: stated.some(leadsToClient),
     concerns: paths.some(followsList) ? null : ruleOfPaths(list, paths),
@@ -89,6 +107,10 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
     namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasReverseLookup(each)),
     ofClient: ofClient || null,
   };
+}
+
+function withCombinations(declarations: Declarations, where: Conditions): Conditions {
+  return rewritten(where, (each) => [each.kind === 'associated' ? withCombination(declarations, each) : each]);
 }
 
 /** Whether a loop may answer the query. It knows no rules of properties, and cannot pause in a long text. */
@@ -119,15 +141,10 @@ function followsList(condition: Condition): boolean {
 }
 
 /** The associations that lead to each `isMe`, without the other conditions. */
-function pathsToClient(declarations: Declarations, type: string, where: Conditions): Conditions {
+function pathsToClient(where: Conditions): Conditions {
   return leafConditions(where).flatMap((each): Conditions => {
-    if (each.kind === 'associated')
-      return pathsToClient(declarations, each.type, each.where).map((path) => ({ ...each, where: [path] }));
-    if (!namesClient(each)) return [];
-    const person = declarations.rules?.subject?.type;
-    if (person === undefined || isOneOf(type, person)) return [isClient];
-    const [found, wanted] = [type, person].map((name) => entityTypeName(declarations, name));
-    throw new GraphError('BAD_INPUT', `isMe is at the id of a ${found}, and tokens stand for a ${wanted}`);
+    if (each.kind === 'associated') return pathsToClient(each.where).map((path) => ({ ...each, where: [path] }));
+    return namesClient(each) ? [isClient] : [];
   });
 }
 

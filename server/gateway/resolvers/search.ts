@@ -17,13 +17,14 @@ import {
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
+import { checkIsMe, conditionsForReader } from './caller-in-where.ts';
 import { filterableOf, statedConditions } from './filterable.ts';
 import { available, listOfType } from './filtered-list.ts';
 import type { ListArguments } from './list-plan.ts';
 import type { PagingArguments } from './paging.ts';
 import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
 import type { Page } from './pages.ts';
-import type { FieldResolvers } from './resolver.ts';
+import { withTraits, type FieldResolvers } from './resolver.ts';
 
 interface SearchArguments extends PagingArguments, Pick<ListArguments, 'where' | 'thenBy'> {
   readonly text: string;
@@ -55,7 +56,7 @@ interface FoundPage {
 export function searchQuery(name: string, field: string | null): FieldResolvers {
   if (field === null) return {};
   return {
-    [field]: (_, args: SearchArguments, context, info) => {
+    [field]: withTraits({ bindsCaller: true }, (_, args: SearchArguments, context, info) => {
       // The type may be stored under a former name.
       const { type } = declaredEntity(context.declarations, name);
       const { ofPosts = false, isRanked = false } = searchedType(context.declarations, type) ?? {};
@@ -67,6 +68,7 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       }
       const asked = filterableOf(context, info, { type, association: null });
       const sought = { ...words, where: statedConditions(context, asked, args.where ?? {}), asked };
+      checkIsMe(context.declarations, type, sought.where);
       const first = pageLength(args.first);
       const after = args.after ?? null;
       const read = (args.orderBy === 'RELEVANCE' ? byRelevance : byWords)(context, sought, after);
@@ -79,7 +81,7 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
         count: () => countOf(context, sought),
         cursor: ({ cursor }) => cursor?.() ?? '',
       }).asSearch();
-    },
+    }),
   };
 }
 
@@ -221,13 +223,14 @@ type Asked =
 
 /** Fails with DATABASE_BEHIND while the words of some entities are not in the index. */
 function askIndex(
-  { reader }: OperationContext,
+  context: OperationContext,
   { type, text, where, asked, isFormer = false, ofPosts = false }: Sought,
   query: Asked,
 ): MaybePromise<StoreResult> {
   const words = { ...query, type, text, isFormer, ...(ofPosts ? { ofPosts } : { hasParts: true }) };
-  const whole: StoreQuery = where.length === 0 ? words : { ...words, where };
-  return andThen(reader.query(whole), (result) => {
+  const queryOf = (own: Conditions): StoreQuery => (own.length === 0 ? words : { ...words, where: own });
+  const found = andThen(conditionsForReader(context, where), (own) => context.reader.query(queryOf(own)));
+  return andThen(found, (result) => {
     if (result.kind !== 'index-missing') return result;
     if (asked !== null && result.property !== '@search') return available(result, asked);
     throw new GraphError(

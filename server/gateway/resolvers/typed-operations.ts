@@ -30,7 +30,7 @@ import { graphMutation, payloadEntity } from './graph-mutation.ts';
 import { deleteEntity, presentEnd, propertiesOf, versionOf } from './input-operations.ts';
 import type { InputIds, TypedInput, TypedOperations } from './input-operations.ts';
 import { lookUp, waysText } from './look-up.ts';
-import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
+import { withTraits, type FieldResolvers, type Resolver, type ResolverMap } from './resolver.ts';
 import { aggregateResolvers } from './aggregates.ts';
 import { listOfType } from './filtered-list.ts';
 import type { ListArguments } from './list-plan.ts';
@@ -59,7 +59,9 @@ export function typedResolvers(known: KnownDefinitions): ResolverMap {
 function queriesOf({ type, one, all }: EntityOperations, fields: readonly InputField[]): FieldResolvers {
   return {
     [one]: lookUp(type, fields),
-    [all]: (_, args: ListArguments, context, info) => listOfType(context, type, args, info),
+    [all]: withTraits({ bindsCaller: true }, (_, args: ListArguments, context, info) =>
+      listOfType(context, type, args, info),
+    ),
   };
 }
 

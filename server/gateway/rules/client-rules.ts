@@ -1,10 +1,12 @@
 import { bound } from '#server/graph/bound.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { boundIds, clientParameter } from '#server/graph/query/id-parameters.ts';
+import { boundConditions, boundIds, clientParameter } from '#server/graph/query/id-parameters.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { shortenedRule, variantsOf } from '#server/graph/rules/compiled-rules.ts';
 import type { CompiledRule, LastStep, LeadingToClient } from '#server/graph/rules/compiled-rules.ts';
 import type { Situation } from '#server/graph/rules/clause-conditions.ts';
+import { onWholeGraph } from '#server/graph/rules/exclusions.ts';
 import { holdsUnread, type Place } from '#server/graph/rules/restricted-list.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
@@ -73,7 +75,16 @@ export class ClientRules {
 
   /** See `shortenedRule`. It has no parameters. */
   shortened(rule: Rule): MaybePromise<Rule> {
-    return andThen(this.compiled(rule), () => shortenedRule(rule, this.conditions, this.#leading));
+    return andThen(this.compiled(rule), () => shortenedRule(this.#onWholeGraph(rule), this.conditions, this.#leading));
+  }
+
+  /** The conditions of the shortened rule. They have no parameters. */
+  conditionsOf(rule: Rule): MaybePromise<Conditions> {
+    return andThen(this.compiled(rule), ({ where }) => boundConditions(where, this.#parameters));
+  }
+
+  #onWholeGraph(rule: Rule): Rule {
+    return onWholeGraph(this.#options.declarations, rule, this.#situation.callers);
   }
 
   compiled(rule: Rule): MaybePromise<CompiledRule> {
@@ -81,7 +92,7 @@ export class ClientRules {
   }
 
   #choose(rule: Rule): MaybePromise<CompiledRule> {
-    const variants = variantsOf(this.#options.declarations, rule);
+    const variants = variantsOf(this.#options.declarations, this.#onWholeGraph(rule));
     const chosen = andThen(allOf(variants.lastSteps.map((step) => this.#readEnds(step))), () => {
       const variant = variants.variantFor(this.#situation, this.#leading);
       this.#compiled.set(rule, variant);

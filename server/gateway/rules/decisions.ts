@@ -31,11 +31,13 @@ export interface Question<Value> {
 const decisionBytes = 200;
 /** With the spare capacity of an array that has grown. */
 const idBytes = 12;
+/** The memory of conditions for each character of their JSON. */
+const jsonCharacterBytes = 4;
 
 const itself = (value: Outcome): Outcome => value;
 const shownOf = (entity: VisibleEntity | null): Outcome => entity !== null && unreadableOf(entity);
 const endsOf = (edges: readonly Association[] | null): Outcome => edges !== null && edges.map(({ to }) => to);
-const bytesOf = (value: object): number => 4 * JSON.stringify(value).length;
+const bytesOf = (value: object): number => jsonCharacterBytes * JSON.stringify(value).length;
 
 export const questions = {
   entity: (id: EntityId): Question<VisibleEntity | null> => ({ ask: (graph) => graph.entity(id), outcomeOf: shownOf }),
@@ -114,7 +116,9 @@ export class VisibilityDecision implements Decision {
   }
 
   get bytes(): number {
-    return decisionBytes + idBytes * this.#ids.length;
+    const { type } = this.#check;
+    const ofExclusion = typeof type === 'string' ? 0 : jsonCharacterBytes * (type.exclusionKey?.length ?? 0);
+    return decisionBytes + ofExclusion + idBytes * this.#ids.length;
   }
 
   /** Adds an entity if it has the same check and outcome, and returns whether it has. */

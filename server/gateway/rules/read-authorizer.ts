@@ -1,6 +1,7 @@
 import type { Declarations } from '#server/graph/declarations.ts';
 import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '#server/graph/rules/callers.ts';
+import { exclusionIn } from '#server/graph/rules/exclusions.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
@@ -69,9 +70,16 @@ export class ReadAuthorizer {
     return isOpen(stated) ? stated : andThen(this.#rules(), (rules) => rules.shortened(stated));
   }
 
-  /** The conditions of the client, as they hold in the graph that it sees. */
+  /** The conditions of the client, as they hold in the graph that it sees. They may have an exclusion. */
   asSeen(where: Conditions): MaybePromise<Conditions> {
-    return andThen(this.conditions(), (conditions) => conditions.asSeen(where));
+    const exclusion = exclusionIn(where);
+    return andThen(this.#rules(), (rules) => {
+      if (exclusion === null) return rules.conditions.asSeen(where);
+      return andThen(rules.conditionsOf(exclusion.rule), (own) => [
+        ...rules.conditions.asSeen(exclusion.shared),
+        ...own,
+      ]);
+    });
   }
 
   /** What the rules mean for this client. */

@@ -4,6 +4,8 @@
  * 1. No rule is left. The list is read as for an operator.
  * 2. The entries at its head, or all of a short list, are checked one by one. Such an answer depends only on these, so people can share it.
  * 3. The rules become conditions of a query (`visible-queries.ts`).
+ *
+ * The conditions of a query may name the client, if that is an exclusion (`exclusions.ts`). It counts as one more rule.
  */
 import {
   endsOfPrefix,
@@ -19,6 +21,7 @@ import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
+import { withClient } from '#server/graph/query/id-parameters.ts';
 import type { IndexedCountQuery, IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { pageOfList, rangeOfPage } from '#server/graph/query/page-of-list.ts';
 import { listOrder } from '#server/graph/query/property-indexes.ts';
@@ -27,6 +30,7 @@ import { ruleThresholds as limits, thresholds } from '#server/graph/query/thresh
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
+import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
 import { firstVisible, type Head } from '#server/graph/rules/first-visible.ts';
 import { namedIds } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
@@ -252,26 +256,34 @@ export class VisibleLists {
     query: QueryWithConditions,
     special?: QueryOf<'entities-of-type' | 'search' | 'count-of-type'>,
   ): Waiting<StoreResult> {
-    const left = yield* waitFor(this.#graph.restrictionOf(askedList(this.#rights, query)));
+    const exclusion = query.where === undefined ? null : exclusionIn(query.where);
+    const list = askedList(this.#rights, query);
+    const left = yield* waitFor(this.#graph.restrictionOf(exclusion ? { ...list, where: exclusion.shared } : list));
     if (left === null) return nothingFor(query);
-    if (isPlain(left)) {
+    if (isPlain(left) && exclusion === null) {
       const result = yield* special ? waitFor(this.#reader.query(special)) : this.#queries.plain(query, left);
       this.#graph.noteReadable(idsIn(result), query.type);
       return result;
     }
     if ((query.kind === 'indexed' || query.kind === 'find') && hasCheckableHead(query, left)) {
       const asked = special?.kind === 'count-of-type' ? undefined : special;
-      const page = yield* this.#fromHead(query, asked, left);
+      const page = yield* this.#fromHead(query, asked, left, exclusion);
       if (page !== null) return page;
     }
     return yield* waitFor(this.#graph.withRules(query));
   }
 
   /** Takes the page from the head of the list. Null if the head has too few visible entities. */
-  *#fromHead(query: IndexedQuery | FindQuery, special: PageQuery | undefined, left: Restriction) {
+  *#fromHead(
+    query: IndexedQuery | FindQuery,
+    special: PageQuery | undefined,
+    left: Restriction,
+    exclusion: Exclusion | null,
+  ) {
     const wanted = query.length;
     const lengthMax = Math.max(wanted, Math.min(limits.headFactor * wanted, limits.longList));
-    const asked = special ?? (yield* this.#queries.withoutRules(query, left));
+    const shared = exclusion === null ? query : { ...query, where: exclusion.shared };
+    const asked = special ?? (yield* this.#queries.withoutRules(shared, left));
     if (asked === null) return nothingFor(query);
     let head: { readonly result: StoreResult; readonly length: number } | undefined;
     const ask = (length: number): MaybePromise<NonNullable<typeof head>> => {
@@ -289,19 +301,36 @@ export class VisibleLists {
       );
     };
     const read = (length: number) => waitFor(andThen(ask(length), headOf));
-    const visible = (ids: readonly EntityId[]) => waitFor(this.#visible(query, left, ids, itself));
+    const notExcluded = (ids: readonly EntityId[]) => this.#graph.allowedAmong(exclusion?.rule ?? noRule, ids, itself);
+    const visible = (ids: readonly EntityId[]) =>
+      waitFor(andThen(this.#visible(query, left, ids, itself), notExcluded));
     const { items, isAll } = yield* firstVisible(wanted, { read, visible, lengthMax, mayGiveUp: true });
     return head && (isAll || items.length >= wanted) ? withOnly(head.result, items.slice(0, wanted)) : null;
   }
 
   /** The result of a query that depends on who the client is. */
-  *withRules(query: QueryWithConditions): Waiting<StoreResult> {
-    const left = yield* this.#leftForClient(this.#graph.restrictionOf(askedList(this.#rights, query)));
+  *withRules(stated: QueryWithConditions): Waiting<StoreResult> {
+    const exclusion = stated.where === undefined ? null : exclusionIn(stated.where);
+    const { query, restriction } = exclusion
+      ? yield* this.#withExclusion(stated, exclusion)
+      : { query: stated, restriction: this.#graph.restrictionOf(askedList(this.#rights, stated)) };
+    const left = yield* this.#leftForClient(restriction);
     if (left === null) return nothingFor(query);
     if (isPlain(left)) return yield* this.#queries.plain(query, left);
     if (query.kind !== 'count-indexed' || !isCheckable(left)) return yield* this.#queries.withRules(query, left);
     const { within, where } = query;
     return yield* this.#count(query, left, where.length === 0 && within?.isIntact === true ? within : null);
+  }
+
+  /** Puts the client into the query. If the exclusion would need rules at each entry, it takes its shortened form. */
+  *#withExclusion(stated: QueryWithConditions, { shared, where }: Exclusion) {
+    const own = withClient(where, yield* waitFor(this.#authorizer.subject()));
+    const query = { ...stated, where: [...shared, ...own] };
+    const left = yield* waitFor(this.#graph.restrictionOf(askedList(this.#rights, query)));
+    if (left === null || !own.every((each) => left.unseen.includes(each))) return { query, restriction: left };
+    const shortened = yield* waitFor(this.#authorizer.asSeen(where));
+    const unseen = left.unseen.filter((each) => !own.includes(each));
+    return { query, restriction: { ...left, where: [...left.where, ...shortened], unseen, hidesOthers: true } };
   }
 
   /** The number of visible edges of a list that is not plain. */

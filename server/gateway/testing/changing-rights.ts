@@ -6,6 +6,7 @@ import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import { emptyStoredSchema, recordTypes } from '#server/graph/stored-schema.ts';
+import { wholeAnswer } from '../execution/response-cache.ts';
 import { drawer } from './answer-comparison.ts';
 import { MemoryNode } from './memory-node.ts';
 import { schemaWith, TestGateway, textAt } from './test-gateway.ts';
@@ -57,6 +58,7 @@ const fields = {
     'properties members { totalCount }',
     'notes(orderBy: { stars: DESC }) { nodes { stars } }',
     'notesAggregate { sum { stars } }',
+    'notes(where: { voters: { none: { id: { isMe: true } } } }) { nodes { stars } }',
     'members { nodes { notes { nodes { author { phone } } } } }',
   ],
   people: [
@@ -66,6 +68,7 @@ const fields = {
     'news { totalCount }',
     'praise { totalCount }',
     'peers(where: { notes: { some: { stars: { gte: 1 } } } }) { totalCount }',
+    'news(where: { voters: { none: { id: { isMe: true } } } }) { totalCount }',
   ],
 };
 export const queries = Object.entries(fields).flatMap(([list, all]) =>
@@ -99,6 +102,12 @@ export async function forum() {
 
 export function ask(gateway: TestGateway, subject: TestGateway['subject'], query: string) {
   return Object.assign(gateway, { subject }).data(query);
+}
+
+/** From now on, who gets the answer of somebody else gets `{ isShared: true }`. */
+export function markShared({ responseCache }: TestGateway): void {
+  const setPart = responseCache.setPart.bind(responseCache);
+  responseCache.setPart = (part) => setPart(part.id === wholeAnswer ? { ...part, data: '{"isShared":true}' } : part);
 }
 
 export function randomHistory(

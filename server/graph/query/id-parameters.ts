@@ -31,3 +31,8 @@ export function boundConditions(where: Conditions, parameters: IdParameters | un
     return 'where' in each ? { ...each, where: boundConditions(each.where, parameters) } : each;
   });
 }
+
+/** The conditions with the entity of a client in place of its parameter. Null: it has none. */
+export function withClient(where: Conditions, client: EntityId | null): Conditions {
+  return boundConditions(where, new Map([[clientParameter, client === null ? [] : [client]]]));
+}

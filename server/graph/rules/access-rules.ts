@@ -58,6 +58,8 @@ export interface Rule {
   readonly openedBy?: readonly Clause[];
   /** A strict schema states no grant. This says which directive is missing. */
   readonly missing?: string;
+  /** Set if the rule stands for conditions of a client (`exclusions.ts`). It is their JSON. */
+  readonly exclusionKey?: string;
 }
 
 export function namedRightKey(type: EntityType, name: string): string {

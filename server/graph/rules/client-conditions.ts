@@ -13,6 +13,12 @@ export function namesClient(condition: Condition): boolean {
   return condition.kind === 'ids' && condition.ids[0] === clientParameter;
 }
 
+/** Whether `isClient` occurs in the condition, at any depth. */
+export function dependsOnClient(condition: Condition): boolean {
+  if (condition.kind === 'any') return condition.of.some((where) => where.some(dependsOnClient));
+  return 'where' in condition ? condition.where.some(dependsOnClient) : namesClient(condition);
+}
+
 /** Whether the condition can only hold at the client, or at an entity from which associations lead to it. */
 export function leadsToClient(condition: Condition): boolean {
   if (condition.kind === 'any') return condition.of.every((where) => where.some(leadsToClient));

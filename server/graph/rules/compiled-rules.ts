@@ -11,7 +11,7 @@ import { withJoinedSteps } from '../query/joined-steps.ts';
 import { precompiled } from '../query/scan.ts';
 import { callersIn, clausesOf, conditionsIn, mapConditions, type Clause, type Rule } from './access-rules.ts';
 import type { Situation } from './clause-conditions.ts';
-import { namesClient } from './client-conditions.ts';
+import { namesClient, plainPathOf } from './client-conditions.ts';
 import {
   isNever,
   leafConditions,
@@ -123,7 +123,9 @@ export function shortenedRule(rule: Rule, conditions: RuleConditions, leading: L
     const type = excludes ? lastStepOf(condition) : null;
     const ids = type === null ? null : leading(type);
     if (ids === null) return [condition];
-    return ids.length === 0 ? never : [{ kind: 'ids', ids }];
+    if (ids.length === 0) return never;
+    // If more is asked than that the association exists, that is only checked at these entities.
+    return plainPathOf(condition) === null ? [{ kind: 'ids', ids }, condition] : [{ kind: 'ids', ids }];
   };
   const shortened = (clause: Clause, isDenial: boolean): Clause =>
     mapConditions(clause, (where) => rewritten(where, endEarlier, isDenial));
@@ -142,10 +144,13 @@ export const excludesSomebody = oncePer((grant: Clause): boolean =>
   negatedConditions(conditionsIn(grant)).some(({ kind }) => kind === 'ids'),
 );
 
-/** The type of an association that must lead to the client. Null: the condition asks for something else, or more. */
+/**
+ * The type of an association that must lead to the client. Null: the condition asks for something else, or for more of a
+ * single association, which one look-up decides anyway.
+ */
 function lastStepOf(condition: Condition): AssociationType | null {
-  const isLast = condition.kind === 'associated' && condition.where.length === 1 && condition.where.some(namesClient);
-  return isLast ? condition.association : null;
+  if (condition.kind !== 'associated' || !condition.where.some(namesClient)) return null;
+  return condition.where.length === 1 || condition.newest !== 1 ? condition.association : null;
 }
 
 function parameterOf({ associations }: Declarations, type: AssociationType): EntityId {
