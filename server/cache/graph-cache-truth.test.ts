@@ -241,6 +241,10 @@ class Run {
       const newest = truth?.list(key.from, key.type, 1).edges[0];
       for (const name of ['to', 'time'] as const)
         expect(cache.newest(key.from, key.type, name), 'was answered').toBeOneOf([undefined, newest?.[name] ?? null]);
+      if (newest === undefined) return;
+      const rest = truth?.list(key.from, key.type, key.length + 1).edges.slice(1) ?? [];
+      expect(cache.ends(key.from, key.type, key.length, newest)?.ids).toBeOneOf([undefined, rest.map(({ to }) => to)]);
+      expect(cache.newest(key.from, key.type, 'time', newest)).toBeOneOf([undefined, rest[0]?.time ?? null]);
     }
   }
 

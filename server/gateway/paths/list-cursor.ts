@@ -1,0 +1,163 @@
+/** One of the last lists, read in the order of time from the start of a range. It reads more only when it is asked to. */
+import { bound } from '#server/graph/bound.ts';
+import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
+import type { Association, ListPosition } from '#server/graph/entity.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { growth, prefixLengthMax } from '../context/edges-after.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { readPage, readPageBackwards, type Page } from '../resolvers/pages.ts';
+import { newEntry, type Entry, type Range } from './entries.ts';
+import type { PathReader } from './path-reader.ts';
+import { waysOfList, type Lists } from './reached.ts';
+
+/** After this many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
+const hiddenMax = bound(16, { small: 1 });
+/** With `since`, a list is begun with at most this many edges. A count asks for a thousand entries, but few are usually that recent. */
+const recentEdges = bound(8, { small: 1 });
+
+/** What the lists of one merge share. */
+export interface Merged {
+  readonly reader: PathReader;
+  readonly range: Range;
+  /** Each list is read from here, exclusive. Undefined: from its end. */
+  readonly after: ListPosition | undefined;
+  readonly listCount: number;
+  /** How many entries were hidden, by the owners of their lists. */
+  readonly hidden: ReadonlyMap<EntityId, number>;
+}
+
+const nothingRead: ListEnds = { ids: [], times: [], complete: false };
+
+export class ListCursor {
+  /** The position of its next entry if `isKnown`. Otherwise a position that does not come after that. */
+  time: number;
+  to: number;
+  readonly from: EntityId;
+  readonly #merged: Merged;
+  readonly #lists: Lists;
+  readonly #nth: number;
+  #ends = nothingRead;
+  #at = 0;
+  /** How many edges were last asked for. */
+  #length = 0;
+  /** What `readAhead` has read. */
+  #ahead: ListEnds | null = null;
+
+  /** `time`: that of its first entry, or infinite if that is not known. */
+  constructor(merged: Merged, lists: Lists, nth: number, time: number) {
+    this.time = time;
+    this.to = merged.range.sign * Infinity;
+    this.from = lists.owners.ids[nth] ?? (0 as EntityId);
+    this.#merged = merged;
+    this.#lists = lists;
+    this.#nth = nth;
+  }
+
+  get isKnown(): boolean {
+    return this.#at < this.#ends.ids.length;
+  }
+
+  get isDone(): boolean {
+    return this.#ends.complete && !this.isKnown;
+  }
+
+  /** Whether only the time of its first entry is known. */
+  get isAtHead(): boolean {
+    return this.#ends === nothingRead && Number.isFinite(this.time);
+  }
+
+  /** Whether it needs a further read after at most one more entry. */
+  get isShort(): boolean {
+    return !this.#ends.complete && this.#ahead === null && this.#at + 1 >= this.#ends.ids.length;
+  }
+
+  /** The next entry, which must be known. It may be hidden. */
+  take(): Entry {
+    const entry = newEntry(
+      this.time,
+      this.#ends.ids[this.#at] ?? this.from,
+      this.from,
+      this.#lists.step.type,
+      waysOfList(this.#lists, this.#nth),
+    );
+    this.#moveTo(this.#at + 1);
+    return entry;
+  }
+
+  /** Reads only the end of its first entry. Many lists may begin at one time, as after an import. */
+  readHead(): MaybePromise<void> {
+    const { after, reader } = this.#merged;
+    return andThen(reader.unfiltered.newest(this.from, this.#lists.step.type, 'to', after), (to) => {
+      this.#ends =
+        to === null ? { ...nothingRead, complete: true } : { ids: [to], times: [this.time], complete: false };
+      this.#moveTo(0);
+    });
+  }
+
+  /** Reads further entries. No page needs more than `needed` of them. Returns false if the rest of the list is lost. */
+  readMore(needed: number): MaybePromise<boolean> {
+    const ends = this.#ahead ?? this.#read(needed);
+    this.#ahead = null;
+    return andThen(ends, (more) => {
+      const [{ sign }, last] = [this.#merged.range, this.#last];
+      let at = 0;
+      // A prefix repeats what was read before.
+      while (
+        last !== undefined &&
+        at < more.ids.length &&
+        sign * ((more.times[at] ?? 0) - last.time || (more.ids[at] ?? 0) - last.to) >= 0
+      )
+        at++;
+      // Later commits have removed all edges of a page, so nothing shows where the list goes on.
+      const isLost = more.ids.length === 0 && !more.complete;
+      this.#ends = isLost ? { ...more, complete: true } : more;
+      this.#moveTo(at);
+      return !isLost;
+    });
+  }
+
+  /** The same in advance, so that the cache misses of several lists are one fill. */
+  readAhead(needed: number): MaybePromise<void> {
+    return andThen(this.#read(needed), (ends) => void (this.#ahead = ends));
+  }
+
+  /** The last edge that was read. */
+  get #last(): ListPosition | undefined {
+    const [to, time] = [this.#ends.ids.at(-1), this.#ends.times.at(-1)];
+    return to === undefined || time === undefined ? undefined : { time, to };
+  }
+
+  #moveTo(at: number): void {
+    const { ids, times } = this.#ends;
+    const nth = Math.min(at, ids.length - 1);
+    this.#at = at;
+    this.time = times[nth] ?? this.time;
+    // Other lists may have the same position as its last edge. They come first.
+    this.to = (ids[nth] ?? 0) - (at > nth ? this.#merged.range.sign / 2 : 0);
+  }
+
+  #read(needed: number): MaybePromise<ListEnds> {
+    const { after, hidden, listCount, range, reader } = this.#merged;
+    const [{ from }, { type }, last, before] = [this, this.#lists.step, this.#last, this.#length];
+    const share = Math.min(
+      Math.max(Math.ceil(needed / listCount), growth),
+      range.since === null ? Infinity : recentEdges,
+    );
+    const length = (this.#length =
+      before === 0 ? share : Math.min(growth * before, before + Math.max(needed, before >> 1)));
+    const request = { from, type, first: Math.min(length, prefixLengthMax / 4), after: last ?? after ?? null };
+    const ends =
+      range.sign < 0
+        ? andThen(readPageBackwards(reader.visible, { ...request, since: range.since }), endsOfPage)
+        : last !== undefined && (hidden.get(from) ?? 0) >= hiddenMax
+          ? andThen(readPage(reader.visible, request), endsOfPage)
+          : after === undefined && length <= prefixLengthMax
+            ? reader.unfiltered.ends(from, type, Math.max(length, this.#ends.ids.length + 1))
+            : reader.unfiltered.ends(from, type, request.first, last ?? after);
+    return andThen(ends, (read) => reader.charged(read));
+  }
+}
+
+function endsOfPage({ edges, hasNextPage }: Page<Association>): ListEnds {
+  return endsOfPrefix({ edges, complete: !hasNextPage });
+}
