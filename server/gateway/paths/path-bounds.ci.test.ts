@@ -1,5 +1,6 @@
 // Goal: each bound of lists along paths holds at its value, and nothing is left out in silence. Method: graphs in memory of just that size.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { Reader } from '../context/reader.ts';
 import { PathGraph, pathSchema, type Link } from '../testing/path-graph.ts';
 import { at, type Data } from '../testing/test-gateway.ts';
 
@@ -115,7 +116,7 @@ test.each([
   },
 );
 
-test('except fails beyond 10,000 entities, unless it can be traced back', async () => {
+test('except has no limit of its own', async () => {
   const graph = await graphWith(10_002, (post, index) => [
     [index < 10_001 ? 'bob' : 'ada', 'wrote', post, index],
     ...(index < 10_000 ? [['ada', 'boosts', post, index] as const] : []),
@@ -125,22 +126,18 @@ test('except fails beyond 10,000 entities, unless it can be traced back', async 
     ['ada', 'boosts', 'p10001', 20_000],
     ['ada', 'mutes', 'bob', 0],
   ]);
-  expect(await errorOf(graph, '{ person(name: "ada") { fresh { nodes { name } } } }')).toBe(
-    'LIMIT_EXCEEDED: the step boosts in except leads to more than 10000 entities',
-  );
+  expect(await listOf(graph, 'fresh { isCut nodes { name } }')).toEqual({ isCut: false, nodes: [] });
   expect(await listOf(graph, 'unmuted { nodes { name } }')).toEqual({ nodes: nodes('p10001') });
 });
 
-test('a repeated step reaches 10,000 entities, whatever the width, and fails beyond them', async () => {
+test('a repeated step reaches 10,000 entities, whatever the width, and says if there are more', async () => {
   const graph = await graphWith(10_002, (post, index) =>
     index === 0 ? [] : [[post, 'answers', `p${index - 1}`, index]],
   );
   const root = 'above(orderBy: { distance: DESC }, first: 1) { isCut edges { distance node { name } } }';
   const edges = [{ distance: 10_000, node: { name: 'p0' } }];
   expect(await listOf(graph, root, 'post(name: "p10000")')).toEqual({ isCut: false, edges });
-  expect(await errorOf(graph, `{ post(name: "p10001") { ${root} } }`)).toBe(
-    'LIMIT_EXCEEDED: the step replyOf+ leads to more than 10000 entities',
-  );
+  expect(await listOf(graph, root, 'post(name: "p10001")')).toMatchObject({ isCut: true, edges: [{}] });
 });
 
 test('the edges that are read count as look-ups', async () => {
@@ -175,6 +172,23 @@ test('far from the heads of two lists, each end still comes once, and knows all 
       .filter((_, index) => index % 2 === rest)
       .toReversed();
   expect(seen).toEqual([0, 1].flatMap((rest) => every(rest).map((name) => ({ pathCount: 2 - rest, node: { name } }))));
+});
+
+test('a later page reads as many edges as an earlier one', async () => {
+  const graph = new PathGraph(served);
+  const [authors, posts] = [names('a', 50), names('p', 2_000)];
+  await graph.create('Person', ['ada', ...authors]);
+  await graph.create('Post', posts);
+  await graph.link(authors.map((author) => ['ada', 'follows', author, 0]));
+  await graph.link(posts.map((post, index) => [`a${index % 50}`, 'wrote', post, index]));
+  using ends = vi.spyOn(Reader.prototype, 'ends');
+  const readBefore = async (until: number): Promise<number> => {
+    ends.mockClear();
+    const page = await listOf(graph, `feed(until: ${timeText(until)}) { nodes { name } }`);
+    expect(page).toEqual({ nodes: nodes(...posts.slice(until - 20, until).toReversed()) });
+    return ends.mock.calls.reduce((sum, [, type, length]) => sum + (type === 'wrote' ? length : 0), 0);
+  };
+  expect([await readBefore(1_980), await readBefore(1_020)]).toEqual([84, 84]);
 });
 
 test('a first page reads one edge of most lists, in a few fills', async () => {
