@@ -85,6 +85,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   await trial.checkRankings(draws.aside);
   if (draws.hasListConditions) await trial.checkListsAlongPaths();
   if (draws.hasPrivateDefaults) await trial.checkPrivateValues(draws.aside);
+  await trial.checkExclusions(draws.aside);
   const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
   if (fewer === undefined) return;
   trial.deploy(fewer);
@@ -184,6 +185,15 @@ class Trial {
       select,
       where: new QueryDraws(draws, this.graph).aboutPrivate(type),
     }));
+  }
+
+  /** Everybody sends the same query, so that they share its cached parts. */
+  async checkExclusions(draws: Draws): Promise<void> {
+    const queryOf = (name: string): Query => new QueryDraws(draws, this.graph).excluding(name);
+    const queries = new Map(this.graph.app.types.map(({ name }) => [name, queryOf(name)]));
+    this.#gateway.asText = true;
+    await this.#checkForAll((type) => queries.get(type) ?? expect.fail(type));
+    this.#gateway.asText = false;
   }
 
   /** Compares one query of each type for everybody. */

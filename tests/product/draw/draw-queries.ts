@@ -178,6 +178,27 @@ export class QueryDraws {
     return aboutClient ?? this.condition(type);
   }
 
+  /** All entities of a type, or some of their lists, without those that lead to the client, as in "not muted by me". */
+  excluding(type: string): Query {
+    const draws = this.#draws;
+    const { app } = this.#graph;
+    const list = (of: string): List => {
+      const exclusion: Condition = { kind: 'not', of: [this.#aboutClient(of, 2)] };
+      const where: Condition = draws.chance(0.6) ? exclusion : { kind: 'and', of: [exclusion, this.condition(of, 1)] };
+      return { ...this.#list(of, 0, 0.5), where };
+    };
+    if (draws.chance(0.4)) return { kind: 'list', type, ...list(type) };
+    const lists = [
+      ...app.throughs.filter((each) => each.type === type),
+      ...readFieldsOf(app, type).filter(({ isSingle }) => !isSingle),
+    ];
+    const fields = draws
+      .shuffled(lists.filter(({ to }) => to !== 'Entity' && !abstractOf(app, to)))
+      .slice(0, 2)
+      .map(({ name: field, to }) => ({ field, ...list(to) }));
+    return { kind: 'list', type, select: { properties: [], fields } };
+  }
+
   /** A condition that has `isMe`, at most so many associations away. */
   #aboutClient(type: string, stepsLeft: number): Condition {
     const draws = this.#draws;
