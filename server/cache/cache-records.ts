@@ -174,7 +174,7 @@ export class CacheRecords {
   /** The newest edges; `length` of them at most. */
   prefixAt(record: number, length: number): ListPrefix {
     const held = this.lengthAt(record);
-    const edges = this.#lists.newest(this.#ownerOf(record), this.#second(record), length);
+    const edges = this.#lists.head(this.#ownerOf(record), this.#second(record), length);
     return { edges, complete: this.isComplete(record) && length >= held };
   }
 
@@ -182,13 +182,13 @@ export class CacheRecords {
     return this.#lists.ends(this.#second(record), length, this.isComplete(record), after);
   }
 
-  newestAt<Name extends keyof ListPosition>(
+  newest<Name extends keyof ListPosition>(
     record: number,
     name: Name,
     after?: ListPosition,
   ): ListPosition[Name] | null | undefined {
-    if (after === undefined) return this.#lists.ofNewest(this.#second(record), name);
-    return this.#lists.ofNewestAfter(this.#second(record), name, after) ?? (this.isComplete(record) ? null : undefined);
+    if (after === undefined) return this.#lists.newest(this.#second(record), name);
+    return this.#lists.newestAfter(this.#second(record), name, after) ?? (this.isComplete(record) ? null : undefined);
   }
 
   /** An edge of a list, or null if the prefix does not hold it. */

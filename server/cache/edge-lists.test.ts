@@ -50,7 +50,7 @@ test('a packed prefix is rolled forward as a plain one is', () => {
         step.kind === 'remove'
           ? lists.remove(list, association.to)
           : lists.put(list, association, { complete, isNew }).position;
-      expect(lists.newest(owner, list, 1000)).toEqual((plain as { prefix: ListPrefix }).prefix.edges);
+      expect(lists.head(owner, list, 1000)).toEqual((plain as { prefix: ListPrefix }).prefix.edges);
     }
     // Edges that left the prefix take no memory any more.
     expect(lists.bytes(list)).toBe(lists.bytes(lists.add((plain as { prefix: ListPrefix }).prefix.edges)));
@@ -84,7 +84,7 @@ test('every edge of a long list is found after each change', () => {
         };
         list = lists.put(list, edge(to, times[kind] ?? 1), { complete, isNew: false }).position;
       }
-      const held = new Map(lists.newest(owner, list, Infinity).map((each) => [each.to, each.time]));
+      const held = new Map(lists.head(owner, list, Infinity).map((each) => [each.to, each.time]));
       expect(ends.filter((end) => lists.edge(owner, list, end)?.time !== held.get(end))).toEqual([]);
     }
   });
@@ -105,14 +105,14 @@ test('a complete list that outgrows its bound drops its oldest edges and is comp
     complete: false,
   });
   expect(found()).toEqual(edges.slice(5_000, 5_100));
-  const held = lists.newest(owner, list, edgesHeldMax);
+  const held = lists.head(owner, list, edgesHeldMax);
   expect(held.length).toBeLessThan(edgesHeldMax);
   expect(held.length, 'a path follows up to 10,000').toBeGreaterThan(10_000);
   expect(held.slice(0, 3).map(({ to }) => to)).toEqual([40_000, 20_000, 19_999]);
   // A dropped edge loses its properties: when it is put again without any, it has none.
   const bytes = lists.bytes(list);
   lists.put(list, edge(20_000 - edgesHeldMax + 1, 50_000), { complete: false, isNew: false });
-  expect(lists.newest(owner, list, 1)[0]?.properties).toEqual({});
+  expect(lists.head(owner, list, 1)[0]?.properties).toEqual({});
   expect(lists.bytes(list) - bytes).toBeLessThan(60);
 });
 
@@ -143,7 +143,7 @@ test('more edges than are held at most are cut when they come', () => {
 test('the empty list takes no memory', () => {
   const lists = new EdgeLists();
   const list = lists.add([]);
-  expect([lists.bytes(list), lists.length(list), lists.newest(owner, list, 5)]).toEqual([0, 0, []]);
+  expect([lists.bytes(list), lists.length(list), lists.head(owner, list, 5)]).toEqual([0, 0, []]);
 });
 
 test('lists that shrink to one edge and grow again stay apart, with shared and with own properties', () => {
@@ -167,7 +167,7 @@ test('lists that shrink to one edge and grow again stay apart, with shared and w
           edges: [put, ...others],
         });
     }
-    for (const { list, edges } of held.values()) expect(lists.newest(owner, list, 5)).toEqual(edges);
+    for (const { list, edges } of held.values()) expect(lists.head(owner, list, 5)).toEqual(edges);
   });
   fc.assert(property);
 });

@@ -103,7 +103,7 @@ export class EdgeLists {
     return isSingle(list) ? 1 : edgesIn(this.#get(list));
   }
 
-  newest(owner: Owner, list: number, length: number): Association[] {
+  head(owner: Owner, list: number, length: number): Association[] {
     const packed = this.#get(list);
     // oxlint-disable-next-line unicorn/no-new-array -- An array that grows by `push` would take more memory than a few edges.
     const edges = new Array<Association>(Math.min(length, edgesIn(packed)));
@@ -130,14 +130,14 @@ export class EdgeLists {
   }
 
   /** One member of the newest edge beyond a position. Null if the prefix has none. */
-  ofNewestAfter(list: number, name: keyof ListPosition, after: ListPosition): EntityId | null {
+  newestAfter(list: number, name: keyof ListPosition, after: ListPosition): EntityId | null {
     const packed = this.#get(list);
     const offset = offsetFor(packed, after) - numbersPerEdge;
     return offset < 0 ? null : asId(packed[offset + (name === 'to' ? 0 : 1)] ?? 0);
   }
 
   /** One member of the newest edge, or null if there is none. */
-  ofNewest<Name extends keyof ListPosition>(list: number, name: Name): ListPosition[Name] | null {
+  newest<Name extends keyof ListPosition>(list: number, name: Name): ListPosition[Name] | null {
     if (list === nowhere) return null;
     const nth = name === 'to' ? 0 : 1;
     const number = isSingle(list) ? this.#singles.numberAt(list, nth) : this.#packed.get(list).at(nth - numbersPerEdge);

@@ -178,7 +178,7 @@ export class GraphCache implements GraphView {
   newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name, after?: ListPosition) {
     const record = this.#records.listRecord(from, type);
     if (record < 0) return this.coverage.isEmpty(from, type) ? this.#counted(null) : undefined;
-    const value = this.#reached(record) ? this.#records.newestAt(record, name, after) : undefined;
+    const value = this.#reached(record) ? this.#records.newest(record, name, after) : undefined;
     return value === undefined ? undefined : this.#counted(value);
   }
 

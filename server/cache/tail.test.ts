@@ -77,7 +77,7 @@ test('a mutation and an entity whose numbers are the same are told apart', () =>
   append(tail, entry(2, [count(1, 'friend', 1)], { key }));
   expect(tail.outcome(key)).toMatchObject({ key, index: 2 });
   expect(tail.touched({ kind: 'entity', id: twin }, at(0))).toEqual([removed]);
-  expect(tail.newest({ kind: 'entity', id: twin })).toEqual(removed);
+  expect(tail.lastEffect({ kind: 'entity', id: twin })).toEqual(removed);
 });
 
 test('trimming takes the oldest beyond the bounds, and never what must be kept', () => {
@@ -195,7 +195,7 @@ function compare(options: { readonly tail: Tail; readonly plain: DecodedTail; re
   }
   for (const key of keysOf(history)) {
     const touched = plain.touched(key, horizon);
-    expect(tail.newest(key), JSON.stringify(key)).toEqual(touched.at(-1) ?? null);
+    expect(tail.lastEffect(key), JSON.stringify(key)).toEqual(touched.at(-1) ?? null);
     expect(tail.allTouched(key), JSON.stringify(key)).toEqual(touched);
   }
   for (const { index } of history.entries)
@@ -238,7 +238,7 @@ test('an effect of a record with thousands of them is found without reading the 
     entry(1, [...people.map((from) => put(from, 'friend', 1)), ...people.map((from) => count(from, 'friend', from))]),
   );
   for (const from of [1, 7_777, 20_000]) {
-    expect(tail.newest({ kind: 'count', from: id(from), type: 'friend' })).toEqual(count(from, 'friend', from));
+    expect(tail.lastEffect({ kind: 'count', from: id(from), type: 'friend' })).toEqual(count(from, 'friend', from));
     expect(tail.allTouched({ kind: 'list', from: id(from), type: 'friend', length: 9 })).toHaveLength(1);
   }
 });

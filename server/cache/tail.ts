@@ -178,7 +178,7 @@ export class Tail {
   }
 
   /** The last effect up to an index that concerns a key; null if there is none. Undefined if finding it would take too long. */
-  newest(key: CacheKey, upTo = this.lastIndex): Effect | null | undefined {
+  lastEffect(key: CacheKey, upTo = this.lastIndex): Effect | null | undefined {
     let newest: Effect | null | undefined = null;
     let passed = 0;
     this.#touched.visit(touchOfKey(key), this.#horizon, (index, offset) => {

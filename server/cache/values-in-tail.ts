@@ -24,7 +24,7 @@ export function rollForward(value: CacheValue, effects: readonly Effect[]): Cach
  */
 export function valueInTail(key: CacheKey, tail: Tail): CacheValue | undefined {
   if (key.kind !== 'list') {
-    const newest = tail.newest(key);
+    const newest = tail.lastEffect(key);
     if (newest !== null) return newest === undefined ? undefined : valueOf(newest);
   }
   if (key.kind === 'entity' || key.kind === 'unique' || tail.created(key.from) === null) return undefined;
@@ -135,7 +135,7 @@ export class PastValues {
     if (isCreation(next.effect)) return absentValue(key);
     const replaced = this.#replacedAt(next);
     if (replaced !== undefined) return replaced.value;
-    const last = this.#tail.newest(key, index);
+    const last = this.#tail.lastEffect(key, index);
     if (last === undefined) return undefined;
     if (last !== null) return valueOf(last);
     // Everything about an entity that was created in the tail is in the tail.

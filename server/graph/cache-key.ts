@@ -38,6 +38,14 @@ export function endsOfPrefix({ edges, complete }: ListPrefix): ListEnds {
   return { ids: edges.map(({ to }) => to), times: edges.map(({ time }) => time), complete };
 }
 
+/** One member of the newest edge, for a reader that has only edges. Null if there is none. */
+export function newestOfPrefix<Name extends keyof ListPosition>(
+  { edges }: ListPrefix,
+  name: Name,
+): ListPosition[Name] | null {
+  return edges[0]?.[name] ?? null;
+}
+
 /** Reads cached lists without an object for each edge. Undefined is no miss: ask for the edges instead. `after`: only the edges beyond this position count. */
 export interface CachedEnds {
   ends(from: EntityId, type: AssociationType, length: number, after?: ListPosition): ListEnds | undefined;

@@ -218,6 +218,7 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
     entity: (id) => byId.get(id) ?? null,
     association: (from, type, to) => listOf(from, type).find((edge) => edge.to === to) ?? null,
     list: (from, type) => ({ edges: listOf(from, type), complete: true }),
+    newest: (from, type) => listOf(from, type)[0]?.to ?? null,
   };
   return { entities, graph, listOf, entry: entryWith(1, effects) };
 }

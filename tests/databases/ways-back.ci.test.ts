@@ -94,6 +94,7 @@ it('a scan finds what a walk through all entries does', () => {
       ...unmetered,
       entity: entityOf,
       association: (from, name, to) => listOf(from, name).find((edge) => edge.to === to) ?? null,
+      newest: (from, name) => listOf(from, name)[0]?.to ?? null,
       list: (from, name, length) => ({
         edges: listOf(from, name).slice(0, length),
         complete: listOf(from, name).length < length,

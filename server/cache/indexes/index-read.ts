@@ -1,5 +1,5 @@
 import { bound } from '#server/graph/bound.ts';
-import type { CachedEnds, CacheKey, ListPrefix } from '#server/graph/cache-key.ts';
+import { newestOfPrefix, type CachedEnds, type CacheKey, type ListPrefix } from '#server/graph/cache-key.ts';
 import { dependencyOnKey, type Dependency, type OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
@@ -59,7 +59,7 @@ interface CachedEdges {
 export interface IndexedGraph {
   readonly declarations: IndexDeclarations;
   readonly indexes: CachedIndexes;
-  readonly view: GraphView & Partial<CachedEnds>;
+  readonly view: GraphView & CachedEnds;
   /** Seeks in the lists of `view`. Without it, a list is only read from its head. */
   readonly edges?: CachedEdges | undefined;
   /** Whether the cache has all entities of the type. */
@@ -226,16 +226,16 @@ export class IndexRead implements ScannedGraph {
     return this.#read({ kind: 'list', from, type, length }, prefix, 1 + edges / edgesPerStep);
   }
 
-  onlyEnd(from: EntityId, type: AssociationType): EntityId | null | undefined {
-    const end = this.reason === null ? this.graph.view.newest?.(from, type, 'to') : undefined;
+  newest(from: EntityId, type: AssociationType): EntityId | null | undefined {
+    const end = this.reason === null ? this.graph.view.newest(from, type, 'to') : undefined;
     if (end !== undefined) return this.#read({ kind: 'list', from, type, length: 1 }, end, 1);
     const prefix = this.list(from, type, 1);
-    return prefix && (prefix.edges[0]?.to ?? null);
+    return prefix && newestOfPrefix(prefix, 'to');
   }
 
   /** The ends of `list`. */
   ends(from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined {
-    const ids = this.reason === null ? this.graph.view.ends?.(from, type, length)?.ids : undefined;
+    const ids = this.reason === null ? this.graph.view.ends(from, type, length)?.ids : undefined;
     if (ids === undefined) return this.list(from, type, length)?.edges.map(({ to }) => to);
     return this.#read({ kind: 'list', from, type, length }, ids, 1 + ids.length / edgesPerStep);
   }

@@ -43,8 +43,7 @@ function reachOf(read: IndexRead, condition: Condition, bounds: Bounds): Reach |
     const size = read.cachedCount({ from, association: inverse });
     if (size === undefined || !read.charge(1 / readPerStep)) return null;
     const { view } = read.graph;
-    const ids = () =>
-      view.ends?.(from, inverse, size)?.ids ?? view.list(from, inverse, size)?.edges.map(({ to }) => to);
+    const ids = () => view.ends(from, inverse, size)?.ids ?? view.list(from, inverse, size)?.edges.map(({ to }) => to);
     return { size, ids: () => ids() ?? [] };
   };
   const ends = smallestReach(read, condition.where, { lengthMax, sizeMax: lengthMax });

@@ -15,7 +15,7 @@ interface Lists {
   query(query: StoreQuery): MaybePromise<StoreResult>;
 }
 
-interface Wanted {
+export interface WantedEdges {
   readonly from: EntityId;
   readonly type: AssociationType;
   readonly length: number;
@@ -25,7 +25,7 @@ interface Wanted {
 /** The newest edges beyond a position. Near the head it loads a prefix, since that is cached for all clients, and a page is not. */
 export function edgesAfter(
   reader: Lists,
-  wanted: Wanted,
+  wanted: WantedEdges,
   prefixLength = growth * wanted.length,
 ): MaybePromise<ListPrefix> {
   const { from, type, length, after } = wanted;

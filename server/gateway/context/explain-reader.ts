@@ -36,6 +36,10 @@ export class ExplainReader extends Reader {
     return this.#noteKey('edges', super.storedList(from, type, length));
   }
 
+  protected override storedEnds(): null {
+    return null;
+  }
+
   protected override resultIn(session: ReadSession, query: StoreQuery): StoreResult | undefined {
     return this.#noteQuery(query, super.resultIn(session, query));
   }

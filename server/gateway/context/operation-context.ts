@@ -23,7 +23,7 @@ import { admitCaller } from '../rules/admit-caller.ts';
 import type { AsyncFunctions } from './async-functions.ts';
 import type { CallReads } from './call-reads.ts';
 import type { Caller, CallerCheck } from './caller.ts';
-import type { IdsCache, IdsKey } from './ids-cache.ts';
+import type { EntryIds, IdsCache, IdsKey } from './ids-cache.ts';
 import type { ExplainedLists } from './explain-lists.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
@@ -170,7 +170,7 @@ export class OperationContext {
   }
 
   /** See `IdsCache`. */
-  sharedIds(key: IdsKey, read: () => readonly EntityId[]): readonly EntityId[] {
+  sharedIds(key: IdsKey, read: () => EntryIds): EntryIds {
     return this.#options.idsCache?.idsOf(key, read) ?? read();
   }
 
@@ -209,10 +209,10 @@ export class OperationContext {
     );
   }
 
-  /** The same for its end. */
-  onlyEnd(from: EntityId, type: string): MaybePromise<EntityId | null> {
+  /** The end of the newest edge of a list, if the client may read that edge. */
+  newest(from: EntityId, type: string): MaybePromise<EntityId | null> {
     const { reader } = this;
-    return reader instanceof VisibleGraph ? reader.newestEnd(from, type) : reader.newest(from, type, 'to');
+    return reader instanceof VisibleGraph ? reader.newest(from, type) : reader.newest(from, type, 'to');
   }
 
   /** Spares entities their own check of the rules. They must be visible ends of such associations. */

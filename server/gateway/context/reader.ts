@@ -1,6 +1,13 @@
 import { noClient } from '#consensus/collections/fair-queue.ts';
 import DataLoader from 'dataloader';
-import { cacheKeyText, endsOfPrefix, fillWeightMax, portionsOf, weightOf } from '#server/graph/cache-key.ts';
+import {
+  cacheKeyText,
+  endsOfPrefix,
+  fillWeightMax,
+  newestOfPrefix,
+  portionsOf,
+  weightOf,
+} from '#server/graph/cache-key.ts';
 import type { CachedEnds, ListEnds, ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -9,7 +16,7 @@ import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/g
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { loopThresholds } from '#server/graph/query/thresholds.ts';
-import { edgesAfter } from './edges-after.ts';
+import { edgesAfter, type WantedEdges } from './edges-after.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice } from './time-slices.ts';
@@ -280,14 +287,22 @@ export class Reader {
     after?: ListPosition,
   ): MaybePromise<ListPosition[Name] | null> {
     const cached = this.#cachedEnds?.newest(from, type, name, after);
-    if (cached === undefined) return newestOf(edgesAfter(this, { from, type, length: 1, after }), name);
+    if (cached === undefined) return this.#newestOfEdges({ from, type, length: 1, after }, name);
     this.#noteList(from, type);
     return cached;
   }
 
-  /** Null if lists must be read as edges. That holds for every subclass, whose lists may differ from the cached ones. */
+  /** Apart from `newest`, where its closure would take memory at every hit. */
+  #newestOfEdges<Name extends keyof ListPosition>(
+    wanted: WantedEdges,
+    name: Name,
+  ): MaybePromise<ListPosition[Name] | null> {
+    return andThen(edgesAfter(this, wanted), (prefix) => newestOfPrefix(prefix, name));
+  }
+
+  /** Null if lists must be read as edges. */
   get #cachedEnds(): CachedEnds | null {
-    return this.constructor === Reader && this.#failures === null && this.#isPlain ? this.#session : null;
+    return this.#failures === null && this.#isPlain ? this.storedEnds() : null;
   }
 
   #noteList(from: EntityId, type: AssociationType): void {
@@ -367,6 +382,11 @@ export class Reader {
 
   protected storedList(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     return this.#look(finders.list, { kind: 'list', from, type, length });
+  }
+
+  /** The lists of `storedList` as ids. A subclass that overrides that method returns null here. */
+  protected storedEnds(): CachedEnds | null {
+    return this.#session;
   }
 
   protected storedQuery(query: StoreQuery): MaybePromise<StoreResult> {
@@ -539,13 +559,6 @@ export function mapKeepingErrors<Item, Value>(
       return asError(error);
     }
   });
-}
-
-export function newestOf<Name extends keyof ListPosition>(
-  list: MaybePromise<ListPrefix>,
-  name: Name,
-): MaybePromise<ListPosition[Name] | null> {
-  return andThen(list, ({ edges }): ListPosition[Name] | null => edges[0]?.[name] ?? null);
 }
 
 function asError(error: unknown): Error {

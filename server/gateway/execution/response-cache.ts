@@ -13,6 +13,7 @@ import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
 import type { Decision } from '../rules/decisions.ts';
+import type { EntryIds } from '../context/ids-cache.ts';
 import type { Reuse } from '../context/reuse.ts';
 
 /** Responses to longer requests are not cached: making the key takes time even if the cache has nothing. */
@@ -116,9 +117,7 @@ interface Part extends Cached, PartKey {
 }
 
 /** See `IdsCache`. */
-interface CachedIds extends Part {
-  readonly ids: readonly EntityId[];
-}
+interface CachedIds extends Part, EntryIds {}
 
 export interface CachedPart extends Part, CachedText {
   /** It is true for the clients that agree with all of them. */
@@ -137,7 +136,7 @@ type Entry = CachedResponse | CachedPart | CachedIds;
 
 function bytesOf(cached: Entry, key: string | number): number {
   const ofKey = textBytes('variant' in cached ? cached.variant : String(key));
-  const ofData = 'ids' in cached ? idBytes * cached.ids.length : textBytes(cached.data);
+  const ofData = 'ids' in cached ? idBytes * (cached.ids.length + cached.ends.length) : textBytes(cached.data);
   const ofDecisions = 'decisions' in cached ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, 0) : 0;
   return bytesOfEach + ofKey + ofData + ofDecisions + 8 * cached.dependencies.length;
 }

@@ -1,7 +1,6 @@
 import type { ReadSession } from '#server/cluster/node-service.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import type { IdsKey, IdsCache } from '../context/ids-cache.ts';
+import type { EntryIds, IdsKey, IdsCache } from '../context/ids-cache.ts';
 import type { Reader } from '../context/reader.ts';
 import { newSelection } from './operation-program.ts';
 import { CacheBenefit, type ResponseCache } from './response-cache.ts';
@@ -26,23 +25,24 @@ export class SharedIds implements IdsCache {
     this.#session = session;
   }
 
-  idsOf({ association, from, question }: IdsKey, read: () => readonly EntityId[]): readonly EntityId[] {
+  idsOf({ association, from, question }: IdsKey, read: () => EntryIds): EntryIds {
     const { selection, benefit } = sharingOf(association);
     const key = { selection, id: from, variant: question };
     const cached = this.#cache.findPart(key, this.#session);
     if (cached !== null && 'ids' in cached) {
       benefit.onHit();
       this.#reader.noteRead(cached.dependencies);
-      return cached.ids;
+      return cached;
     }
     if (!this.#cache.isPartRequestedAgain(key) || !benefit.admits()) return read();
     // They count as wasted until hits pay for them.
     benefit.onWasted();
-    const { value: ids, dependencies } = this.#reader.readPart(read);
-    if (dependencies === null || this.#session.hasLeftIndex()) return ids;
+    const { value: entries, dependencies } = this.#reader.readPart(read);
+    if (dependencies === null || this.#session.hasLeftIndex()) return entries;
     const index = this.#session.index();
     // Copies have no spare capacity.
-    this.#cache.setPart({ ...key, ids: ids.slice(), dependencies: [...dependencies], madeAt: index, trueSince: index });
-    return ids;
+    const copies = { ids: entries.ids.slice(), ends: entries.ends.slice(), dependencies: [...dependencies] };
+    this.#cache.setPart({ ...key, ...copies, madeAt: index, trueSince: index });
+    return entries;
   }
 }

@@ -4,6 +4,7 @@ import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import type { KeyedCombination } from '#server/graph/query/indexed-query.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import { thresholds } from '#server/graph/query/thresholds.ts';
+import type { EntryIds } from '../context/ids-cache.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 
@@ -47,8 +48,8 @@ export class CachedGraph implements ScannedGraph {
     return { edges: this.visible(from, type, this.storedEdges(from, type, count)), complete: true };
   }
 
-  onlyEnd(from: EntityId, type: AssociationType): EntityId | null {
-    return this.#known(this.#context.onlyEnd(from, type));
+  newest(from: EntityId, type: AssociationType): EntityId | null {
+    return this.#known(this.#context.newest(from, type));
   }
 
   /** All edges of a list that has this many in the cache, hidden ones too. */
@@ -65,10 +66,10 @@ export class CachedGraph implements ScannedGraph {
     return ids;
   }
 
-  /** Those of the entities that have this single association, and then the end of each one, also if that is hidden. */
-  withStoredEnds(ids: readonly EntityId[], type: AssociationType): readonly EntityId[] {
+  /** Those of the entities that have this single association, with the end of each one, also if that is hidden. */
+  withStoredEnds(ids: readonly EntityId[], type: AssociationType): EntryIds {
     const ends = ids.map((id) => this.#known(this.#context.unfiltered.newest(id, type, 'to')));
-    return [...ids.filter((_, nth) => ends[nth] !== null), ...ends.filter((end) => end !== null)];
+    return { ids: ids.filter((_, nth) => ends[nth] !== null), ends: ends.filter((end) => end !== null) };
   }
 
   /** The graph with its hidden associations, within the same bound. */
@@ -78,7 +79,7 @@ export class CachedGraph implements ScannedGraph {
       charge: (steps) => this.charge(steps),
       entity: (id) => this.entity(id),
       list: (from, type, length) => this.#known(reader.list(from, type, length)),
-      onlyEnd: (from, type) => this.#known(reader.newest(from, type, 'to')),
+      newest: (from, type) => this.#known(reader.newest(from, type, 'to')),
       association: (from, type, to) => this.#known(reader.association(from, type, to)),
     };
   }

@@ -182,7 +182,7 @@ function propertiesOfOnly(type: string): Resolver {
 /** Resolves a single association to the entity at its other end. `required`: the name of a field that cannot be null. */
 function onlyAssociation(type: string, required: string | null): Resolver {
   return (entity: Entity, _args, context) =>
-    andThen(context.onlyEnd(entity.id, type), (end) => {
+    andThen(context.newest(entity.id, type), (end) => {
       if (end !== null) return context.reader.entity(end);
       if (required === null) return null;
       if (!context.seesAll) throw new GraphError('NOT_FOUND', `there is no ${required} that you may read`);

@@ -229,15 +229,14 @@ export class ListField {
     const stored = () => this.#graph.storedEnds(from, association.type, count);
     if (shared === null || count < loopThresholds.shared) return this.#candidates(stored());
     const { question, step } = shared;
-    const known = this.#context.sharedIds({ association, from, question }, () => {
-      const ids = this.#meeting(stored(), own);
-      return step === null ? ids : this.#graph.withStoredEnds(ids, step.association);
+    const { ids, ends } = this.#context.sharedIds({ association, from, question }, () => {
+      const matches = this.#meeting(stored(), own);
+      return step === null ? { ids: matches, ends: nobody } : this.#graph.withStoredEnds(matches, step.association);
     });
-    if (step === null) return known;
-    const ends = known.slice(known.length / 2);
+    if (step === null) return ids;
     const inSet = this.#meeting(ends, step.where, this.#scanOfStored());
     let next = 0;
-    return known.slice(0, ends.length).filter((_, nth) => ends[nth] === inSet[next] && ++next > 0);
+    return ids.filter((_, nth) => ends[nth] === inSet[next] && ++next > 0);
   }
 
   #edgesTo(ends: readonly EntityId[], from: EntityId, head: Head | null): readonly Association[] {

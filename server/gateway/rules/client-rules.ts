@@ -10,7 +10,7 @@ import { onWholeGraph } from '#server/graph/rules/exclusions.ts';
 import { holdsUnread, type Place } from '#server/graph/rules/restricted-list.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import { endsIn, ScannedReader } from './scanned-reader.ts';
+import { ScannedReader } from './scanned-reader.ts';
 import { ClientSets, inverseOf, type ClientSetsOptions } from './client-sets.ts';
 
 /** The most associations by which a denial is decided from the end of the client. */
@@ -108,7 +108,7 @@ export class ClientRules {
     if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(clause)) return;
     const inverse = inverseOf(type, this.#options);
     if (inverse === null) return;
-    return andThen(endsIn(this.#options.reader, subject, inverse, ownEdgesMax + 1), ({ ids }) => {
+    return andThen(this.#options.reader.ends(subject, inverse, ownEdgesMax + 1), ({ ids }) => {
       const ends = ids.length > ownEdgesMax ? null : ids;
       this.#ends.set(type, ends);
       if (ends !== null) this.#parameters.set(parameter, ends);

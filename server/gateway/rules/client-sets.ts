@@ -2,7 +2,7 @@ import { bound } from '#server/graph/bound.ts';
 import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { isPromise } from '../context/maybe-promise.ts';
-import { endsIn, type RuleReader } from './scanned-reader.ts';
+import type { RuleReader } from './scanned-reader.ts';
 import type { SchemaHistory } from './schema-history.ts';
 
 /** After this many look-ups of single associations to the client, its own list is read, up to this length. That costs about as much as they did. */
@@ -54,7 +54,7 @@ export class ClientSets {
     const { reader, declarations } = this.#options;
     const inverse = inverseOf(type, this.#options);
     if (inverse === null || !reader.holdsAll(declaredAssociation(declarations, type).toType)) return null;
-    const ends = endsIn(reader, this.#client, inverse, length);
+    const ends = reader.ends(this.#client, inverse, length);
     if (isPromise(ends) || !ends.complete) return null;
     const all = new Set(ends.ids);
     this.#sets.set(type, all);

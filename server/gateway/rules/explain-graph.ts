@@ -56,6 +56,8 @@ export class ExplainGraph extends VisibleGraph {
 function withoutNotes(reader: RuleReader, plans: ExplainedLists): RuleReader {
   return {
     list: (...list) => plans.outside(() => reader.list(...list)),
+    ends: (...list) => plans.outside(() => reader.ends(...list)),
+    newest: (...list) => plans.outside(() => reader.newest(...list)),
     query: (query) => plans.outside(() => reader.query(query)),
     entity: (id) => reader.entity(id),
     unique: (...key) => reader.unique(...key),

@@ -111,6 +111,10 @@ export class PastReader extends Reader {
     });
   }
 
+  protected override storedEnds(): null {
+    return null;
+  }
+
   /** The database has only the present. */
   protected override storedQuery(): never {
     throw new PastUnknown();

@@ -1,4 +1,4 @@
-import { endsOfPrefix, type ListEnds, type ListPrefix } from '#server/graph/cache-key.ts';
+import type { ListEnds, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -8,7 +8,7 @@ import { Scan, tooManyAssociated, type ScannedGraph, type ScanOptions, type Trut
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import { newestOf, type GraphReader, type Reader } from '../context/reader.ts';
+import type { GraphReader, Reader } from '../context/reader.ts';
 import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
 import { unknownHolder } from './past-reader.ts';
@@ -20,10 +20,18 @@ import { bound } from '#server/graph/bound.ts';
 export type UnfilteredReader = GraphReader &
   MemoReader &
   Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'cachedCount' | 'isDeleting'> &
-  Partial<Pick<Reader, 'ends' | 'newest' | 'prepared'>>;
+  Pick<Reader, 'ends' | 'newest'> &
+  Partial<Pick<Reader, 'prepared'>>;
 
 /** The part of it by which rules are decided. */
-export type RuleReader = Omit<UnfilteredReader, 'count' | 'cachedCount' | 'queryIfIndexed' | 'isDeleting'>;
+export interface RuleReader extends Omit<
+  UnfilteredReader,
+  'count' | 'cachedCount' | 'queryIfIndexed' | 'isDeleting' | 'ends' | 'newest'
+> {
+  /** Rules read lists only from their heads. */
+  ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds>;
+  newest(from: EntityId, type: AssociationType, name: 'to'): MaybePromise<EntityId | null>;
+}
 
 const stepsPerClockReading = bound(32, { small: 2 });
 
@@ -143,8 +151,8 @@ export class ScannedReader implements ScannedGraph {
     return this.#lookedUp(this.#reader.list(from, type, length));
   }
 
-  onlyEnd(from: EntityId, type: AssociationType): EntityId | null | undefined {
-    return this.#lookedUp(newestEndIn(this.#reader, from, type));
+  newest(from: EntityId, type: AssociationType): EntityId | null | undefined {
+    return this.#lookedUp(this.#reader.newest(from, type, 'to'));
   }
 
   once(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth {
@@ -185,19 +193,6 @@ export class ScannedReader implements ScannedGraph {
     (this.#loading ??= []).push(value);
     return undefined;
   }
-}
-
-export function endsIn(
-  reader: RuleReader,
-  from: EntityId,
-  type: AssociationType,
-  length: number,
-): MaybePromise<ListEnds> {
-  return reader.ends?.(from, type, length) ?? andThen(reader.list(from, type, length), endsOfPrefix);
-}
-
-export function newestEndIn(reader: RuleReader, from: EntityId, type: AssociationType): MaybePromise<EntityId | null> {
-  return reader.newest ? reader.newest(from, type, 'to') : newestOf(reader.list(from, type, 1), 'to');
 }
 
 export function indexMissing(): GraphError {

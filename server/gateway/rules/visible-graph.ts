@@ -15,7 +15,7 @@ import { allOf, andThen, isPromise, perform, type MaybePromise } from '../contex
 import type { GraphReader } from '../context/reader.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import { ReadAuthorizer, type AuthorizerOptions, type VisibleEntity } from './read-authorizer.ts';
-import { endsIn, newestEndIn, type UnfilteredReader } from './scanned-reader.ts';
+import type { UnfilteredReader } from './scanned-reader.ts';
 import { listHistoryOf } from './schema-history.ts';
 import { VisibleEntities } from './visible-entities.ts';
 import { VisibleLists } from './visible-lists.ts';
@@ -80,9 +80,9 @@ export class VisibleGraph implements GraphReader {
     return andThen(this.#reader.list(from, type, 1), this.#visibleNewest);
   }
 
-  /** The same for its end. */
-  newestEnd(from: EntityId, type: AssociationType): MaybePromise<EntityId | null> {
-    const end = newestEndIn(this.#reader, from, type);
+  /** The end of the newest edge of a list, if the client may read that edge. */
+  newest(from: EntityId, type: AssociationType): MaybePromise<EntityId | null> {
+    const end = this.#reader.newest(from, type, 'to');
     return isPromise(end) ? andThen(end, this.#visibleEnd.bind(this, from, type)) : this.#visibleEnd(from, type, end);
   }
 
@@ -166,9 +166,7 @@ export class VisibleGraph implements GraphReader {
 
   /** The same as ids and times. */
   ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
-    return this.#isOpenList(from, type)
-      ? endsIn(this.#reader, from, type, length)
-      : this.#lists.ends(from, type, length);
+    return this.#isOpenList(from, type) ? this.#reader.ends(from, type, length) : this.#lists.ends(from, type, length);
   }
 
   /** Returns those of a list's ends that the client may read. */

@@ -43,7 +43,7 @@ import {
 } from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
-import { endsIn, type UnfilteredReader } from './scanned-reader.ts';
+import type { UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithConditions } from './visible-queries.ts';
 
@@ -147,7 +147,7 @@ export class VisibleLists {
     return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
       if (left === null) return endsOfPrefix(emptyPrefix);
       if (cached > length) return perform(this.#firstEnds({ from, association: type }, left, length));
-      return andThen(endsIn(this.#reader, from, type, cached + 1), (stored) =>
+      return andThen(this.#reader.ends(from, type, cached + 1), (stored) =>
         andThen(this.#endsPassing({ from, association: type }, left, stored.ids), (ids) => withOnlyEnds(stored, ids)),
       );
     });
@@ -159,7 +159,7 @@ export class VisibleLists {
     let stored = endsOfPrefix(emptyPrefix);
     const keep = (ends: ListEnds): Head<EntityId> => ({ items: (stored = ends).ids, isAll: ends.complete });
     const { items, isAll } = yield* firstVisible(wanted, {
-      read: (length) => waitFor(andThen(endsIn(this.#reader, from, association, length), keep)),
+      read: (length) => waitFor(andThen(this.#reader.ends(from, association, length), keep)),
       visible: (ids) => waitFor(this.#endsPassing(within, left, ids)),
       lengthMax: limits.checked,
       mayGiveUp: true,

@@ -308,5 +308,6 @@ function withLists(graph: ReplayedGraph): ScannedGraph {
     entity: (id) => graph.entity(id),
     association: (from, type, to) => graph.association(from, type, to),
     list: (from, type) => ({ edges: lists.get(`${from} ${type}`) ?? [], complete: true }),
+    newest: (from, type) => lists.get(`${from} ${type}`)?.[0]?.to ?? null,
   };
 }

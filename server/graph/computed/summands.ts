@@ -1,5 +1,5 @@
 /** The number that an association adds to the sum of its list, or by which it is ranked. */
-import type { CacheKey } from '../cache-key.ts';
+import { newestOfPrefix, type CacheKey } from '../cache-key.ts';
 import { instantOf } from '../date-time.ts';
 import type { Summation } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
@@ -46,6 +46,7 @@ function meets(graph: GraphDraft, { where }: Summation, edge: Association, membe
     charge: () => true,
     entity: (id) => graph.entity(id),
     list: (from, type, length) => graph.list(from, type, length),
+    newest: (from, type) => newestOfPrefix(graph.list(from, type, 1), 'to'),
     association: (from, type, to) => graph.association(from, type, to),
   });
   const { to: id, time, version } = edge;

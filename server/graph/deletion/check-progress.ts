@@ -2,7 +2,7 @@
  * A large deletion cannot be undone, so the leader checks all of it before its first commit. That may take seconds, and
  * the leader must not block. So a check pauses, and goes on when its command is evaluated again.
  */
-import type { ListPrefix, StoreQuery, StoreResult } from '../cache-key.ts';
+import type { CachedEnds, ListPrefix, StoreQuery, StoreResult } from '../cache-key.ts';
 import type { Command } from '../evaluation/command.ts';
 import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import type { LogIndex } from '../identifiers.ts';
@@ -14,7 +14,7 @@ import type { StoredSchema } from '../stored-schema.ts';
 export interface LeaderState {
   readonly appliedIndex: LogIndex;
   /** The graph at that index, and its indexes in memory. Absent: functions scan their lists. */
-  readonly applied?: GraphView;
+  readonly applied?: GraphView & CachedEnds;
   readonly indexes?: AppliedIndexes | undefined;
   /** Whether the large deletion of an earlier command may be under way. */
   readonly isDeleting: boolean;

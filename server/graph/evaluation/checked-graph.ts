@@ -1,7 +1,7 @@
 import { bound } from '../bound.ts';
-import type { CacheKey } from '../cache-key.ts';
+import { newestOfPrefix, type CacheKey } from '../cache-key.ts';
 import type { Declarations } from '../declarations.ts';
-import type { EntityId } from '../identifiers.ts';
+import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { AssociatedCondition, KeyedCombination } from '../query/indexed-query.ts';
 import { Scan, type ScannedGraph, type Truth } from '../query/scan.ts';
 import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '../rules/callers.ts';
@@ -90,6 +90,11 @@ export class CheckedGraph implements GraphView, ScannedGraph {
     // The changes in flight may have shortened the list that is loaded.
     return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
   };
+
+  newest(from: EntityId, type: AssociationType): EntityId | null | undefined {
+    const prefix = this.list(from, type, 1);
+    return prefix && newestOfPrefix(prefix, 'to');
+  }
 
   /** The keys of combinations change only at the end of a command. So each entity that it has changed may have the combination too. */
   holdersOf(combination: KeyedCombination, key: string): readonly EntityId[] | null | undefined {

@@ -1,4 +1,4 @@
-import { withChanges, type ListPrefix } from '../cache-key.ts';
+import { newestOfPrefix, withChanges, type ListPrefix } from '../cache-key.ts';
 import { declaredAssociation, inverseTypes } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
@@ -91,6 +91,11 @@ export class GraphWithout implements ScannedGraph {
     const undone = this.#undone(from, type);
     const after = this.#after.list(from, type, length + undone.size);
     return after === undefined || undone.size === 0 ? after : withChanges(after, undone);
+  }
+
+  newest(from: EntityId, type: AssociationType): EntityId | null | undefined {
+    const prefix = this.list(from, type, 1);
+    return prefix && newestOfPrefix(prefix, 'to');
   }
 
   once(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth {

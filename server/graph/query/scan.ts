@@ -35,8 +35,8 @@ export interface ScannedGraph extends Meter {
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
-  /** The end of the newest edge, if the graph can tell that more cheaply than `list`. */
-  onlyEnd?(from: EntityId, type: AssociationType): EntityId | null | undefined;
+  /** The end of the newest edge. Null if the list is empty. */
+  newest(from: EntityId, type: AssociationType): EntityId | null | undefined;
   /** At least the entities that have the values of this key. Null: the keys cannot tell that now. */
   holdersOf?(combination: KeyedCombination, key: string): readonly EntityId[] | null | undefined;
   /** Runs the search of a list, or of a part of one, unless its result is known. Many entities lead to the same list, as tasks to their team's members. */
@@ -363,8 +363,7 @@ class ListSearch {
     const isEnough = where.length === 0 && this.#condition.inverse !== null;
     const isRemembered = leafConditions(where).some(({ kind }) => kind !== 'ids');
     return ({ id }, source) => {
-      const { graph } = source;
-      const end = graph.onlyEnd ? graph.onlyEnd(id, association) : endOf(newestEdge(id, graph));
+      const end = source.graph.newest(id, association);
       if (end === undefined || end === null) return end === null ? false : undefined;
       return isEnough || (isRemembered ? this.#isMatchOnce(end, source) : this.#isMatchAt(end, null, source));
     };
@@ -530,10 +529,6 @@ export function some<Item>(items: readonly Item[], test: (item: Item) => Truth):
     if (holds === undefined) any = undefined;
   }
   return any;
-}
-
-function endOf(edge: Association | null | undefined): EntityId | null | undefined {
-  return edge && edge.to;
 }
 
 function negated(truth: Truth): Truth {

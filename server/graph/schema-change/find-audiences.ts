@@ -38,6 +38,7 @@ const [idsPerUnit, candidatesPerUnit] = [100, 20];
 const noGraph: ScannedGraph = {
   entity: () => null,
   list: () => undefined,
+  newest: () => undefined,
   association: () => null,
   charge: () => true,
 };

@@ -32,6 +32,7 @@ const noOthers: ScannedGraph = {
   ...unmetered,
   entity: () => null,
   association: () => null,
+  newest: () => null,
   list: () => ({ edges: [], complete: true }),
 };
 

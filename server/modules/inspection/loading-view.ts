@@ -1,3 +1,4 @@
+import { endsOfPrefix, newestOfPrefix } from '#server/graph/cache-key.ts';
 import { allOf, andThen, handled, isPromise, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
 import type { RuleReader } from '#server/gateway/rules/scanned-reader.ts';
@@ -35,12 +36,15 @@ export class LoadingView implements GraphView {
   /** Reads a draft that lies on this view. Queries of the database do not see its changes. */
   readerOf(draft: GraphDraft): RuleReader {
     const reader = this.#reader;
+    const list: RuleReader['list'] = (from, type, length) => this.complete(() => draft.list(from, type, length));
     return {
       entity: (id) => this.complete(() => draft.entity(id)),
       // Rules look up only the keys of combinations, which the draft has not changed yet.
       unique: () => unknownHolder,
       association: (...key) => this.complete(() => draft.association(...key)),
-      list: (from, type, length) => this.complete(() => draft.list(from, type, length)),
+      list,
+      ends: (from, type, length) => andThen(list(from, type, length), endsOfPrefix),
+      newest: (from, type, name) => andThen(list(from, type, 1), (prefix) => newestOfPrefix(prefix, name)),
       query: (query) => reader.query(query),
       holdsAll: () => false,
       charge: (lookups) => reader.charge(lookups),
