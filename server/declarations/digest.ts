@@ -86,7 +86,8 @@ function textsOf({ grants, denials }: Rule): unknown {
 }
 
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
-function canonicalRules({ subject, types, properties, associations, actions, named, isStrict }: AccessRules): unknown {
+function canonicalRules(rules: AccessRules): unknown {
+  const { subject, types, properties, associations, actions, named, repeated, isStrict } = rules;
   const ifStated = (rule: Rule): readonly unknown[] => (isOpen(rule) ? [] : [textsOf(rule)]);
   const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
     entries.toSorted(([left], [right]) => (left < right ? -1 : 1));
@@ -118,5 +119,6 @@ function canonicalRules({ subject, types, properties, associations, actions, nam
     ...(actions === undefined ? [] : [sorted([...actions].map(([name, rule]) => [name, textsOf(rule)]))]),
     ...(isStrict ? ['strict'] : []),
     ...(named === undefined ? [] : [{ named: sorted(ofNamed) }]),
+    ...(repeated === undefined ? [] : [{ repeated }]),
   ];
 }

@@ -5,12 +5,12 @@
  */
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { ruleStepsMax } from '#server/graph/query/where.ts';
 import { conditionsIn, isForAll, nobody } from '#server/graph/rules/access-rules.ts';
 import type { Clause, EntityRight, Rule } from '#server/graph/rules/access-rules.ts';
 import { anyPerson, ifCaller } from '#server/graph/rules/client-conditions.ts';
 import { implies } from '#server/graph/rules/implied-rules.ts';
-import { anyOf, nestedConditions, stepsIn } from '#server/graph/rules/logic.ts';
+import { anyOf, nestedConditions } from '#server/graph/rules/logic.ts';
+import { whyTooLong } from '#server/graph/rules/repeated-steps.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { clauseKey } from './digest.ts';
 import { inWords } from './in-words.ts';
@@ -152,10 +152,10 @@ export class RuleExpander {
     const clause = usedAs(stated, use);
     if (parts === undefined) return [{ grant: clause, denials: [] }];
     try {
-      const choices = parts.map(({ inherits, ...path }) =>
+      const choices = parts.map(({ inherits, inDenial, ...path }) =>
         inherits === undefined
-          ? [{ grant: usedAs({ ...path, text: clause.text }, use), denials: [] }]
-          : this.#inherited(inherits, use).map((each) => inheritedBy(clause, each, inherits)),
+          ? [{ grant: usedAs({ ...path, ...(use.isDenial && inDenial), text: clause.text }, use), denials: [] }]
+          : this.#inherited(inherits, use).map((each) => inheritedBy(clause, each, inherits, use)),
       );
       const all = combinationsOf(choices).map((chosen) => joined(clause, chosen));
       refuseTooLarge(all.map(folded));
@@ -254,19 +254,23 @@ function joined(stated: Clause, parts: readonly Limited[]): Limited {
 }
 
 /** Restates a grant at the end of a path as one at its start. */
-function inheritedBy(heir: Clause, limited: Limited, route: Inheritance): Limited {
-  // Apart, a grant and its denials would each be free to choose another entry of a list.
-  const { grant, denials } = route.associations.every(({ single }) => single)
-    ? limited
-    : { grant: folded(limited), denials: [] };
-  return { grant: atStart(grant, route, heir), denials: denials.map((denial) => atStart(denial, route, heir)) };
+function inheritedBy(heir: Clause, limited: Limited, route: Inheritance, { isDenial }: Use): Limited {
+  // Apart, a grant and its denials would each be free to choose another entry of a list, or another repetition.
+  const { grant, denials } =
+    !route.repeats && route.associations.every(({ single }) => single)
+      ? limited
+      : { grant: folded(limited), denials: [] };
+  return {
+    grant: atStart(grant, route, heir, isDenial),
+    denials: denials.map((denial) => atStart(denial, route, heir, true)),
+  };
 }
 
-function atStart(clause: Clause, route: Inheritance, heir: Clause): Clause {
+function atStart(clause: Clause, route: Inheritance, heir: Clause, isDenial: boolean): Clause {
   const { text, location, namedRight, origins = [], where, ...rest } = clause;
   const { associations, hasConditions, isFromTarget, leadingTo, path } = route;
   const alwaysHolds = where.length === 0 && !hasConditions && associations.every(({ required }) => required);
-  const conditions: Conditions = alwaysHolds ? [] : leadingTo(where);
+  const conditions: Conditions = alwaysHolds ? [] : leadingTo(where, isDenial);
   return {
     ...rest,
     text: path === 'self' ? text : `${text} (at ${path})`,
@@ -318,7 +322,6 @@ function refuseTooLarge(grants: readonly Clause[]): void {
   const count = nestedConditions(all).length;
   if (count > conditionsMax)
     throw new NotInheritable(`stands for ${count} conditions; at most ${conditionsMax} are allowed`);
-  const steps = stepsIn(all);
-  if (steps > ruleStepsMax)
-    throw new NotInheritable(`has ${steps} steps with those that it inherits; at most ${ruleStepsMax} are followed`);
+  const tooLong = whyTooLong(all, { isInherited: true });
+  if (tooLong !== null) throw new NotInheritable(tooLong);
 }

@@ -1,7 +1,7 @@
 /** Reads the steps of a path, such as `memberships(role: ADMIN).person`. Rules and `@through` spell them alike. */
 import { GraphQLError, Kind, parseConstValue } from 'graphql';
 import type { ConstObjectFieldNode, ConstValueNode, ObjectTypeDefinitionNode } from 'graphql';
-import type { Declarations } from '#server/graph/declarations.ts';
+import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
@@ -11,6 +11,8 @@ export interface WrittenStep {
   /** All of the step, with its conditions. */
   readonly text: string;
   readonly name: string;
+  /** A `+` follows the name. */
+  readonly isRepeated: boolean;
   /** What stands in the parentheses. Undefined if the step has none. */
   readonly conditions: string | undefined;
 }
@@ -29,7 +31,22 @@ const stepPattern = /(([^.()]+)(?:\(((?:"(?:[^"\\]|\\.)*"|[^()"])*)\))?)(?:\.(?!
 export function writtenSteps(path: string): readonly WrittenStep[] | null {
   const found = [...path.matchAll(stepPattern)];
   if (found.map(([whole]) => whole).join('') !== path) return null;
-  return found.map(([, text = '', name = '', conditions]) => ({ text, name, conditions }));
+  return found.map(([, text = '', name = '', conditions]) => ({
+    text,
+    name: name.replace(/\+$/, ''),
+    isRepeated: name.endsWith('+'),
+    conditions,
+  }));
+}
+
+/** An error message if the association cannot be followed again from its end. Null: it can. */
+export function whyNotRepeatable(
+  { name }: WrittenStep,
+  { fromType, toType }: AssociationDeclaration,
+  declared: StepOptions['declared'],
+): string | null {
+  if (typesIn(toType).some((end) => isOneOf(fromType, end))) return null;
+  return `repeats ${name}, which leads to a ${entityTypeName(declared, toType)} and cannot go on from there`;
 }
 
 /** `type`: the stored names of the types to which the step leads. Returns an error message if its conditions are invalid. */

@@ -172,6 +172,7 @@ class RuleReader {
       subject,
       ...(isStrict && { isStrict }),
       ...(named.size > 0 && { named }),
+      ...(this.#paths.repeated.size > 0 && { repeated: [...this.#paths.repeated].toSorted() }),
       types: new Map((isStrict ? declared.entities : this.types).keys().map((type) => [type, ofType(type)])),
       properties: mapValues(this.properties, (byName) =>
         mapValues(byName, (stated) => ({ read: ofField(stated, 'read'), write: ofField(stated, 'write') })),
@@ -303,7 +304,7 @@ class RuleReader {
           errors.add(node, `${right}: ${JSON.stringify(written)} ${parts}`);
           return [];
         }
-        const route = parts.length === 1 ? parts.find(({ inherits }) => inherits === undefined) : undefined;
+        const route = parts.length === 1 ? parts.find(({ inherits, inDenial }) => !inherits && !inDenial) : undefined;
         const text = written + scope.text + ofCaller.text + afterwards.text;
         return [
           {

@@ -2,13 +2,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Kind, valueFromASTUntyped } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode, FieldDefinitionNode } from 'graphql';
-import { isOneOf, joinTypes, typesIn, type Declarations } from '#server/graph/declarations.ts';
+import { joinTypes, typesIn, type Declarations } from '#server/graph/declarations.ts';
 import { noRule } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { ThroughField, ThroughFields, ThroughPath, ThroughStep } from '#server/graph/through-fields.ts';
 import { memberTypes } from './expand-interfaces.ts';
-import { conditionsOfStep, writtenSteps, type StepOptions, type WrittenStep } from './path-steps.ts';
+import { conditionsOfStep, whyNotRepeatable, writtenSteps, type StepOptions, type WrittenStep } from './path-steps.ts';
 import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf, directiveText, directiveValue, namedType } from './type-nodes.ts';
@@ -120,9 +120,10 @@ class ThroughReader {
   #path(type: string, text: string): ThroughPath | string {
     if (text === 'self') return { text, steps: [], toType: type };
     const written = writtenSteps(text) ?? [];
-    if (written.length === 0 || written.some(({ name }) => !/^\w+\+?$/.test(name)))
+    if (written.length === 0 || written.some(({ name }) => !/^\w+$/.test(name)))
       return 'is not a path, such as "following.posts", "readings(status: FINISHED).book" or "replies+(isSpam: false)"';
-    if (written.length === 1 && written[0]?.name === 'self') return 'has conditions at self, which takes none';
+    if (written.length === 1 && written[0]?.name === 'self' && !written[0].isRepeated)
+      return 'has conditions at self, which takes none';
     if (written.length > stepsMax) return `has ${written.length} steps; at most ${stepsMax} are followed`;
     const steps: ThroughStep[] = [];
     let at = type;
@@ -146,9 +147,8 @@ class ThroughReader {
     return typeof where === 'string' ? where : { ...step, where };
   }
 
-  #withoutConditions(type: string, { text, name: written }: WrittenStep): ThroughStep | string {
-    const name = written.replace('+', '');
-    const isRepeated = name !== written;
+  #withoutConditions(type: string, written: WrittenStep): ThroughStep | string {
+    const { text, name, isRepeated } = written;
     const node = this.#known.field(this.#nameOf(type), name);
     if (node !== undefined && directiveOf(node, 'through') !== undefined) {
       if (isRepeated) return `repeats ${name}, which has @through: only an association can be repeated`;
@@ -161,8 +161,8 @@ class ThroughReader {
     const stated = directiveText(directiveOf(node ?? {}, 'association'), 'type');
     const association = typeNamed(this.#declared.associations, stated ?? '');
     if (association === undefined) return `leads nowhere: ${this.#nameOf(type)} has no association ${name}`;
-    if (isRepeated && !typesIn(association.toType).some((end) => isOneOf(association.fromType, end)))
-      return `repeats ${name}, which leads to a ${this.#nameOf(association.toType)} and cannot go on from there`;
+    const wrong = isRepeated ? whyNotRepeatable(written, association, this.#declared) : null;
+    if (wrong !== null) return wrong;
     const inverse = this.#declared.associations.get(association.inverse ?? '');
     const singleInverse = inverse?.single === true ? inverse.type : null;
     return { text, type: association.type, toType: association.toType, singleInverse, isRepeated, where: [] };

@@ -1,17 +1,18 @@
 /**
  * Reads the texts of `@access`, `@deny` and `@right` into conditions: `club.members`, `memberships(role: ADMIN).person`,
- * `mayRead(channel)` and `author and may(member, group)`.
+ * `parent+.admins`, `mayRead(channel)` and `author and may(member, group)`.
  */
 import type { ObjectTypeDefinitionNode } from 'graphql';
 import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { isDerivedName } from '#server/graph/derived-names.ts';
+import type { AssociationType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { associated, ruleStepsMax } from '#server/graph/query/where.ts';
+import { associated } from '#server/graph/query/where.ts';
 import type { Clause, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { anyPerson, isClient } from '#server/graph/rules/client-conditions.ts';
-import { stepsIn } from '#server/graph/rules/logic.ts';
+import { repeatedStep, repeatsSeveral, whyTooLong } from '#server/graph/rules/repeated-steps.ts';
 import { associationTypeName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
-import { conditionsOfStep, writtenSteps } from './path-steps.ts';
+import { conditionsOfStep, whyNotRepeatable, writtenSteps, type WrittenStep } from './path-steps.ts';
 import { needsSubject, type RuleWhere } from './rule-where.ts';
 import { directiveOf, directiveText } from './type-nodes.ts';
 
@@ -36,8 +37,17 @@ interface Route {
   readonly toType: string;
   /** Whether a step has conditions. */
   readonly hasConditions: boolean;
-  /** Turns conditions on the entity at its end into conditions on the one at its start. */
-  readonly leadingTo: (where: Conditions) => Conditions;
+  /** Whether a step has `+`. */
+  readonly repeats: boolean;
+  /** Turns conditions on the entity at its end into conditions on the one at its start. `isDenial`: see `repeatedStep`. */
+  readonly leadingTo: (where: Conditions, isDenial: boolean) => Conditions;
+}
+
+interface Step {
+  /** Undefined for `self` and `target`. */
+  readonly association: AssociationDeclaration | undefined;
+  readonly where: Conditions;
+  readonly isRepeated: boolean;
 }
 
 /** Stands for all who have a right to the entity at the end of a path. */
@@ -49,6 +59,8 @@ export interface Inheritance extends Route {
 
 export interface StatedPath extends Pick<Clause, 'where' | 'ofTarget' | 'caller' | 'isToEverybody'> {
   readonly inherits?: Inheritance;
+  /** The conditions of a path with a repeated step, where it denies. A named right may be used in both ways. */
+  readonly inDenial?: Pick<Clause, 'where' | 'ofTarget'>;
 }
 
 /** The argument of a directive in which a path stands. */
@@ -76,6 +88,8 @@ const inheritedRights: ReadonlyMap<string, Inheritance['right']> = new Map([
 export const onlyGrants = 'can only grant: as a denial, it would let another grant take a right away';
 
 export class RulePaths {
+  /** The associations that the paths so far repeat. */
+  readonly repeated = new Set<AssociationType>();
   readonly #options: PathOptions;
 
   constructor(options: PathOptions) {
@@ -135,34 +149,40 @@ export class RulePaths {
         isDenial || route.associations.length === 0 ? '' : `: for all who may read it, write "mayRead(${text})"`;
       return `leads to a ${entityTypeName(declared, route.toType)}, and tokens stand for a ${entityTypeName(declared, subject.type)}${advice}`;
     }
-    const where = route.leadingTo([isClient]);
-    return route.isFromTarget ? { where: [], ofTarget: where } : { where };
+    const placed = (where: Conditions) => (route.isFromTarget ? { where: [], ofTarget: where } : { where });
+    const path = placed(route.leadingTo([isClient], false));
+    return route.repeats ? { ...path, inDenial: placed(route.leadingTo([isClient], true)) } : path;
   }
 
   #route(text: string, { type, other }: Ends): Route | string {
     const written = writtenSteps(text);
     if (written === null) return 'is not a path, such as club.members or memberships(role: ADMIN).person';
+    const repeats = written.filter(({ isRepeated }) => isRepeated).length;
+    if (repeats > 1) return repeatsSeveral(`${repeats} steps`);
     const isFromTarget = other !== null && written[0]?.name === target;
     const namesStart = isFromTarget || (written.length === 1 && written[0]?.name === 'self');
-    const steps: { readonly association: AssociationDeclaration | undefined; readonly where: Conditions }[] = [];
+    const steps: Step[] = [];
     let toType = isFromTarget ? other : type;
     for (const [nth, step] of written.entries()) {
-      const { name } = step;
+      const { name, isRepeated } = step;
       const association = nth === 0 && namesStart ? undefined : this.#stepAt(toType, name);
       if (association === null)
         return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnInverse(toType)}`;
+      const wrong = isRepeated ? this.#repeat(step, association) : null;
+      if (wrong !== null) return wrong;
       toType = association?.toType ?? toType;
       const where = conditionsOfStep(step, toType, this.#options);
       if (typeof where === 'string') return where;
-      steps.push({ association, where });
+      steps.push({ association, where, isRepeated });
     }
-    const leadingTo = (atEnd: Conditions): Conditions =>
-      steps.reduceRight((rest, { association, where }) => {
+    const leadingTo = (atEnd: Conditions, isDenial: boolean): Conditions =>
+      steps.reduceRight((rest, { association, where, isRepeated }) => {
+        if (association && isRepeated) return repeatedStep({ association, where }, rest, isDenial);
         const all = rest.concat(where);
         return association === undefined ? all : [associated(association, association.inverse, all)];
       }, atEnd);
-    const length = stepsIn(leadingTo([]));
-    if (length > ruleStepsMax) return `has ${length} steps; at most ${ruleStepsMax} are followed`;
+    const tooLong = whyTooLong(leadingTo([isClient], false), { isInherited: false });
+    if (tooLong !== null) return tooLong;
     const associations = steps.flatMap(({ association }) => association ?? []);
     return {
       isFromTarget,
@@ -170,7 +190,22 @@ export class RulePaths {
       toType,
       leadingTo,
       hasConditions: steps.some(({ where }) => where.length > 0),
+      repeats: repeats > 0,
     };
+  }
+
+  /** Notes that the step is repeated. Returns an error message if it cannot be. */
+  #repeat(step: WrittenStep, association: AssociationDeclaration | undefined): string | null {
+    const { name } = step;
+    if (association === undefined) return `repeats ${name}: only an association can be repeated`;
+    const wrong = whyNotRepeatable(step, association, this.#options.declared);
+    if (wrong !== null) return wrong;
+    if (association.inverse === association.type)
+      return `repeats ${name}, which is symmetric and so leads in a cycle: state each step, as in ${name}.${name}`;
+    if (association.inverse === null)
+      return `repeats ${name}, which has no inverse: state one, since a write measures its chains in both directions`;
+    this.repeated.add(association.type);
+    return null;
   }
 
   /** `types`: if there are several, the fields of all of them must be the same association. */

@@ -168,7 +168,8 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
     case 'not':
       return sql`not ${meetsAll(flavour, criterion.criteria, entity, depth)}`;
     case 'associated': {
-      const search = searchesList(criterion) ? fromEitherSide : isAssociated;
+      // The first step of a repetition chooses the side for all of them.
+      const search = searchesList(criterion) && criterion.repetition === undefined ? fromEitherSide : isAssociated;
       const isMet = (row: EntityRow): Expression => search(flavour, criterion, row, depth + 1);
       return depth > 0 && searchesList(criterion) ? oncePerEntity(flavour, entity, { isMet, depth }) : isMet(entity);
     }
@@ -213,11 +214,18 @@ function fromEitherSide(flavour: Flavour, criterion: AssociatedCriterion, row: E
   const { ids, isShort } = reverseLookup(flavour, criterion, depth);
   const isLong = sql`(select 1 from association as n where n.from_id = ${row.id} and n.type = ${criterion.association}
     limit 1 offset ${shortList}) is not null`;
-  return sql`(case when ${isLong} and ${isShort} then ${isAmong(flavour, row.id, ids)} else ${forwards} end)`;
+  const isWorth = criterion.criteria.some(hasRepetition) ? isShort : sql`${isLong} and ${isShort}`;
+  return sql`(case when ${isWorth} then ${isAmong(flavour, row.id, ids)} else ${forwards} end)`;
+}
+
+/** Whether it follows a repeated step again. A short list may then lead to long ones. */
+function hasRepetition(criterion: Criterion): boolean {
+  if (criterion.kind === 'any') return criterion.of.flat().some(hasRepetition);
+  return criterion.kind === 'associated' && criterion.repetition !== undefined;
 }
 
 interface ReverseLookup {
-  /** Selects the entities that meet the criterion. For `any`, it may select more. */
+  /** Selects the entities that meet the criterion. Unless `isExact` holds for it, it may select more. */
   readonly ids: Expression;
   /** The same without any checks, and cut after `reverseRowsMax` rows. */
   readonly rows: Expression;
@@ -241,7 +249,7 @@ function startOfReverseLookup(criteria: Criteria): Criterion {
 
 function reverseLookup(flavour: Flavour, criterion: Criterion, depth: number): ReverseLookup {
   if (criterion.kind === 'any') {
-    const ways = criterion.of.map((each) => reverseLookup(flavour, startOfReverseLookup(each), depth));
+    const ways = criterion.of.map((each) => reverseLookupOfAlternative(flavour, each, depth));
     const all = (part: 'ids' | 'rows') =>
       sql.join(
         ways.map((way) => sql`select u.id from (${way[part]}) as u`),
@@ -265,7 +273,7 @@ function reverseLookup(flavour: Flavour, criterion: Criterion, depth: number): R
   const edge = sql.raw(`b${depth}`);
   const edgesFrom = (ends: Expression): Expression => sql`${edge}.to_id as id from (${ends}) as f
     ${joinInOrder(flavour)} association as ${edge} on ${edge}.from_id = f.id and ${edge}.type = ${criterion.inverse}`;
-  const rest = criterion.criteria.filter((each) => each !== start || each.kind === 'any');
+  const rest = criterion.criteria.filter((each) => each !== start || !isExact(each));
   const owner = { id: sql`${edge}.to_id`, list: null, end: sql`${edge}.from_id` };
   const rows = sql`select ${edgesFrom(before.rows)} limit ${reverseRowsMax + 1}`;
   return {
@@ -273,6 +281,32 @@ function reverseLookup(flavour: Flavour, criterion: Criterion, depth: number): R
     rows,
     isShort: sql`${before.isShort} and (select count(*) from (${rows}) as found) <= ${reverseRowsMax}`,
   };
+}
+
+function reverseLookupOfAlternative(flavour: Flavour, criteria: Criteria, depth: number): ReverseLookup {
+  const start = startOfReverseLookup(criteria);
+  const way = reverseLookup(flavour, start, depth);
+  const rest = criteria.filter((each) => each !== start && !needsList(each));
+  if (rest.length === 0) return way;
+  const isMet = meetsAll(flavour, rest, { id: sql`k.id`, list: null }, depth);
+  return { ...way, ids: sql`select k.id from (${way.ids}) as k where ${isMet}` };
+}
+
+/**
+ * Whether its reverse lookup finds only entities that meet it. They are then not checked again. For a repeated
+ * step, that check would search all that lies below them.
+ */
+function isExact(criterion: Criterion): boolean {
+  return criterion.kind !== 'any' || !needsList(criterion);
+}
+
+/** Whether it is about the association by which the entity is listed. */
+function needsList(criterion: Criterion): boolean {
+  if (criterion.kind === 'any') return criterion.of.flat().some(needsList);
+  if (criterion.kind === 'not') return criterion.criteria.some(needsList);
+  return criterion.kind === 'value'
+    ? criterion.isOfAssociation
+    : criterion.kind === 'time' || criterion.kind === 'listed';
 }
 
 /** The key of the index that has the pieces of long texts (`piecesOf`). `order`: the key by which these texts are sorted. */

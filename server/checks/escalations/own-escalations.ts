@@ -180,6 +180,7 @@ function isAboutRight({ holder, change }: Attempt, { right, at }: Right, clause:
   const [, inherited, path = ''] = /^may(\w+)\(((?:(?! and ).)*)\)$/s.exec(pathOf(clause)) ?? [];
   if (inherited === undefined || (inherited === 'Read' && right !== 'read')) return true;
   const steps = path.split('.').filter((step) => step !== 'self' && step !== 'target');
+  if (steps.some((step) => /^\w+\+/.test(step))) return true;
   return trail.length <= steps.length + (path.endsWith(')') ? 1 : 0);
 }
 

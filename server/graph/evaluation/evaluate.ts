@@ -6,6 +6,7 @@ import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError, recordedDetails } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
+import { refuseLongChains } from './chains.ts';
 import { followCombinations, positionOfCause, takenCombination } from './combination-keys.ts';
 import { isCall, isCreation, type Command, type Operation, type OperationOf } from './command.ts';
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
@@ -115,6 +116,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
     authorization?.authorizeAfter(results);
     refuseDuplicates(context, command, view);
+    refuseLongChains(context);
     // `undelete` restores entities with their times, and their associations in later commits.
     if (command.operations[0]?.kind !== 'module') followSingleAssociations(draft);
     followComputed(draft, view);
@@ -151,7 +153,8 @@ function runTriggers(app: CalledFunctions, command: Command, context: Evaluation
 function triggersOf(app: CalledFunctions): Triggers {
   const scope = app.forTriggers();
   const tryDeferred = (run: DeferredRun) => runDeferredTrigger(scope.context, scope.functions, run).hasAsked;
-  return new Triggers({ ...scope, complete, tryDeferred });
+  const { progress } = scope.context;
+  return new Triggers({ ...scope, complete: (draft, before) => complete({ draft, progress }, before), tryDeferred });
 }
 
 /**
@@ -181,10 +184,12 @@ export function runDeferredTrigger(
 }
 
 /** Ends one change of a trigger as a command is ended. `before`: the graph without that change. */
-function complete(step: GraphDraft, before: GraphView): void {
+function complete(scope: DeletionScope, before: GraphView): void {
+  const { draft: step } = scope;
   refuseIncomplete(step, { operations: [] }, []);
   const [duplicate] = followCombinations(step, before);
   if (duplicate !== undefined) throw takenCombination(step, duplicate.combination);
+  refuseLongChains(scope);
   followSingleAssociations(step);
   followComputed(step, before);
 }

@@ -20,19 +20,19 @@ import type { EdgeName } from './graph-overlay.ts';
 import { Refusal } from './refusal.ts';
 
 /** As many look-ups as a query may make. */
-const budget: Budget = {
+const budgetOfRules: Budget = {
   readsMax: 100_000,
   exceeded: (need) =>
     new Refusal('LIMIT_EXCEEDED', `checking the rules of this mutation needs ${need}: change less at once`),
 };
 
 /** The draft as rules see it: large deletions count as ended. */
-export function graphForRules(scope: DeletionScope): CheckedGraph {
+export function graphForRules(scope: DeletionScope, budget = budgetOfRules): CheckedGraph {
   return new CheckedGraph(remainingView(scope), scope.draft.declarations, budget, scope.draft);
 }
 
 /** The same without the effects of the draft. */
-export function formerGraphForRules({ draft, progress }: DeletionScope): CheckedGraph {
+export function formerGraphForRules({ draft, progress }: DeletionScope, budget = budgetOfRules): CheckedGraph {
   const { declarations, index, isDeleting, now } = draft;
   const before = new GraphDraft({ view: draft.viewBefore(), declarations, index, isDeleting, now });
   return new CheckedGraph(remainingView({ draft: before, progress }), declarations, budget, draft);

@@ -66,6 +66,8 @@ export interface AssociatedCondition {
   readonly isShared?: boolean;
   /** Its keys find the entries that may match (`named-keys.ts`). */
   readonly combination?: KeyedCombination;
+  /** In a rule: this follows a repeated step for the second time, the third, and so on (`repeated-steps.ts`). */
+  readonly repetition?: number;
 }
 
 /** A unique combination whose keys are complete: every entity that has all parts holds its key. */

@@ -22,6 +22,8 @@ export interface AccessRules {
   readonly actions?: ReadonlyMap<string, Rule>;
   /** The rights of `@right`, by type and name. The other rules contain copies of their clauses. Absent: there are none. */
   readonly named?: ReadonlyMap<EntityType, ReadonlyMap<string, Rule>>;
+  /** The associations that a path repeats with `+`, sorted. Absent: there are none. */
+  readonly repeated?: readonly AssociationType[];
 }
 
 /** The property that names the entity of a client: its value is the subject of the client's token. */

@@ -43,7 +43,12 @@ const sharedIn = oncePer((declarations: Declarations) =>
 );
 
 function searched(declarations: Declarations, stated: AssociatedCondition, isPaired: boolean): Condition {
-  const condition = { ...stepOf(declaredAssociation(declarations, stated.association)), where: stated.where };
+  const { association, where, repetition } = stated;
+  const condition = {
+    ...stepOf(declaredAssociation(declarations, association)),
+    where,
+    ...(repetition && { repetition }),
+  };
   return isPaired ? withCombination(declarations, condition) : { ...condition, inverse: null };
 }
 

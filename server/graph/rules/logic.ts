@@ -1,6 +1,6 @@
 /** Combines and rewrites conditions. */
 import type { EntityId } from '../identifiers.ts';
-import type { Condition, Conditions } from '../query/indexed-query.ts';
+import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
 
 /** No entity meets it. */
 export const never: Conditions = [{ kind: 'any', of: [] }];
@@ -84,11 +84,13 @@ export function followsAssociation(where: Conditions): boolean {
   return leafConditions(where).some(({ kind }) => kind === 'associated');
 }
 
-/** How many associations away the farthest entity is that the conditions are about. */
-export function stepsIn(where: Conditions): number {
+/** How many associations away the farthest entity is that the conditions are about. `weightOf`: what a step counts as. */
+export function stepsIn(where: Conditions, weightOf: (step: AssociatedCondition) => number): number {
   return Math.max(
     0,
-    ...leafConditions(where).map((each) => (each.kind === 'associated' ? 1 + stepsIn(each.where) : 0)),
+    ...leafConditions(where).map((each) =>
+      each.kind === 'associated' ? weightOf(each) + stepsIn(each.where, weightOf) : 0,
+    ),
   );
 }
 

@@ -160,7 +160,7 @@ async function sendPart(client: Client, batch: LineBatch, sending: Sending): Pro
     const column = error.field === undefined ? undefined : sending.columnTitle?.(error.field);
     const cause = column === undefined ? problem : `${problem} (column ${JSON.stringify(column)})`;
     const refused = lines[lines.length === 1 ? 0 : (operation ?? -1)];
-    const message = `${file}, ${locationOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`;
+    const message = `${file}, ${locationOf(lines, refused)}: ${cause}${adviceOn(error, batch)}`;
     const isHeavy = isTooHeavy(error) && (error.code !== 'FUNCTION_FAILED' || target.functions !== 'skipped');
     if (isHeavy && lines.length > 1)
       throw new BatchTooHeavy(error, batch.isAtomic === true ? cause : message, undefined);
@@ -187,11 +187,12 @@ function joined(answers: readonly BatchAnswer[]): BatchAnswer {
 }
 
 function adviceOn(
-  code: string,
+  { code, reason }: GraphError,
   { advice = '--skip-errors goes on without such lines', adviceOnConflict = advice }: LineBatch,
 ): string {
   if (!refusalsOfLines.has(code)) return '';
-  return `; ${code === 'CONFLICT' ? adviceOnConflict : advice}`;
+  // A chain that is too long has a reason, and would be as long in an empty cluster.
+  return `; ${code === 'CONFLICT' && reason === undefined ? adviceOnConflict : advice}`;
 }
 
 /** Most refusals name the operation. Without one, any of several may be meant. */

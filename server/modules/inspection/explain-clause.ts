@@ -11,6 +11,7 @@ import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
 import type { Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { isAboutCaller, namesClient } from '#server/graph/rules/client-conditions.ts';
 import { hasConfirmedEmail } from '#server/graph/rules/callers.ts';
+import { repetitionsMax } from '#server/graph/rules/repeated-steps.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { associationName, entityTypeName, propertyName, shownValue, valueIn } from '#server/graph/schema-names.ts';
 
@@ -111,6 +112,7 @@ export class ClauseExplainer {
   *#ofStep(step: AssociatedCondition, from: readonly Entity[], person: Entity): Waiting<string[]> {
     const field = this.#fieldOf(step);
     const next = step.where.find(isPath);
+    if (next?.kind === 'any') return yield* this.#ofRepeated(step, next, from, person);
     const closest = yield* this.#closestEnds(step, from);
     const ends = closest.length > 0 ? closest : yield* this.#follow(step, from, namedMax + 1);
     if (ends.length === 0) return [`${field} leads nowhere`];
@@ -125,6 +127,30 @@ export class ClauseExplainer {
       lines.push(verdict(`the step to ${this.nameOf(end)}`, false, yield* this.#facts(end, others)));
     if (next?.kind !== 'associated' || passing.length === 0) return lines;
     return [...lines, ...(yield* this.#ofStep(next, passing, person))];
+  }
+
+  /** After a repeated step, a path either goes on or takes the step again. Explains the way that holds, or else both. */
+  *#ofRepeated(
+    step: AssociatedCondition,
+    ways: Alternatives,
+    from: readonly Entity[],
+    person: Entity,
+  ): Waiting<string[]> {
+    const others = step.where.filter((each) => each !== ways);
+    const lines: string[] = [];
+    for (const way of ways.of) {
+      const chosen = { ...step, where: [...way, ...others] };
+      const holds = (yield* this.#meeting(from, [chosen])).length > 0;
+      if (way.some(isBeyondBound)) {
+        if (holds)
+          return [`${this.#fieldOf(step)} goes on beyond ${repetitionsMax} steps, where a denial always holds`];
+        continue;
+      }
+      const own = yield* this.#ofStep(chosen, from, person);
+      if (holds) return own;
+      lines.push(...own.slice(own[0] === lines[0] ? 1 : 0));
+    }
+    return lines;
   }
 
   /** One end of the step by which it holds. Otherwise those that lead to the person but fail a condition, such as their membership with another role. */
@@ -243,8 +269,19 @@ export class ClauseExplainer {
   }
 }
 
-/** Whether the condition follows one chain of associations to the client. */
+type Alternatives = Extract<Condition, { readonly kind: 'any' }>;
+
+function isRepetition(condition: Condition): condition is AssociatedCondition {
+  return condition.kind === 'associated' && condition.repetition !== undefined;
+}
+
+function isBeyondBound(condition: Condition): boolean {
+  return isRepetition(condition) && condition.repetition === repetitionsMax + 1;
+}
+
+/** Whether the condition follows one chain of associations to the client. A step may be repeated. */
 function isPath(condition: Condition): boolean {
+  if (condition.kind === 'any') return condition.of.flat().some(isRepetition) && condition.of.flat().some(isPath);
   return condition.kind === 'associated' ? condition.where.some(isPath) : namesClient(condition);
 }
 
