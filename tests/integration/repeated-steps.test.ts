@@ -193,3 +193,23 @@ test('functions, triggers and imports make no such chain either', async () => {
     /line 10.*parent would make a chain of more than 8 steps/,
   );
 });
+
+test('a person whose right ends at the bound learns that the chain is too long, also in a function', async () => {
+  const types = `
+    extend schema @strict
+    type Person @entity(key: "name") @subject @access(read: ["everybody"]) { name: String! }
+    type Club @entity @access(read: ["everybody"], create: ["parent+.admins"]) { parent: Club, admins: [Person!]! }
+    extend type Mutation { found(parent: ID!): Boolean @access(call: ["signedIn"]) }`;
+  const functions = 'export const found = ({ parent }, graph) => void graph.createClub({ parent });';
+  const { graph } = await appWith(types, functions, { memory: true, social: false });
+  const below = upTo(7).map((above) => ({ createClub: { parent: `#${above + 1}` } }));
+  const { batch } = await graph.mutate<{ batch: { ids: string[] } }>(
+    'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }',
+    { operations: [{ createPerson: { name: 'ada' } }, { createClub: { admins: ['#0'] } }, ...below] },
+  );
+  const [last, deepest] = batch.ids.slice(-2).map((id) => `parent: "${id}"`);
+  const ada = graph.as('ada');
+  await ada.mutate(`mutation { found(${last}) }`);
+  for (const field of [`found(${deepest})`, `createClub(input: { ${deepest} }) { __typename }`])
+    await expect(ada.mutate(`mutation { ${field} }`)).rejects.toMatchObject(tooLong);
+});

@@ -11,6 +11,7 @@ import type { EntityId, EntityType } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
 import { CommandAuthorization } from './authorization.ts';
+import { blamingLongChains } from './chains.ts';
 import { CallerGraph } from './caller-graph.ts';
 import type { Command, Operation, PropertyChanges, OperationOf } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
@@ -227,14 +228,15 @@ export class CalledFunctions {
     const { context, evaluateOperation } = this.#options;
     const rules = change.actor === undefined ? undefined : draft.declarations.rules;
     const results: OperationResult[] = [];
-    const authorization = rules && new CommandAuthorization({ draft, progress: context.progress }, rules, change);
+    const scope = { draft, progress: context.progress };
+    const authorization = rules && new CommandAuthorization(scope, rules, change);
     authorization?.authorizeBefore();
     for (const operation of change.operations) {
       const hidden = authorization?.hiddenFrom(operation) ?? nothing;
       results.push(evaluateOperation(operation, { ...context, draft, results, alone: false, hidden }));
       draft.refuseTooMany();
     }
-    authorization?.authorizeAfter(results);
+    if (authorization) blamingLongChains(scope, () => authorization.authorizeAfter(results));
     // Only the effects of this step: following all effects for each read would take quadratic time.
     if (this.#followsComputed) followComputed(draft, context.draft.view);
     return results;

@@ -35,7 +35,7 @@ const hierarchiesOf = oncePer((declarations: Declarations): readonly Hierarchy[]
   return [...byType.values()];
 });
 
-/** Checks the associations that the draft adds. Call it after the rules. Throws Refusal and KeysMissing. */
+/** Checks the associations that the draft adds. Throws Refusal and KeysMissing. */
 export function refuseLongChains(scope: DeletionScope): void {
   const { draft } = scope;
   for (const hierarchy of hierarchiesOf(draft.declarations)) {
@@ -45,6 +45,19 @@ export function refuseLongChains(scope: DeletionScope): void {
         : [],
     );
     if (added.length > 0) refuseAmong(added, hierarchy, scope);
+  }
+}
+
+/**
+ * Runs a check of rights in the draft. Rights fail closed beyond the bound, so it may refuse only because of a chain
+ * that the draft adds. The client then gets the error about that chain.
+ */
+export function blamingLongChains(scope: DeletionScope, authorize: () => void): void {
+  try {
+    authorize();
+  } catch (error) {
+    if (error instanceof Refusal) refuseLongChains(scope);
+    throw error;
   }
 }
 

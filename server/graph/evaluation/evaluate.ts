@@ -6,7 +6,7 @@ import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError, recordedDetails } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
-import { refuseLongChains } from './chains.ts';
+import { blamingLongChains, refuseLongChains } from './chains.ts';
 import { followCombinations, positionOfCause, takenCombination } from './combination-keys.ts';
 import { isCall, isCreation, type Command, type Operation, type OperationOf } from './command.ts';
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
@@ -114,7 +114,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     position = null;
     refuseIncomplete(draft, command, results);
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
-    authorization?.authorizeAfter(results);
+    if (authorization) blamingLongChains(context, () => authorization.authorizeAfter(results));
     refuseDuplicates(context, command, view);
     refuseLongChains(context);
     // `undelete` restores entities with their times, and their associations in later commits.

@@ -27,6 +27,7 @@ export interface ExplainedClause {
 const namedMax = 3;
 /** The most entities that are read, from either end, to find those that are worth naming. */
 const searchedMax = 2_000;
+const beyondBound = `goes on beyond ${repetitionsMax} steps, where a denial always holds`;
 
 export class ClauseExplainer {
   readonly #reader: RuleReader;
@@ -103,7 +104,10 @@ export class ClauseExplainer {
 
   *#ofPath(path: Condition, start: Entity): Waiting<string[]> {
     const person = yield* this.person();
-    if (person === null) return ['no path leads to a client without an entity'];
+    if (person === null)
+      return [
+        (yield* this.#meets(start, [path])) ? `the path ${beyondBound}` : 'no path leads to a client without an entity',
+      ];
     if (path.kind === 'associated') return yield* this.#ofStep(path, [start], person);
     return [`the entity is ${start.id === person.id ? '' : 'not '}${this.nameOf(person)}`];
   }
@@ -142,8 +146,7 @@ export class ClauseExplainer {
       const chosen = { ...step, where: [...way, ...others] };
       const holds = (yield* this.#meeting(from, [chosen])).length > 0;
       if (way.some(isBeyondBound)) {
-        if (holds)
-          return [`${this.#fieldOf(step)} goes on beyond ${repetitionsMax} steps, where a denial always holds`];
+        if (holds) return [`${this.#fieldOf(step)} ${beyondBound}`];
         continue;
       }
       const own = yield* this.#ofStep(chosen, from, person);
