@@ -17,8 +17,10 @@ import {
   withoutForListReads,
   withoutForNamedChanges,
   withoutForNamedReads,
+  withoutForRepeatedReads,
   withoutForRoleChanges,
   withoutForRoleReads,
+  withoutRepetitions,
   withoutStatements,
 } from './model/features.ts';
 import { Graph, type Actor } from './model/graph.ts';
@@ -41,12 +43,13 @@ const seeds =
         ...seedsFrom(7_000, 40),
         ...seedsFrom(8_000, 40),
         ...seedsFrom(10_000, 40),
+        ...seedsFrom(12_000, 40),
       ]
     : seedsFrom(Number(chosen), 100);
 
 /** The features that have not decided an answer yet. */
 const unseen = {
-  reads: new Map(Object.entries({ ...withoutForRoleReads, ...withoutForNamedReads })),
+  reads: new Map(Object.entries({ ...withoutForRoleReads, ...withoutForNamedReads, ...withoutForRepeatedReads })),
   changes: new Map(Object.entries({ ...withoutForRoleChanges, ...withoutForNamedChanges })),
   lists: new Map(Object.entries(withoutForListReads)),
   vouching: new Set(['a change', 'a batch']),
@@ -74,13 +77,17 @@ test.for(withNamedRights)('seed %i in its long form', (seed) =>
 async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   const draws = new Draws(seed, 0);
   const app = drawPlainApp(draws);
-  const trial = new Trial(app, spelled);
+  // Cycles can be stored only before a rule repeats their step.
+  const storesCycles = draws.hasRepeatedSteps && seed % 2 === 1;
+  const trial = new Trial(storesCycles ? withoutRepetitions(() => true)(app) : app, spelled);
   for (let nth = 0; nth < 120; nth++) {
+    if (nth === 50 && draws.hasRepeatedSteps) await trial.nestTools(draws.aside);
     const actor = nth < 50 ? 'operator' : { handle: draws.pick(handles) };
     const wanted = nth < 25 ? ({ act: 'create', ...(nth < 5 && { type: app.person }) } as const) : {};
     await trial.change(actor, new ChangeDraws(draws, actor, []).one(trial.graph, wanted));
     if (actor !== 'operator' && nth % 4 === 0) await trial.change(actor, ...drawVouching(draws, trial.graph, actor));
   }
+  if (storesCycles) trial.deploy(app);
   const rights = await trial.checkRights();
   await trial.checkRankings(draws.aside);
   if (draws.hasListConditions) await trial.checkListsAlongPaths();
@@ -149,6 +156,18 @@ class Trial {
     this.graph = after;
     for (const [nth, { act, tag }] of changes.entries())
       if (act === 'create') this.#ids.set(idOf(tag), textAt(data, 'it', 'ids', nth));
+  }
+
+  /** Random changes seldom make long chains. */
+  async nestTools(draws: Draws): Promise<void> {
+    const field = this.graph.app.fields.find(({ name }) => name === 'toolAbove');
+    const tags = draws.shuffled(this.graph.all('Tool')).map(({ tag }) => tag);
+    if (field === undefined) return;
+    for (const [nth, tag] of tags.entries()) {
+      const to = draws.chance(0.8) ? (tags[nth + 1] ?? tag) : draws.pick(tags);
+      const links = [{ how: field.isSingle ? 'set' : 'add', field: field.name, to }] as const;
+      await this.change('operator', { act: 'update', type: 'Tool', tag, values: {}, links });
+    }
   }
 
   /** Compares what everybody reads, and the explanations. Returns all rights that anybody has. */

@@ -16,6 +16,7 @@ import { withConditions, withFields, withLists, withoutStatements } from '../mod
 import { newNames, storedAssociationType } from '../site/names.ts';
 import { withInheritedGrants, withoutInvalidGrants } from './draw-inherited.ts';
 import { withThrough } from './draw-paths.ts';
+import { withRepeatedSteps } from './draw-repeated.ts';
 import { withConditionsAfter, withMemberships } from './draw-roles.ts';
 import { drawCallRule, withNamedRights, withNewRules } from './draw-rules.ts';
 import { withSpellings } from './draw-spellings.ts';
@@ -63,6 +64,7 @@ export function drawApp(draws: Draws): App {
     }));
   if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
   if (draws.hasConditionsAfter && app.hasMemberships) app = withConditionsAfter(draws.aside, app);
+  if (hasRules && draws.hasRepeatedSteps && draws.aside.chance(0.6)) app = withRepeatedSteps(draws.aside, app);
   // The audit at the end of a run draws from the first two streams aside.
   return { ...withSpellings(draws.aside.aside.aside, app), namesakes: drawNamesakes(draws.aside, app) };
 }

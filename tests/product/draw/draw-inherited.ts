@@ -4,7 +4,7 @@ import type { App, Condition, EntityType, Field, Inheritance, Rule, Statement } 
 import { withoutStatements } from '../model/features.ts';
 import { Graph, sum } from '../model/graph.ts';
 import { effectiveOf, needsReading, typesAtEnd } from '../model/inheritance.ts';
-import { fieldsIn } from '../model/path-steps.ts';
+import { fieldsIn, stepsIn } from '../model/path-steps.ts';
 import { QueryDraws } from './draw-queries.ts';
 import { pathsFrom, withStepConditions } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
@@ -154,7 +154,8 @@ function sizeOf(app: App, statement: Statement, heirs: readonly Statement[] = []
 function sizeOfPart(app: App, part: Statement, heirs: readonly Statement[]): Size | undefined {
   const { paths, where, caller, isDenial, inherits } = part;
   if (inherits === undefined) {
-    const steps = Math.max(depthOf(where), ...paths.map((path) => fieldsIn(path).length));
+    const steps = Math.max(depthOf(where), ...paths.map(lengthOf));
+    if (steps > stepsMax) return undefined;
     return { steps, clauses: paths.length, isPlain: !isDenial && (!where || paths.includes('everybody')) };
   }
   if (!isNamedRight(inherits.right) && heirs.some((heir) => heir.isDenial)) return undefined;
@@ -173,11 +174,16 @@ function inheritedSize(app: App, inherits: Inheritance, heirs: readonly Statemen
   // Each grant takes the denials along, and the rule for reading.
   const clauses = (types.length + count(own)) * (2 + count([...own.filter(({ isDenial }) => isDenial), ...reading]));
   const fields = fieldsIn(inherits.path).map((name) => fieldOf(app, name));
-  const steps = fields.length + Math.max(0, ...all.map((size) => size.steps));
+  const steps = lengthOf(inherits.path) + Math.max(0, ...all.map((size) => size.steps));
   const isPlain = types.length === 1 && effectiveOf(app, reading).length === 0 && all.every((size) => size.isPlain);
   const isSimple = steps <= plainStepsMax && (isPlain || fields.every(({ isSingle }) => isSingle));
   const isValid = clauses <= clausesMax && (app.hasRoles ? steps <= stepsMax : isSimple);
   return isValid ? { steps, clauses, isPlain } : undefined;
+}
+
+/** A schema counts a repeated step as 6. With 7, no path has two of them either. */
+function lengthOf(path: string): number {
+  return sum(stepsIn(path).map(({ isRepeated }) => (isRepeated ? 7 : 1)));
 }
 
 function depthOf(where: Condition | undefined): number {

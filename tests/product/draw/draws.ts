@@ -9,6 +9,7 @@ const namedRightsSeedMin = 7_000;
 const listConditionsSeedMin = 8_000;
 const computedConditionsSeedMin = 9_000;
 const privateDefaultsSeedMin = 10_000;
+const repeatedStepsSeedMin = 12_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -78,6 +79,11 @@ export class Draws extends Random {
   /** Whether private properties may have defaults, and queries ask about those of associated entities. */
   get hasPrivateDefaults(): boolean {
     return this.#seed >= privateDefaultsSeedMin;
+  }
+
+  /** Whether rules may repeat a step. */
+  get hasRepeatedSteps(): boolean {
+    return this.#seed >= repeatedStepsSeedMin;
   }
 
   newTag(): string {

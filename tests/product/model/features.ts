@@ -85,6 +85,13 @@ export const withoutForRoleReads = {
     )(app),
 } satisfies Record<string, Without>;
 
+export const withoutForRepeatedReads = {
+  'a read by a repeated step': withoutRepetitions((each, place) => place === 'type' && !each.isDenial),
+  'a denial by a repeated step': withoutRepetitions(({ isDenial }) => isDenial === true),
+  'a named right with a repeated step': withoutRepetitions((_, place) => place === 'named right'),
+  'a right that is inherited through a repeated step': withoutRepetitions(({ inherits }) => inherits !== undefined),
+} satisfies Record<string, Without>;
+
 export const withoutForListReads = {
   'a condition of a last step': withoutListConditions('paths', /\([^(]*\)$/),
   'a condition of an earlier step': withoutListConditions('paths', /\([^(]*\)(?=\.)/g),
@@ -144,6 +151,17 @@ function withoutRules(at: Place, isDropped: (statement: Statement) => boolean = 
 
 function withoutInherited(at: Place): Without {
   return withoutRules(at, ({ inherits }) => inherits !== undefined);
+}
+
+/** Each repeated step of these statements is taken only once. */
+export function withoutRepetitions(isConcerned: (statement: Statement, place: Place) => boolean): Without {
+  const once = ({ paths, inherits, and, ...rest }: Statement): Statement => ({
+    ...rest,
+    paths: paths.map((path) => path.replace('+', '')),
+    inherits: inherits && { ...inherits, path: inherits.path.replace('+', '') },
+    and: and?.map(once),
+  });
+  return withRules((rule, _, place) => rule?.map((each) => (isConcerned(each, place) ? once(each) : each)));
 }
 
 function withoutJoinedParts(isConcerned: (statement: Statement, right: string, place: Place) => boolean): Without {

@@ -16,8 +16,8 @@ import {
   type Value,
 } from './app.ts';
 import { meets, pathsToMe } from './conditions.ts';
-import { isFromTarget, needsReading, statementsOfNamed } from './inheritance.ts';
-import { stepsIn } from './path-steps.ts';
+import { isFromTarget, needsReading, statementsOfNamed, typesAtEnd } from './inheritance.ts';
+import { repetitionsMax, stepsIn } from './path-steps.ts';
 
 export interface Entity {
   /** Names the entity in the test, where the product has an id. It is a property too, so it survives an export. */
@@ -160,16 +160,43 @@ export class Graph {
     return this.allows(actor, read, from, to) && this.allows(actor, fieldOf(this.app, inverse).read, to, from);
   }
 
+  /** The ends of a path. `isCut`: a repeated step goes on beyond its bound. */
+  #follow(path: string, from: Entity, actor: Actor): { readonly reached: Entity[]; readonly isCut: boolean } {
+    let [reached, isCut] = [[from], false];
+    for (const { field, isRepeated, where } of stepsIn(path)) {
+      const take = (at: readonly Entity[]): Entity[] =>
+        [...new Set(at.flatMap((each) => this.ends(each, field)))].filter((end) => this.meets(actor, end, where));
+      const levels = [take(reached)];
+      while (levels.length <= (isRepeated ? repetitionsMax : 0)) levels.push(take(levels.at(-1) ?? []));
+      isCut ||= (levels[repetitionsMax] ?? []).length > 0;
+      reached = levels.slice(0, repetitionsMax).flat();
+    }
+    return { reached, isCut };
+  }
+
+  /** Whether the path of a denial goes on beyond its bound. It then leads to everybody whom the denial may concern. */
+  #deniesBeyondBound(path: string | Inheritance, from: Entity, actor: Actor): boolean {
+    if (!this.#follow(typeof path === 'string' ? path : path.path, from, actor).isCut) return false;
+    return typeof path === 'string' || this.#mayConcern(actor, path);
+  }
+
+  /** Whether a named right has a statement whose conditions on the caller hold, also those that it inherits. */
+  #mayConcern(actor: Actor, inherits: Inheritance): boolean {
+    const isPerson = this.personOf(actor) !== undefined;
+    const mayHold = ({ paths, inherits: further }: Statement): boolean =>
+      further ? this.#mayConcern(actor, further) : paths.some((path) => path !== 'signedIn' || isPerson);
+    return typesAtEnd(this.app, inherits)
+      .flatMap((type) => statementsOfNamed(this.app, type, inherits))
+      .some((each) => this.concerns(actor, each) && partsOfStatement(each).every(mayHold));
+  }
+
   leads(path: string | Inheritance, from: Entity, actor: Actor, counts = always): boolean {
     if (path === 'everybody') return counts(null);
     if (path === 'signedIn') return counts(null) && this.personOf(actor) !== undefined;
-    const steps = stepsIn(typeof path === 'string' ? path : path.path);
-    const fields = steps.map(({ field }) => field);
-    const reached = steps.reduce(
-      (at, { field, where }) =>
-        [...new Set(at.flatMap((each) => this.ends(each, field)))].filter((end) => this.meets(actor, end, where)),
-      [from],
-    );
+    const text = typeof path === 'string' ? path : path.path;
+    // A repeated step never names one person alone.
+    const fields = stepsIn(text).flatMap(({ field, isRepeated }) => (isRepeated ? [field, field] : field));
+    const { reached } = this.#follow(text, from, actor);
     if (typeof path === 'string') return counts(fields) && reached.some(({ tag }) => tag === this.personOf(actor)?.tag);
     const further: Counts = (rest, isInWhere) => counts(rest && [...fields, ...rest], isInWhere);
     const { right } = path;
@@ -218,8 +245,12 @@ export class Graph {
   #applies(actor: Actor, statement: Statement, [from, target]: readonly [Entity, Entity], counts = always): boolean {
     const { where } = statement;
     const ofPath = pathsToMe(where).some((fields) => counts(fields, true)) ? always : counts;
-    const leads = ({ paths, inherits }: Statement, counting: Counts): boolean =>
-      paths.some((path) => this.leads(inherits ?? path, isFromTarget(path) ? target : from, actor, counting));
+    const leads = ({ paths, inherits, isDenial }: Statement, counting: Counts): boolean =>
+      paths.some((path) => {
+        const start = isFromTarget(path) ? target : from;
+        if (isDenial && this.#deniesBeyondBound(inherits ?? path, start, actor)) return true;
+        return this.leads(inherits ?? path, start, actor, counting);
+      });
     const parts = partsOfStatement(statement);
     // Joined parts are to everybody if all are, and name the person if one does.
     const isLed = ofPath(null)

@@ -32,12 +32,21 @@ export const listStepConditions: Readonly<Record<string, Condition>> = {
   ),
 };
 
-export function stepsIn(path: string): { readonly field: string; readonly where: Condition | undefined }[] {
+/** How often a rule follows a repeated step. */
+export const repetitionsMax = 8;
+
+interface Step {
+  readonly field: string;
+  readonly isRepeated: boolean;
+  readonly where: Condition | undefined;
+}
+
+export function stepsIn(path: string): Step[] {
   return path.split('.').flatMap((step) => {
     const [field = '', condition = ''] = step.split(/[()]/);
     return ['self', 'target', 'everybody', 'signedIn'].includes(field)
       ? []
-      : { field, where: listStepConditions[condition] };
+      : { field: field.replace('+', ''), isRepeated: field.endsWith('+'), where: listStepConditions[condition] };
   });
 }
 

@@ -81,7 +81,7 @@ function follow(graph: Graph, walker: Walker, start: Entity, path: string): read
     return step([...nearest.values()], field, where);
   };
   let arrivals: readonly Arrival[] = [{ end: start, by: null, path, pathCount: 1, distance: 0 }];
-  for (const { field, where } of stepsIn(path))
-    arrivals = field.endsWith('+') ? repeat(arrivals, field.slice(0, -1), where) : step(arrivals, field, where);
+  for (const { field, isRepeated, where } of stepsIn(path))
+    arrivals = isRepeated ? repeat(arrivals, field, where) : step(arrivals, field, where);
   return arrivals;
 }

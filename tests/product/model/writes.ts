@@ -1,5 +1,6 @@
 /** What a mutation does to the graph, as `docs/reference/types.md` and `docs/reference/functions.md` describe it. */
 import { fieldOf, fieldsOf, keptSize, lengthMax, refusedSize, typeOf } from './app.ts';
+import { makesLongChain } from './chains.ts';
 import type { Change, Link } from './changes.ts';
 import { isDuplicate } from './combinations.ts';
 import { remove } from './deletions.ts';
@@ -44,6 +45,7 @@ function writeAlone(before: Graph, actor: Actor, changes: readonly Change[]): Ou
   const faults = changes.flatMap((change) => [...apply(after, change)]);
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
   if (before.all().some((entity) => isKeptFrom(entity, { before, after }))) faults.push('REFUSED');
+  if (makesLongChain(before, after)) faults.push('CONFLICT');
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
   if (actor !== 'operator' && repliesToBlocker({ before, after, actor })) faults.push('FORBIDDEN');
   return {
