@@ -81,6 +81,28 @@ describePage('docs/recipes.md', (page) => {
     await expect(bob.create('GroupPost', { group, text: 'Hello' })).rejects.toThrow('FORBIDDEN');
   });
 
+  test('admins manage the teams below, and members read the pages above', async () => {
+    const { machine, ada, bob } = await startRecipe(page, 'type TeamPage');
+    const found = (input: Variables, who = ada) => who.create('Team', { author: undefined, name: 'Team', ...input });
+    const update = (input: Variables, who = ada) =>
+      who.send('mutation ($input: UpdateTeamInput!) { updateTeam(input: $input) { __typename } }', { input });
+    const teams = [await found({ admins: [ada.id] })];
+    while (teams.length < 9) teams.push(await found({ parent: teams.at(-1) }));
+    await expect(found({ parent: teams[8] })).rejects.toThrow('CHAIN_TOO_LONG');
+    await expect(update({ id: teams[1], parent: teams[3] })).rejects.toThrow('CYCLE');
+    await ada.create('TeamPage', { author: undefined, team: teams[0], text: 'Welcome' });
+    const pagesOf = (who: typeof ada) => who.send('{ teamPages { totalCount } }');
+    await update({ id: teams[8], members: { connect: [bob.id] }, admins: { connect: [bob.id] } });
+    expect(await pagesOf(bob)).toEqual({ teamPages: { totalCount: 1 } });
+    await expect(update({ id: teams[7], name: 'Mine' }, bob)).rejects.toThrow('FORBIDDEN');
+    await expect(update({ id: teams[8], parent: null }, bob)).rejects.toThrow('FORBIDDEN');
+    const cleo = await signUp(machine, 'cleo');
+    await expect(found({ parent: teams[0], admins: [cleo.id] }, cleo)).rejects.toThrow('FORBIDDEN');
+    expect(await pagesOf(cleo)).toEqual({ teamPages: { totalCount: 0 } });
+    await update({ id: teams[8], parent: null });
+    expect(await pagesOf(bob)).toEqual({ teamPages: { totalCount: 0 } });
+  });
+
   test('a person reacts once with each emoji, and the author of the post may delete that', async () => {
     const { machine, ada, bob } = await startRecipe(page, 'type Reaction');
     const [post, stranger] = [await bob.post('Hello'), await signUp(machine, 'cleo')];
