@@ -256,10 +256,10 @@ export class VisibleGraph implements GraphReader {
     return this.#entities.known(id, types) ?? andThen(this.entity(id), exists);
   }
 
-  /** The same for an entity that exists, has this type, and is public. It is only read if a denial may concern the client. */
+  /** Whether the client may read an entity that exists, has this type, and is public. Only the denials are left to decide. */
   isPublicVisible(id: EntityId, type: EntityType): MaybePromise<boolean> {
-    const seesPublic = this.allows(denialsOf(this.#rights.ruleOf(type)), 'everywhere');
-    return andThen(seesPublic, (yes) => yes || this.isVisible(id, type));
+    const denials = denialsOf(this.#rights.ruleOf(type));
+    return andThen(this.allows(denials, 'everywhere'), (yes) => yes || this.allows(denials, id));
   }
 }
 
