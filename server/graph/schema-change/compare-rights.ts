@@ -127,7 +127,9 @@ async function judgeRights(
   for (const [nth, question] of questions.entries())
     answers.set(question, await counter.answer(question, questions.length - nth));
   const concerns = (loss: Loss, { at }: Question): boolean =>
-    loss.isOfSubject === true || readers.get(loss)?.some((right) => isSameRight(own, right, at)) === true;
+    loss.isOfSubject === true ||
+    isOfAssociation(own, loss, at) ||
+    readers.get(loss)?.some((right) => isSameRight(own, right, at)) === true;
   const isFelt = (loss: Loss): boolean =>
     answers
       .entries()
@@ -165,6 +167,16 @@ function readersOf({ former: { declarations }, own }: SchemaChange, { input }: L
   return [...rightsIn(declarations).values()].filter(
     (right) => right.isRepeated !== true && rightsIn(own).has(rightId(right)) && reads(right),
   );
+}
+
+/** A list that becomes single also changes to which end its associations belong, and so who may change them. */
+function isOfAssociation(
+  { associations }: Declarations,
+  { input, kind }: Loss,
+  { kind: place, member }: Right,
+): boolean {
+  if (kind !== undefined || input?.property !== null || place !== 'association') return false;
+  return [member, associations.get(member)?.inverse].includes(input.association);
 }
 
 /** The rule of an association may have moved to its other end. */
