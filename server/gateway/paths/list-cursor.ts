@@ -100,18 +100,14 @@ export class ListCursor {
     this.#ahead = null;
     return andThen(ends, (more) => {
       const [{ sign }, last] = [this.#merged.range, this.#last];
-      let at = 0;
+      const isNew = (to: EntityId, nth: number): boolean =>
+        last === undefined || sign * ((more.times[nth] ?? 0) - last.time || to - last.to) < 0;
       // A prefix repeats what was read before.
-      while (
-        last !== undefined &&
-        at < more.ids.length &&
-        sign * ((more.times[at] ?? 0) - last.time || (more.ids[at] ?? 0) - last.to) >= 0
-      )
-        at++;
+      const at = more.ids.findIndex(isNew);
       // Later commits have removed all edges of a page, so nothing shows where the list goes on.
       const isLost = more.ids.length === 0 && !more.complete;
       this.#ends = isLost ? { ...more, complete: true } : more;
-      this.#moveTo(at);
+      this.#moveTo(at < 0 ? more.ids.length : at);
       return !isLost;
     });
   }
