@@ -7,7 +7,7 @@ import type { Conditions } from '../query/indexed-query.ts';
 import { associated, ruleStepsMax } from '../query/where.ts';
 import { anyOf, stepsIn } from './logic.ts';
 
-/** How often a rule follows a repeated step. `evaluation/chains.ts` refuses a write that would make a longer chain. */
+/** How often a rule follows a repeated step. `server/graph/evaluation/chains.ts` refuses longer chains. */
 export const repetitionsMax = 8;
 /** How many of the steps of a path a repeated one counts as. SQLite can nest the longest such path, but little more. */
 const stepsOfRepeated = 6;
