@@ -6,10 +6,12 @@ import type { AssociationDeclaration, Declarations } from '#server/graph/declara
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { ThroughConditions } from '#server/graph/query/through-conditions.ts';
 import { listProperties, type Filterable, type Meaning } from '#server/graph/query/where.ts';
 
 interface FilterContext extends Pick<Filterable, 'isComputed'> {
-  readonly declarations: Pick<Declarations, 'entities' | 'associations'>;
+  /** They are incomplete while the schema is read. Conditions can then name no field with `@through`. */
+  readonly declarations: Declarations | Pick<Declarations, 'entities' | 'associations'>;
   /** By the names of the schema. */
   readonly fieldOf: (type: string, field: string) => Pick<FieldDefinitionNode, 'directives'> | undefined;
   readonly idOf: (id: string, type: string) => EntityId;
@@ -34,6 +36,7 @@ export function filterableIn(context: FilterContext, { type, association }: Filt
     const operator = operators.find((each) => operatorName(each, isTaken) === name);
     if (operator !== undefined) return { kind: operator };
     if (name === 'id') return { kind: 'id', idOf: (id) => context.idOf(id, type) };
+    if (directiveOf(fieldOf(shown, name) ?? {}, 'through') !== undefined) return throughMeaning(context, type, name);
     const stated = directiveText(directiveOf(fieldOf(shown, name) ?? {}, 'association'), 'type');
     const declaration = stated === null ? undefined : typeNamed(declarations.associations, stated);
     if (declaration === undefined) throw new GraphError('BAD_INPUT', `there is no property ${name}`);
@@ -46,6 +49,19 @@ export function filterableIn(context: FilterContext, { type, association }: Filt
     };
   };
   return { properties, meaningOf, isComputed };
+}
+
+function throughMeaning(context: FilterContext, type: string, name: string): Meaning {
+  const { declarations, isPaired } = context;
+  const field = 'digest' in declarations ? declarations.through?.get(type)?.get(name) : undefined;
+  if (field === undefined || !('digest' in declarations))
+    throw new GraphError('BAD_INPUT', `${name} has @through, so the conditions of a schema cannot name it`);
+  const conditions = new ThroughConditions({ declarations, isPaired }, field);
+  return {
+    kind: 'through',
+    some: (where, isListed) => conditions.some(where, isListed),
+    target: () => filterableIn(context, { type: field.itemType, association: null }),
+  };
 }
 
 export function fieldsIn(schema: GraphQLSchema): FilterContext['fieldOf'] {

@@ -66,13 +66,13 @@ test('only entity types have such lists, and rules do not follow them', () => {
   expect(() => read(rule)).toThrow('User has no association feed');
 });
 
-test('the field is in no input, and not in the digest', () => {
+test('the field is in no input but the filter, and not in the digest', () => {
   const plain = read(withField(''));
   const longest = read(withField('list: [Pet!]! @through(paths: "pals(age: 1).pals.pals.pals.near", width: 10000)'));
   expect(longest.declarations.digest).toBe(plain.declarations.digest);
   const [before, after] = [plain, longest].map(({ typeDefs }) => {
     const schema = buildASTSchema(typeDefs);
-    const inputs = ['CreatePetInput', 'UpdatePetInput', 'PetFilter', 'PetOrder'];
+    const inputs = ['CreatePetInput', 'UpdatePetInput', 'PetOrder'];
     return inputs.map((name) => printType(schema.getType(name) ?? expect.fail(name)));
   });
   expect(after).toEqual(before);

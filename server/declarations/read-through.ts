@@ -95,7 +95,17 @@ class ThroughReader {
     const itemType = typeNamed(this.#declared.entities, item)?.type ?? item;
     const readers = this.#declared.rules?.lists.get(type)?.get(name) ?? noRule;
     const checksEnds = paths.some(({ steps }) => (steps.at(-1)?.where.length ?? 0) > 0);
-    return { readers, itemType, paths, checksEnds, except, repeats: repeats === true, width: Number(width) };
+    return {
+      name,
+      ownerType: type,
+      readers,
+      itemType,
+      paths,
+      checksEnds,
+      except,
+      repeats: repeats === true,
+      width: Number(width),
+    };
   }
 
   /** `checkEnds`: returns an error message if the path must not end at these types. */

@@ -10,11 +10,13 @@ import type { Computation } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import type { Selection } from '#server/graph/evaluation/selected-list.ts';
-import type { AssociationType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { directions, type SortDirection } from '#server/graph/query/directions.ts';
+import { withClient } from '#server/graph/query/id-parameters.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, IsCaller, ordersIn, type OrderBy, type Where } from '#server/graph/query/where.ts';
+import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { checkedLeaf, isObject } from './function-inputs.ts';
 import { describe } from './given-values.ts';
@@ -60,7 +62,9 @@ export function askedList(
       throw new GraphError('BAD_INPUT', `${given.type}.${given.field} takes no ${argument}`);
     return type === undefined ? [] : texts.map((text) => reader.read(text, type, argument));
   };
-  const where = inputsOf('where', given.where).flatMap((each) => conditionsOf(asked, each, sortForm));
+  const stated = inputsOf('where', given.where).flatMap((each) => conditionsOf(asked, each, sortForm));
+  // A step of a field with `@through` may name the client.
+  const where = stated.some(dependsOnClient) ? withClient(stated, personOfCaller(context)) : stated;
   // A query would mark its answer as partial.
   if (hasShortenedBound(where))
     throw new GraphError('LIMIT_EXCEEDED', 'where compares with more of a text than an index holds');
@@ -72,10 +76,15 @@ export function askedList(
   };
 }
 
-/** The id of the caller's entity, or null if it has none. */
-function idOfCaller({ draft, sender }: FunctionContext): string | null {
+/** The caller's entity, or null if it has none. */
+function personOfCaller({ draft, sender }: FunctionContext): EntityId | null {
   const subject = draft.declarations.rules?.subject;
-  const id = subject && subjectEntity(draft, subject, sender().actor ?? null);
+  return (subject && subjectEntity(draft, subject, sender().actor ?? null)) ?? null;
+}
+
+/** The same as clients name it. */
+function idOfCaller(context: FunctionContext): string | null {
+  const [subject, id] = [context.draft.declarations.rules?.subject, personOfCaller(context)];
   return subject && id ? encodeGlobalId(subject.type, id) : null;
 }
 

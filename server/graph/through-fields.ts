@@ -7,6 +7,9 @@ export type ThroughFields = ReadonlyMap<EntityType, ReadonlyMap<string, ThroughF
 
 /** A list of the entities at the ends of some paths, as the SDL declares it with `@through`. */
 export interface ThroughField {
+  readonly name: string;
+  /** The stored name of the type that has the field. */
+  readonly ownerType: EntityType;
   /** The type of its items: the stored name of an entity type, or the name of a union or an interface. */
   readonly itemType: string;
   readonly paths: readonly ThroughPath[];

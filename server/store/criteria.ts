@@ -2,7 +2,7 @@
 import { sql, type RawBuilder } from 'kysely';
 import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
-import type { AssociationType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import type {
   AnyIndexedQuery,
   AssociatedCondition,
@@ -47,6 +47,8 @@ export type AssociatedCriterion = Omit<AssociatedCondition, 'where'> & { readonl
 const shortList = bound(16, { small: 1 });
 /** The most rows in one step of a reverse lookup. */
 const reverseRowsMax = bound(10_000, { small: 4 });
+/** The most ids of one condition that are passed as parameters. */
+const idParametersMax = bound(100, { small: 2 });
 
 /** The row of an entity on which criteria are checked. */
 export interface EntityRow {
@@ -142,7 +144,7 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
         ? sql`1 = 0`
         : isAny(sql`association as o`, [...edgeOf(criterion, list, sql`o`), sql`o.to_id = ${id}`]);
     case 'ids':
-      return criterion.ids.length === 0 ? sql`1 = 0` : sql`${id} in (${sql.join(criterion.ids)})`;
+      return criterion.ids.length === 0 ? sql`1 = 0` : sql`${id} in (${idList(criterion.ids)})`;
     case 'type':
       return isAny(sql`entity as o`, [sql`o.id = ${id}`, sql`o.type = ${criterion.type}`]);
     case 'exists':
@@ -174,6 +176,11 @@ export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow,
       return depth > 0 && searchesList(criterion) ? oncePerEntity(flavour, entity, { isMet, depth }) : isMet(entity);
     }
   }
+}
+
+/** A statement may repeat a long list, and has a limited number of parameters. So its ids are written into the text. */
+export function idList(ids: readonly EntityId[]): Expression {
+  return ids.length > idParametersMax ? sql.raw(ids.map(Number).join()) : sql.join(ids);
 }
 
 function searchesList({ newest, criteria }: AssociatedCriterion): boolean {

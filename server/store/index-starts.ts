@@ -6,7 +6,7 @@ import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { soughtBeginnings } from '#server/graph/query/has-words.ts';
 import { edgeTime } from '#server/graph/query/property-indexes.ts';
 import { narrowedType } from '#server/graph/query/touched-by.ts';
-import { criteriaOf, edgeOf, isRange, listMembership, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import { criteriaOf, edgeOf, idList, isRange, listMembership, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
 import { beginsWith, wordRows } from './word-rows.ts';
 
@@ -65,7 +65,7 @@ function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
         return [startAt(sql`select i.to_id as id from association as i where ${conditions}`, criterion)];
       }
       case 'ids': {
-        const ids = criterion.ids.length === 0 ? sql`1 = 0` : sql`i.id in (${sql.join(criterion.ids)})`;
+        const ids = criterion.ids.length === 0 ? sql`1 = 0` : sql`i.id in (${idList(criterion.ids)})`;
         return [startAt(sql`select i.id from entity as i where ${ids}`, criterion)];
       }
       case 'deleting': {

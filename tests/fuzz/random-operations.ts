@@ -166,10 +166,10 @@ export class RandomOperations {
           ? random.pick([1, 1, 1, 2, 3])
           : 0;
     const owner = entityName.test(type.name) ? type.name : outer;
-    // Conditions may reach two associations far.
+    // Conditions may reach four associations far.
     const near = all.filter(
       (field) =>
-        depth < 3 ||
+        depth < 5 ||
         random.chance(0.1) ||
         !/^(User|Status|Note)/.test(getNamedType(field.type).name) ||
         /^(and|or|not)$/.test(field.name),

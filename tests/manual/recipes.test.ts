@@ -146,6 +146,39 @@ describePage('docs/recipes.md', (page) => {
     }
   });
 
+  test('a leaderboard ranks the runs of this week that a person may read, also those in chapters', async () => {
+    const { machine, ada, bob } = await startRecipe(page, 'type Run');
+    const cleo = await signUp(machine, 'cleo');
+    const parent = await machine.create('Club', { name: 'Harriers', members: [ada.id] });
+    const chapter = await machine.create('Club', { name: 'North', parent });
+    await machine.create('Club', { name: 'Juniors', parent: chapter, members: [ada.id, bob.id] });
+    for (const [who, metres, day, isPrivate] of [
+      [ada, 5_000, '05', false],
+      [ada, 4_000, '06', true],
+      [ada, 20_000, '01', false],
+      [bob, 8_000, '05', false],
+      [cleo, 42_000, '05', false],
+    ] as const)
+      await who.create('Run', {
+        author: undefined,
+        runner: who.id,
+        metres,
+        isPrivate,
+        startedAt: `2026-01-${day}T12:00:00Z`,
+      });
+    const read = (who: typeof ada) =>
+      who.send(page.take('query Leaderboard'), { club: 'Harriers', monday: '2026-01-05T00:00:00Z' });
+    const ranking = (metresOf: Readonly<Record<string, number>>) => {
+      const groups = Object.entries(metresOf).map(([handle, metres]) => ({
+        keys: { runner: { handle } },
+        sum: { metres },
+      }));
+      return { club: { runsAggregate: { groups } } };
+    };
+    expect(await read(bob)).toEqual(ranking({ bob: 8_000, ada: 5_000 }));
+    expect(await read(ada)).toEqual(ranking({ ada: 9_000, bob: 8_000 }));
+  });
+
   test('only its author publishes a draft, once, at the top of the feed', async () => {
     const { ada, bob } = await startRecipe(page, 'type Draft', 'const publish');
     const publish = `mutation { publish(draft: "${await bob.create('Draft', { text: 'begun first' })}") { id } }`;

@@ -44,6 +44,7 @@ const seeds =
         ...seedsFrom(8_000, 40),
         ...seedsFrom(10_000, 40),
         ...seedsFrom(12_000, 40),
+        ...seedsFrom(13_000, 40),
       ]
     : seedsFrom(Number(chosen), 100);
 
@@ -93,6 +94,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   if (draws.hasListConditions) await trial.checkListsAlongPaths();
   if (draws.hasPrivateDefaults) await trial.checkPrivateValues(draws.aside);
   await trial.checkExclusions(draws.aside);
+  if (draws.hasPathConditions) await trial.checkFarConditions(draws.aside);
   const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
   if (fewer === undefined) return;
   trial.deploy(fewer);
@@ -213,6 +215,23 @@ class Trial {
     this.#gateway.asText = true;
     await this.#checkForAll((type) => queries.get(type) ?? expect.fail(type));
     this.#gateway.asText = false;
+  }
+
+  /** Conditions on lists along paths and on entities that are far away, and the aggregates of such lists. */
+  async checkFarConditions(draws: Draws): Promise<void> {
+    const [select, queries] = [{ properties: [], fields: [] }, new QueryDraws(draws, this.graph)];
+    for (const about of ['aboutPaths', 'aboutPaths', 'farAway'] as const)
+      await this.#checkForAll((type) => ({ kind: 'list', type, select, where: queries[about](type) }));
+    await this.#checkForAll((type) => {
+      const lists = this.graph.app.throughs.filter((list) => list.type === type && list.to !== 'Entity');
+      // With one property, the aggregate is read too.
+      const fields = lists.map(({ name: field, to }) => ({
+        field,
+        select: { ...select, properties: ['tag'] },
+        where: draws.maybe(0.5, () => queries.condition(to)),
+      }));
+      return { kind: 'list', type, select: { ...select, fields } };
+    });
   }
 
   /** Compares one query of each type for everybody. */

@@ -1,9 +1,9 @@
 /** The query for numbers about the entities of a type, such as `toolsAggregate`: how many there are, sums and bounds, also in groups. */
 import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, itemOf, namedType } from '../type-nodes.ts';
-import type { ListTypes } from './association-properties.ts';
+import { directiveOf, directiveText, directiveValue, itemOf, namedType } from '../type-nodes.ts';
+import { plainListTypes, type ListTypes } from './association-properties.ts';
 import { fieldNameOf, isAbsentOr, nameFor, operationsOf, type EntityOperations } from './entity-operations.ts';
-import { indexedFields, inputsOf, listFilters } from './filters.ts';
+import { indexedFields, inputsOf, isThroughList, listFilters } from './filters.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
 export type Aggregate = ReturnType<typeof aggregateOf>;
@@ -50,28 +50,47 @@ export function aggregateOf(
   };
 }
 
-/** The field with the numbers about a list of associations, such as `reviewsAggregate` beside `reviews`. Empty if nothing groups its entities. */
+/** The field with the numbers about a list, such as `reviewsAggregate` beside `reviews`. Empty if nothing groups its entities. */
 export function aggregateOfList(
   { fields = [] }: ObjectTypeDefinitionNode,
   field: FieldDefinitionNode,
   { list, known }: { readonly list: ListTypes | null; readonly known: KnownDefinitions },
 ): readonly FieldDefinitionNode[] {
-  const target = list === null ? undefined : known.object(list.target);
-  const association = directiveText(directiveOf(field, 'association'), 'type');
-  if (list === null || target === undefined || association === null) return [];
-  if (directiveOf(target, 'entity') === undefined) return [];
+  const counted = isThroughList(field) ? countedAlongPaths(field, known) : countedAssociations(field, list);
+  const target = counted === null ? undefined : known.object(counted.list.target);
+  if (counted === null || target === undefined || directiveOf(target, 'entity') === undefined) return [];
   const { result, grouped, associated } = aggregateOf(target, operationsOf(target, known), known);
   if (grouped.length + associated.length === 0) return [];
-  const where = listFilters(list, known).arguments.filter(({ name }) => name.value === 'where');
+  const where = listFilters(counted.list, known).arguments.filter(({ name }) => name.value === 'where');
   if (!known.has(result) || where.length === 0) return [];
   let name = `${field.name.value}Aggregate`;
   while (fields.some((other) => other.name.value === name)) name += '_';
   const text = `type Entity {
     "Numbers about \`${field.name.value}\`. They are exact. Read from the database."
-    ${name}(${where.map((each) => print(each)).join(' ')}): ${result} @aggregateOf(association: ${JSON.stringify(association)})
+    ${name}(${where.map((each) => print(each)).join(' ')}): ${result} @aggregateOf(${counted.mark})
   }`;
   const [definition] = parse(text, { noLocation: true }).definitions;
   return definition?.kind === Kind.OBJECT_TYPE_DEFINITION ? (definition.fields ?? []) : [];
+}
+
+/** A list that can have an aggregate. */
+interface Counted {
+  readonly list: ListTypes;
+  /** The argument of `@aggregateOf`. */
+  readonly mark: string;
+}
+
+function countedAssociations(field: FieldDefinitionNode, list: ListTypes | null): Counted | null {
+  const association = directiveText(directiveOf(field, 'association'), 'type');
+  return list === null || association === null ? null : { list, mark: `association: ${JSON.stringify(association)}` };
+}
+
+/** An aggregate counts each entity once, so it would contradict a list with `repeats`. */
+function countedAlongPaths(field: FieldDefinitionNode, known: KnownDefinitions): Counted | null {
+  const directive = directiveOf(field, 'through');
+  const repeats = directive && directiveValue(directive, 'repeats');
+  if (repeats?.kind === Kind.BOOLEAN && repeats.value) return null;
+  return { list: plainListTypes(namedType(field.type).name.value, known), mark: `through: "${field.name.value}"` };
 }
 
 function singleAssociations({ fields = [] }: ObjectTypeDefinitionNode): readonly FieldDefinitionNode[] {

@@ -139,21 +139,43 @@ function isIn(fields: readonly FieldDefinitionNode[], name: string): boolean {
   return fields.some((field) => field.name.value === name);
 }
 
-/** The fields for conditions on associated entities. Those of several types have none. */
+/** The fields for conditions on associated entities, and on those at the ends of paths. Those of several types have none. */
 function associationsOf(entity: ObjectTypeDefinitionNode, known: KnownDefinitions) {
   return (entity.fields ?? []).flatMap((node) => {
     const name = node.name.value;
     const target = known.object(namedType(node.type).name.value);
-    if (directiveOf(node, 'association') === undefined || target === undefined) return [];
+    const isThrough = isThroughList(node);
+    if ((!isThrough && directiveOf(node, 'association') === undefined) || target === undefined) return [];
     if (directiveOf(target, 'entity') === undefined) return [];
     const { filter } = inputsOf(target, known);
+    if (isThrough) return [listCondition(node, { stem: target.name.value, target, listed: filter }, known)];
     const list = listTypesOf(entity, node, known);
     if (list === null) return [{ name, text: inputText({ node, name }, filter), definition: '' }];
     const hasOwn = indexedProperties(list, known).length > 0;
     const listed = hasOwn ? inputsOfList(list, known).filter : filter;
     const stem = hasOwn ? list.connection.replace(/Connection$/, '') : target.name.value;
-    const listFilter = listFilterOf(stem, known);
-    const definition = `
+    return [listCondition(node, { stem, target, listed }, known)];
+  });
+}
+
+/** Whether the field has `@through`, and is not a connection yet. */
+export function isThroughList(field: FieldDefinitionNode): boolean {
+  return directiveOf(field, 'through') !== undefined && itemOf(field.type) !== null;
+}
+
+/** `stem`: how the name of the input begins. `listed`: the input with the conditions on an entry. */
+function listCondition(
+  node: FieldDefinitionNode,
+  {
+    stem,
+    target,
+    listed,
+  }: { readonly stem: string; readonly target: ObjectTypeDefinitionNode; readonly listed: string },
+  known: KnownDefinitions,
+) {
+  const name = node.name.value;
+  const listFilter = listFilterOf(stem, known);
+  const definition = `
       "Conditions on a list of ${target.name.value}. All of them must hold."
       input ${listFilter} {
         "At least one entity of the list meets these conditions."
@@ -163,8 +185,7 @@ function associationsOf(entity: ObjectTypeDefinitionNode, known: KnownDefinition
         "All entities of the list meet these conditions. This holds for an empty list, too."
         every: ${listed}
       }`;
-    return [{ name, text: inputText({ node, name }, listFilter), definition }];
-  });
+  return { name, text: inputText({ node, name }, listFilter), definition };
 }
 
 /** A type with the name of the list, such as \`LoanList\`, has a filter of its own. */

@@ -142,7 +142,7 @@ describe('a list', () => {
     const many = Array.from({ length: 101 }, () => '{ price: { eq: 1 } }').join(' ');
     for (const args of [
       `where: { or: [${many}] }`,
-      'where: { owner: { club: { members: { some: { city: { eq: "Ulm" } } } } } }',
+      'where: { owner: { club: { members: { some: { club: { members: { some: {} } } } } } } }',
       'orderBy: { state: ASC, name: ASC }',
       'orderBy: { state: ASC }, thenBy: [{ name: ASC }, { price: ASC }, { weight: ASC }, { createdAt: ASC }]',
     ])

@@ -29,6 +29,7 @@ import { associationConnection, twoWayConnection } from './connections.ts';
 import { filteredAssociations } from './filtered-list.ts';
 import { listFieldOf } from './list-field.ts';
 import type { ListArguments } from './list-plan.ts';
+import { aggregateAlongPaths } from './path-aggregate.ts';
 import { withTraits, type FieldResolvers, type Resolver } from './resolver.ts';
 
 /** The resolvers that follow from the declaration of an entity type: for properties, associations, and the fields of every entity. */
@@ -73,7 +74,8 @@ export function entityResolvers(
       return isTextReference(value) ? withText(entity, readText(value, context)) : value;
     };
   }
-  for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
+  const through = declarations.through?.get(declaration.type);
+  for (const [name, field] of through ?? [])
     resolvers[name] = withTraits({ bindsCaller: true }, (start: Entity, args: ListArguments, context, info) =>
       twoWayConnection(new ThroughList(context, { field, start }, args, info), args),
     );
@@ -82,6 +84,8 @@ export function entityResolvers(
     if (holder !== null) resolvers[field.name.value] = propertiesOfOnly(storedAssociation(holder, declarations));
     const counted = directiveText(directiveOf(field, 'aggregateOf'), 'association');
     if (counted !== null) resolvers[field.name.value] = aggregateOfList(storedAssociation(counted, declarations));
+    const along = through?.get(directiveText(directiveOf(field, 'aggregateOf'), 'through') ?? '');
+    if (along !== undefined) resolvers[field.name.value] = aggregateAlongPaths(along);
     const name = directiveText(directiveOf(field, 'association'), 'type');
     if (name === null) continue;
     const association = storedAssociation(name, declarations);

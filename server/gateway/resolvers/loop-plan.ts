@@ -13,6 +13,7 @@ import { isClient, leadsToClient, namesClient } from '#server/graph/rules/client
 import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
 import { followsAssociation, leafConditions, nestedConditions, rewritten } from '#server/graph/rules/logic.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
+import { hasSightMarks } from '#server/graph/rules/sight-marks.ts';
 import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 
 export interface LoopPlan {
@@ -113,8 +114,9 @@ function withCombinations(declarations: Declarations, where: Conditions): Condit
   return rewritten(where, (each) => [each.kind === 'associated' ? withCombination(declarations, each) : each]);
 }
 
-/** Whether a loop may answer the query. It knows no rules of properties, and cannot pause in a long text. */
+/** Whether a loop may answer the query. It knows no rules of properties or of `@through`, and cannot pause in a long text. */
 export function isForLoop(declarations: Declarations, query: AnyIndexedQuery): boolean {
+  if (hasSightMarks(query.where)) return false;
   const rights = rightsOf(declarations);
   return touchedBy(query).every((each) => {
     if (each.kind !== 'property') return each.kind === 'association';

@@ -7,12 +7,14 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import { isOutdated } from '#server/graph/evaluation/changed-matches.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { withClient } from '#server/graph/query/id-parameters.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Where } from '#server/graph/query/where.ts';
+import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
-import { withCaller } from './caller-in-where.ts';
+import { personOfClient, withCaller } from './caller-in-where.ts';
 import { entitiesOf } from './connections.ts';
 import { filterableOf } from './filterable.ts';
 import { listOfType } from './filtered-list.ts';
@@ -59,7 +61,9 @@ export function matchingMutation(
       for (let attempt = 1; ; attempt++) {
         const { value, index } = await context.readLatest(async (latest) => {
           const where = await withCaller(input.where, latest);
-          const conditions = conditionsOf(asked, where, sortForm, { isStrict: true });
+          const stated = conditionsOf(asked, where, sortForm, { isStrict: true });
+          // A step of a field with `@through` may name the client.
+          const conditions = stated.some(dependsOnClient) ? withClient(stated, await personOfClient(latest)) : stated;
           return { conditions, found: await find(latest, { name, where, info }) };
         });
         const { conditions, found } = value;

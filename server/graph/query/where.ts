@@ -7,8 +7,9 @@ import { assert, GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import { oncePer } from '../once-per.ts';
 import { isClient } from '../rules/client-conditions.ts';
+import { conditionCount, never, stepsIn } from '../rules/logic.ts';
 import { directions, type SortDirection } from './directions.ts';
-import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
+import type { AssociatedCondition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 import { isWholeTextOperator } from './operators.ts';
 import {
   absentValue,
@@ -58,6 +59,12 @@ export type Meaning =
       /** See `AssociatedCondition`. */
       readonly inverse: AssociationType | null;
       readonly target: () => Filterable;
+    }
+  | {
+      readonly kind: 'through';
+      /** See `ThroughConditions`. */
+      readonly some: (where: Conditions, isListed: boolean) => Conditions;
+      readonly target: () => Filterable;
     };
 
 /** The properties of the entities of a list, and those of the associations that lead to them, by their names in the schema. */
@@ -71,11 +78,13 @@ export interface ListProperty {
 /** The most values in one `in`. */
 const alternativesMax = 100;
 /** The most conditions in one `where`, at all levels together. */
-const conditionsMax = 100;
+export const conditionsMax = 100;
 /** Reading stops after this many objects. Some of them, such as those in `and`, are no conditions themselves. */
 const objectsMax = 3 * conditionsMax;
 /** Conditions can be about entities that are this many associations away. */
-const stepsMax = 2;
+const stepsMax = 4;
+/** The same if each step of a field with `@through` counts. For `stepsMax`, such a field is one association. */
+const pathStepsMax = 8;
 /** The same in a rule, with all that it inherits. Each step is a look-up, for which the next one has to wait. */
 export const ruleStepsMax = 12;
 const ordersMax = 4;
@@ -145,18 +154,9 @@ interface WhereOptions {
 
 export function conditionsOf(asked: Filterable, where: Where, formOf: FormOf, options: WhereOptions = {}): Conditions {
   const conditions = new WhereReader(formOf, options).conditions(asked, where, 0);
-  const count = countOf(conditions);
+  const count = conditionCount(conditions);
   if (count <= conditionsMax) return conditions;
   throw new GraphError('BAD_INPUT', `where takes at most ${conditionsMax} conditions, not ${count}`);
-}
-
-function countOf(conditions: Conditions): number {
-  return conditions.reduce((sum, condition) => {
-    if (condition.kind === 'any')
-      return sum + 1 + condition.of.reduce((all, each) => all + Math.max(1, countOf(each)), 0);
-    const isNested = condition.kind === 'not' || condition.kind === 'associated';
-    return sum + 1 + (isNested ? countOf(condition.where) : 0);
-  }, 0);
 }
 
 class WhereReader {
@@ -196,6 +196,8 @@ class WhereReader {
         return isAbsent(filter) ? [] : this.#ofId(filter as Where, meaning.idOf);
       case 'association':
         return this.#ofAssociation(meaning, filter as Where | null, steps + 1);
+      case 'through':
+        return this.#ofThrough(meaning, (filter ?? {}) as Where, steps + 1);
     }
   }
 
@@ -238,22 +240,50 @@ class WhereReader {
     filter: Where | null,
     steps: number,
   ): Conditions {
+    this.#checkSteps(steps);
+    const some = (where: Conditions): Conditions => [associated(declaration, inverse, where)];
+    const conditions = (where: Where): Conditions => this.conditions(target(), where, steps);
+    if (declaration.single) return filter === null ? not(some([])) : some(conditions(filter));
+    return this.#ofList(filter ?? {}, conditions, some);
+  }
+
+  #ofThrough({ some, target }: Extract<Meaning, { kind: 'through' }>, filter: Where, steps: number): Conditions {
+    this.#checkSteps(steps);
+    const alongPaths = (where: Conditions): Conditions => {
+      const all = some(where, steps === 1);
+      if (steps - 1 + stepsIn(all) > pathStepsMax)
+        throw new GraphError(
+          'BAD_INPUT',
+          `with the steps of @through, where can ask about entities that are ${pathStepsMax} associations away, not more`,
+        );
+      // The path `self` may always hold. That is still a condition, which `not` must negate.
+      return all.length === 0 ? not(never) : all;
+    };
+    return this.#ofList(filter, (where) => this.conditions(target(), where, steps), alongPaths);
+  }
+
+  #checkSteps(steps: number): void {
     const farthest = this.#isRule ? ruleStepsMax : stepsMax;
     if (steps > farthest)
       throw new GraphError(
         'BAD_INPUT',
         `where can ask about entities that are ${farthest} associations away, not more`,
       );
-    const some = (where: Conditions): Condition => associated(declaration, inverse, where);
-    const conditions = (where: Where): Conditions => this.conditions(target(), where, steps);
-    if (declaration.single) return filter === null ? not([some([])]) : [some(conditions(filter))];
-    return membersOf(filter ?? {}).flatMap(([quantifier, where]) => {
+  }
+
+  /** `conditions` reads those on an entry. `some` returns what holds if an entry of the list meets them. */
+  #ofList(
+    filter: Where,
+    conditions: (where: Where) => Conditions,
+    some: (where: Conditions) => Conditions,
+  ): Conditions {
+    return membersOf(filter).flatMap(([quantifier, where]) => {
       if (isAbsent(where)) return this.#stated(quantifier, []);
       const inner = conditions(where as Where);
-      if (quantifier === 'some') return [some(inner)];
-      if (quantifier === 'none') return not([some(inner)]);
+      if (quantifier === 'some') return some(inner);
+      if (quantifier === 'none') return not(some(inner));
       // Every one meets them: there is none that does not.
-      return inner.length === 0 ? this.#stated(quantifier, []) : not([some(not(inner))]);
+      return inner.length === 0 ? this.#stated(quantifier, []) : not(some(not(inner)));
     });
   }
 }

@@ -85,13 +85,25 @@ export function followsAssociation(where: Conditions): boolean {
 }
 
 /** How many associations away the farthest entity is that the conditions are about. `weightOf`: what a step counts as. */
-export function stepsIn(where: Conditions, weightOf: (step: AssociatedCondition) => number): number {
+export function stepsIn(where: Conditions, weightOf: (step: AssociatedCondition) => number = () => 1): number {
   return Math.max(
     0,
     ...leafConditions(where).map((each) =>
       each.kind === 'associated' ? weightOf(each) + stepsIn(each.where, weightOf) : 0,
     ),
   );
+}
+
+/** How many conditions there are, at all levels together. It stops counting beyond `max`, since parts may be shared many times. */
+export function conditionCount(where: Conditions, max = Infinity): number {
+  let count = 0;
+  for (const condition of where) {
+    if (++count > max) break;
+    if ('where' in condition) count += conditionCount(condition.where, max - count);
+    else if (condition.kind === 'any')
+      for (const each of condition.of) count += Math.max(1, conditionCount(each, max - count));
+  }
+  return count;
 }
 
 /** Whether the condition names entities, such as the client, at any depth. */

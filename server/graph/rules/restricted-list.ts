@@ -14,6 +14,7 @@ import { isOpen, noRule, type Rule } from './access-rules.ts';
 import { isAboutCaller, leadsToClient } from './client-conditions.ts';
 import { anyOf, followsAssociation, isNever, leafConditions, never, not } from './logic.ts';
 import { rightsOf, type ReadRights } from './read-rights.ts';
+import { hasSightMarks, isSightMark } from './sight-marks.ts';
 import { splitAtOwner } from './split-at-owner.ts';
 
 /** Where a rule may give the caller its right. The last two are decided without reading an entity. */
@@ -100,9 +101,10 @@ export class ListRestrictions {
     if (stated.some((each) => each.kind === 'ids' && each.ids.length === 0)) return null;
     const ofEdges = within === null ? noRule : yield* this.ofEdgesAt(within);
     if (ofEdges.grants?.length === 0) return null;
-    const { where, unseen, isDecided } = followsAssociation(stated)
-      ? yield* this.#withSeenEnds(stated)
-      : { where: stated, unseen: noConditions, isDecided: false };
+    const { where, unseen, isDecided } =
+      followsAssociation(stated) || hasSightMarks(stated)
+        ? yield* this.#withSeenEnds(stated)
+        : { where: stated, unseen: noConditions, isDecided: false };
     if (isNever(where)) return null;
     const hidesGrouped = grouped !== undefined && (yield* this.#seen(grouped, { isDecided: false })) !== grouped;
     const rule = this.#rights.ruleOf(type);
@@ -172,6 +174,7 @@ export class ListRestrictions {
   *#seen(where: Conditions, decided: { isDecided: boolean }, type: string | null = null): Asking<Conditions | null> {
     const all: Condition[] = [];
     for (const condition of where) {
+      if (isSightMark(condition)) return null;
       let seen: Conditions | null = [condition];
       if (condition.kind === 'associated') seen = yield* this.#seenEnd(condition, decided);
       else if (condition.kind === 'value' && type !== null && this.#rights.guardOf(type, condition.property))

@@ -1,18 +1,25 @@
 /** Says what rules mean for one client, by turning them into conditions. `Scan` decides these in memory, and the database in SQL. */
 import { typesIn, type Declarations } from '../declarations.ts';
+import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { AssociatedCondition, Conditions, IndexCondition } from '../query/indexed-query.ts';
 import { isMetByNull } from '../query/scan.ts';
-import type { Clause, Rule } from './access-rules.ts';
+import { noRule, type Clause, type Rule } from './access-rules.ts';
 import type { MetCallers } from './callers.ts';
 import { conditionsFor, type Situation } from './clause-conditions.ts';
-import { anyOf, isNever, never, not } from './logic.ts';
+import { anyOf, conditionCount, isNever, never, not, stepsIn } from './logic.ts';
 import { rightsOf, type EdgeClause, type EdgeRule, type ReadRights } from './read-rights.ts';
+import { isAboutHidden, isUnfiltered, type Hidden } from './sight-marks.ts';
 
 /** What a clause of an association asks of its two ends. It holds if both meet their conditions. */
 type AtEnds = Readonly<Record<'from' | 'to', Conditions>>;
 
 const noEdgeRule: EdgeRule = { grants: null, denials: [] };
+
+/** The rule of an association may repeat all conditions behind it, so their number can grow with each step. */
+const seenConditionsMax = 4_000;
+/** For apps of 0.8.0: conditions with at most this many steps have no such limit. */
+const unlimitedSteps = 2;
 
 export class RuleConditions {
   readonly subject: EntityId | null;
@@ -85,7 +92,12 @@ export class RuleConditions {
    * other entities have no value.
    */
   asSeen(where: Conditions): Conditions {
-    return this.#seen(where, null);
+    const seen = this.#seen(where, null);
+    if (stepsIn(where) <= unlimitedSteps || conditionCount(seen, seenConditionsMax) <= seenConditionsMax) return seen;
+    throw new GraphError(
+      'LIMIT_EXCEEDED',
+      `with the rules of what it asks about, where has more than ${seenConditionsMax} conditions: follow fewer associations`,
+    );
   }
 
   /**
@@ -95,18 +107,33 @@ export class RuleConditions {
   #seen(where: Conditions, type: string | null): Conditions {
     return where.flatMap((condition): Conditions => {
       if (condition.kind === 'any') return anyOf(condition.of.map((each) => this.#seen(each, type)));
-      if (condition.kind === 'not') return not(this.#seen(condition.where, type));
+      if (condition.kind === 'not') return this.#seenNegation(condition.where, type);
+      if (isAboutHidden(condition)) return not(this.#readable(condition.hidden));
       if (condition.kind === 'associated') return this.#seenAssociation(condition);
       return condition.kind === 'value' && type !== null ? this.#guarded(type, condition) : [condition];
     });
   }
 
+  /** A rule that is negated twice would not lead to its entities. */
+  #seenNegation(where: Conditions, type: string | null): Conditions {
+    const [first] = where;
+    return where.length === 1 && isAboutHidden(first) ? this.#readable(first.hidden) : not(this.#seen(where, type));
+  }
+
+  #readable(hidden: Hidden): Conditions {
+    const { type } = hidden;
+    if (hidden.part === 'entity') return this.ofTypes(type);
+    if (hidden.part === 'property') return this.ofRule(this.#rights.guardOf(type, hidden.name) ?? noRule);
+    return this.ofRule(this.#declarations.rules?.lists.get(type)?.get(hidden.name) ?? noRule);
+  }
+
   #seenAssociation(condition: AssociatedCondition): Conditions {
     const { association, type } = condition;
+    const some = (all: Conditions): Conditions => (isNever(all) ? never : [{ ...condition, where: all }]);
+    if (isUnfiltered(condition)) return some(this.#seen(condition.where, type));
     const inner = [...this.#seen(condition.where, type), ...this.ofTypes(type)];
     const rule = this.edgeRuleOf(association);
     const [grants, denials] = [rule.grants && this.#atEnds(rule.grants), this.#atEnds(rule.denials)];
-    const some = (all: Conditions): Conditions => (isNever(all) ? never : [{ ...condition, where: all }]);
     const granted = (all: Conditions): Conditions =>
       grants === null ? some(all) : anyOf(grants.map(({ from, to }) => [...from, ...some([...all, ...to])]));
     // A denial fails at this end or at the other one.

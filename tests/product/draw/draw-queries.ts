@@ -9,6 +9,8 @@ import {
   type Operator,
 } from '../model/app.ts';
 import type { Graph } from '../model/graph.ts';
+import { isGuarded } from '../model/inheritance.ts';
+import { conditionsAlong } from '../model/paths.ts';
 import { measures, type List, type Query, type Selection } from '../model/reads.ts';
 import { drawValue, words } from './draw-changes.ts';
 import type { Draws } from './draws.ts';
@@ -120,6 +122,8 @@ export class QueryDraws {
     const asksPrivate = draws.hasPrivateDefaults && !this.#isForRule && stepsLeft > 0 && draws.chance(0.3);
     const ofPrivate = asksPrivate ? this.aboutPrivate(type) : undefined;
     if (ofPrivate) return ofPrivate;
+    if (draws.hasPathConditions && !this.#isForRule && stepsLeft === 2 && draws.chance(0.3))
+      return draws.maybe(0.6, () => this.aboutPaths(type)) ?? this.farAway(type);
     if (!isCombined && draws.chance(0.3)) {
       const [one, other] = [this.condition(type, stepsLeft, true), this.condition(type, stepsLeft, true)];
       return draws.pick<Condition>([
@@ -169,6 +173,33 @@ export class QueryDraws {
     const value = operator === 'eq' ? draws.pick([null, fallback, draws.below(10)]) : draws.below(10);
     const kind = isSingle ? 'leadsTo' : draws.pick(['some', 'none', 'every'] as const);
     return { kind, field, to: { kind: 'value', property: 'secret', operator, value } };
+  }
+
+  /** A condition on a list along paths. Undefined: the type has none that `where` can ask about. */
+  aboutPaths(type: string): Condition | undefined {
+    const draws = this.#draws;
+    const { app } = this.#graph;
+    const lists = app.throughs.filter((list) => list.type === type && conditionsAlong(app, list) !== 'none');
+    if (lists.length === 0) return undefined;
+    const list = draws.pick(lists);
+    const { name: field, to } = list;
+    if (conditionsAlong(app, list) === 'any')
+      return { kind: draws.pick(['some', 'some', 'none', 'every'] as const), field, to: this.condition(to, 0, true) };
+    const entity = draws.among(this.#graph.all(to));
+    return entity && { kind: draws.pick(['some', 'none'] as const), field, to: { kind: 'id', tag: entity.tag } };
+  }
+
+  /** A condition on entities that are so many associations away. Only one of these has a rule, or the conditions could be too many. */
+  farAway(type: string, steps = this.#draws.between(3, 4), mayHaveRule = true): Condition {
+    const draws = this.#draws;
+    const { app } = this.#graph;
+    const fields = readFieldsOf(app, type).filter(
+      (each) => !abstractOf(app, each.to) && (mayHaveRule || !isGuarded(app, each)),
+    );
+    if (steps === 0 || fields.length === 0) return this.condition(type, 0, true);
+    const field = draws.pick(fields);
+    const kind = field.isSingle ? 'leadsTo' : draws.pick(['some', 'some', 'none', 'every'] as const);
+    return { kind, field: field.name, to: this.farAway(field.to, steps - 1, mayHaveRule && !isGuarded(app, field)) };
   }
 
   /** The `where` of a rule. */

@@ -10,6 +10,7 @@ const listConditionsSeedMin = 8_000;
 const computedConditionsSeedMin = 9_000;
 const privateDefaultsSeedMin = 10_000;
 const repeatedStepsSeedMin = 12_000;
+const pathConditionsSeedMin = 13_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -84,6 +85,11 @@ export class Draws extends Random {
   /** Whether rules may repeat a step. */
   get hasRepeatedSteps(): boolean {
     return this.#seed >= repeatedStepsSeedMin;
+  }
+
+  /** Whether queries ask about lists along paths, and about entities that are up to four associations away. */
+  get hasPathConditions(): boolean {
+    return this.#seed >= pathConditionsSeedMin;
   }
 
   newTag(): string {

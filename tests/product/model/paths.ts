@@ -1,6 +1,7 @@
 /** Lists along paths, as `docs/reference/paths.md` describes them. */
-import { throughOf, type Condition, type Through } from './app.ts';
+import { fieldOf, throughOf, type App, type Condition, type Through } from './app.ts';
 import { sum, type Entity, type Graph } from './graph.ts';
+import { isGuarded } from './inheritance.ts';
 import { stepsIn } from './path-steps.ts';
 
 /** The ways on which a path reaches an entity by one last association. */
@@ -35,6 +36,28 @@ export function entriesOf(graph: Graph, walker: Walker, start: Entity, list: Thr
     .flatMap((path) => follow(graph, walker, start, path))
     .filter(({ end }) => !excepted.has(end));
   return merged(arrivals, list.repeats);
+}
+
+/** What `where` can ask about the entries of a list. It is `none` also if the conditions may be too many, or too far away. */
+export function conditionsAlong(app: App, list: Through): 'any' | 'ids' | 'none' {
+  const steps = stepsOf(app, list);
+  const isRefused = ({ field, isRepeated }: Step): boolean =>
+    isRepeated || (throughOf(app, field)?.except.length ?? 0) > 0;
+  if (list.to === 'Entity' || steps.length > 7 || steps.some(isRefused)) return 'none';
+  // Each rule of an association may repeat the conditions behind it.
+  const guarded = steps.filter(({ field }) => !throughOf(app, field) && isGuarded(app, fieldOf(app, field)));
+  if (guarded.length > 1 && steps.length > 2) return 'none';
+  return list.except.length > 0 ? 'ids' : 'any';
+}
+
+type Step = ReturnType<typeof stepsIn>[number];
+
+/** The steps of all paths, with those of the lists that are among them. */
+function stepsOf(app: App, { paths, except }: Through): readonly Step[] {
+  return [...paths, ...except].flatMap(stepsIn).flatMap((step) => {
+    const inner = throughOf(app, step.field);
+    return inner === undefined ? step : [step, ...stepsOf(app, inner)];
+  });
 }
 
 function merged(all: readonly Arrival[], repeats: boolean): Entry[] {

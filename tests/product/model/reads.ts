@@ -49,13 +49,14 @@ export function isReadByEdges({ select }: Pick<List, 'select'>): boolean {
 
 /** Whether the entities of a list have the properties that aggregates add up and group by. */
 export function hasSums(app: App, field: string): boolean {
-  const { to } = fieldOf(app, field);
+  const { to } = throughOf(app, field) ?? fieldOf(app, field);
   return app.types.some(({ name, properties }) => name === to && properties.some(({ isSearched }) => isSearched));
 }
 
-/** Whether the aggregate of a list of associations is read beside it. It is for about a third of them. */
+/** Whether the aggregate of a list is read beside it. It is for about a third of them. */
 export function isAggregated(app: App, { field, select }: Selection['fields'][number]): boolean {
-  return !throughOf(app, field) && !fieldOf(app, field).isSingle && select.properties.length % 3 === 1;
+  const hasOne = !(throughOf(app, field)?.repeats ?? fieldOf(app, field).isSingle);
+  return hasOne && select.properties.length % 3 === 1;
 }
 
 /** What only the edges of a list along paths have. Such a list can be sorted by them. */
@@ -167,15 +168,22 @@ export class View {
     for (const list of fields) {
       const through = throughOf(this.#graph.app, list.field);
       if (through !== undefined) {
-        selected[list.field] = this.#list(this.entries(entity, through, list.where), list, true);
+        const entries = this.entries(entity, through, list.where);
+        selected[list.field] = this.#list(entries, list, true);
+        Object.assign(
+          selected,
+          this.#aggregateBeside(
+            list,
+            entries.map(({ end }) => end),
+          ),
+        );
         continue;
       }
       const field = fieldOf(this.#graph.app, list.field);
       const { name, hasRank, isRequired, isSingle } = field;
       const ends = this.ends(entity, name).filter((end) => this.#passes(end, list.where));
       selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list, true);
-      if (isAggregated(this.#graph.app, list))
-        selected[`${name}Aggregate`] = hasSums(this.#graph.app, name) ? this.#aggregate(ends) : { count: ends.length };
+      Object.assign(selected, this.#aggregateBeside(list, ends));
       if (hasRank) selected[`${name}Ranks`] = { unordered: this.#edges(entity, name) };
       if (isRequired && !isGuarded(this.#graph.app, field) && selected[name] === null) {
         this.codes.add('NOT_FOUND');
@@ -237,6 +245,12 @@ export class View {
     };
   }
 
+  #aggregateBeside(list: Selection['fields'][number], ends: readonly Entity[]): object {
+    const { app } = this.#graph;
+    if (!isAggregated(app, list)) return {};
+    return { [`${list.field}Aggregate`]: hasSums(app, list.field) ? this.#aggregate(ends) : { count: ends.length } };
+  }
+
   #aggregate(all: readonly Entity[]): object {
     const groups = [...Map.groupBy(all, (entity) => this.value(entity, 'shade'))];
     const unordered = groups.map(([shade, entities]) => ({ keys: { shade }, ...this.#numbers(entities) }));
@@ -276,7 +290,11 @@ export class View {
   /** A list that is filtered by a private property has only the entities whose value the actor may read. */
   #passes(entity: Entity, where: Condition | undefined): boolean {
     if (where === undefined) return true;
-    const sight = { me: this.#graph.personOf(this.#actor), ends: this.ends.bind(this), value: this.value.bind(this) };
+    const ends = (from: Entity, field: string): Entity[] => {
+      const list = throughOf(this.#graph.app, field);
+      return list === undefined ? this.ends(from, field) : this.entries(from, list).map(({ end }) => end);
+    };
+    const sight = { me: this.#graph.personOf(this.#actor), ends, value: this.value.bind(this) };
     const isReadable = partsOf(where).every((part) => part.kind !== 'value' || this.#reads(entity, part.property));
     return isReadable && meets(sight, entity, where);
   }
