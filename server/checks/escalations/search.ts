@@ -45,9 +45,6 @@ interface SearchOptions {
   readonly reusesEntries?: boolean;
 }
 
-/** How often the search follows a repeated step. More repetitions give the same rights, and multiply the ways. */
-const searchedRepetitionsMax = 2;
-
 export class Search {
   /** The graph that has only the client. */
   readonly empty: Way;
@@ -153,7 +150,8 @@ export class Search {
     else if (condition.kind === 'not') for (const each of condition.where) yield* this.#refute(way, each, place);
     else if (condition.kind === 'any')
       for (const where of condition.of) yield* inTurn(way, where, (next, each) => this.#assume(next, each, place));
-    else if (condition.kind === 'associated' && (condition.repetition ?? 1) <= searchedRepetitionsMax)
+    // A repeated step is taken once: more repetitions give the same rights, and multiply the ways.
+    else if (condition.kind === 'associated' && condition.repetition === undefined)
       for (const [longer, end] of this.#ends(way, condition, place))
         yield* inTurn(longer, condition.where, (next, each) => this.#assume(next, each, end));
   }
