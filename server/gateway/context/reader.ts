@@ -10,12 +10,13 @@ import {
 } from '#server/graph/cache-key.ts';
 import type { CachedEnds, ListEnds, ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
-import { GraphError } from '#server/graph/errors.ts';
+import { assert, GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { loopThresholds } from '#server/graph/query/thresholds.ts';
+import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import { edgesAfter, type WantedEdges } from './edges-after.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
@@ -390,6 +391,10 @@ export class Reader {
   }
 
   protected storedQuery(query: StoreQuery): MaybePromise<StoreResult> {
+    assert(
+      !('where' in query && query.where?.some(dependsOnClient)),
+      'a query has the id of the client in place of isMe',
+    );
     const find = (session: ReadSession) => this.resultIn(session, query);
     const session = this.#beginLookup();
     this.#throwIfFailed({ query });

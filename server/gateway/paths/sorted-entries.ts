@@ -11,6 +11,7 @@ import { widthMax } from '#server/graph/through-fields.ts';
 import { growth } from '../context/edges-after.ts';
 import { quickItems } from '../context/long-work.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { conditionsForReader } from '../resolvers/caller-in-where.ts';
 import type { GraphReader } from '../context/reader.ts';
 import type { Ends } from './ends.ts';
 import {
@@ -33,7 +34,7 @@ export interface Asked extends Omit<Range, 'start'> {
   readonly walk: Walk;
   readonly ends: Ends;
   readonly order: EntryOrder;
-  /** As the client has stated them. */
+  /** As the client has stated them. `isMe` is still a parameter, so a query needs `conditionsForReader`. */
   readonly where: Conditions;
   /** Whether the client may read the values by which an entity is found and sorted. */
   readonly isReadable: (id: EntityId) => MaybePromise<boolean>;
@@ -142,7 +143,7 @@ export class EntriesOfType implements Stream {
     )
       return null;
     const [only, second] = order.orders;
-    const where = [...asked.where, ...anyOf(ways)];
+    const where = [...(yield* waitFor(conditionsForReader(context, asked.where))), ...anyOf(ways)];
     const query: IndexedQuery = {
       kind: 'indexed',
       type,

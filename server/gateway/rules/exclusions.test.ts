@@ -2,6 +2,7 @@
 // Method: while mutes and blocks change at random, answers are compared with a model. Some of the associations are hidden.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import { CacheBenefit } from '../execution/response-cache.ts';
 import { drawer } from '../testing/answer-comparison.ts';
 import { ask, markShared } from '../testing/changing-rights.ts';
@@ -72,6 +73,8 @@ const conditions: Readonly<Record<string, (has: Has, client: Client, author: str
     rank >= 2 && (has(author, 'blocked', client) || !has(client, 'muted', author)),
   // Nobody may learn who has muted them.
   [`author: { muted: { none: ${me} } }`]: (has, client, author) => !has(author, 'blocked', client),
+  // This one is no exclusion.
+  [`author: ${me}`]: (_has, client, author) => author === client,
   [`not: { author: ${me} }`]: (_has, client, author) => author !== client,
   [`or: [{ rank: { lt: 2 } }, { author: { mutedBy: { some: ${me} } } }]`]: (has, client, author, rank) =>
     rank < 2 || (!has(author, 'blocked', client) && has(client, 'muted', author)),
@@ -99,6 +102,7 @@ function expectedAnswers(where: string, ranks: readonly number[]): readonly (rea
     ofTag(`postsAggregate(${filter}) { max { rank } }`, { max: { rank: ranks[0] ?? null } }),
     ofTag(`all(${filter}, first: 3) ${nodes}`, newest),
     ofTag(`all(${filter}, ${ascending}) ${nodes}`, oldest),
+    ofTag(`all(${filter}, orderBy: { rank: ASC }, last: 3) ${nodes}`, page(ranks.slice(0, 3).toReversed())),
     ...(where === notMuted ? [ofTag(`unmuted(first: 3) ${nodes}`, newest)] : []),
   ];
 }
@@ -106,6 +110,8 @@ function expectedAnswers(where: string, ranks: readonly number[]): readonly (rea
 /** The queries to which somebody got a wrong answer. */
 async function wronglyAnswered(length: number, steps: number): Promise<readonly string[]> {
   vi.spyOn(CacheBenefit.prototype, 'admits').mockReturnValue(true);
+  // The longer list then takes its entries along a path from indexes.
+  vi.spyOn(thresholds, 'pathEntries', 'get').mockReturnValue(20);
   onTestFinished(() => void vi.restoreAllMocks());
   const { gateway, ranks, has, toggle } = await microblog(length);
   const draw = drawer(length);
