@@ -149,9 +149,13 @@ describePage('docs/recipes.md', (page) => {
   test('a leaderboard ranks the runs of this week that a person may read, also those in chapters', async () => {
     const { machine, ada, bob } = await startRecipe(page, 'type Run');
     const cleo = await signUp(machine, 'cleo');
-    const parent = await machine.create('Club', { name: 'Harriers', members: [ada.id] });
-    const chapter = await machine.create('Club', { name: 'North', parent });
-    await machine.create('Club', { name: 'Juniors', parent: chapter, members: [ada.id, bob.id] });
+    const clubs = [
+      { name: 'Harriers', members: ['ada'] },
+      { name: 'North', parent: 'Harriers' },
+      { name: 'Juniors', parent: 'North', members: ['ada', 'bob'] },
+    ];
+    machine.write('clubs.json', JSON.stringify({ Club: clubs }));
+    await machine.run('instaface seed clubs.json');
     for (const [who, metres, day, isPrivate] of [
       [ada, 5_000, '05', false],
       [ada, 4_000, '06', true],

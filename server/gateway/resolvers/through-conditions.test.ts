@@ -12,6 +12,7 @@ const served = pathSchema({
     unscored: [Post!]! @through(paths: "following.posts(not: { score: { eq: 4 } })")
     circle: [Person!]! @through(paths: ["self", "following"])
     me: [Person!]! @through(paths: "self") @access(read: "self")
+    heard: [Person!]! @through(paths: "following", except: "muted") @access(read: ["self", "following"])
     wide: [Post!]! @through(paths: "circle(rank: 1).posts.replies")
     home: [Post!]! @through(paths: "following.posts", except: "muted.posts")
     traced: [Post!]! @through(paths: "following.posts", except: ["following.posts(score: 5)", "following.boosts(rank: 2).replies"])
@@ -107,6 +108,12 @@ test.for(['home', 'traced'])('where finds certain entities in %s, whose except s
   for (const client of clients)
     for (const id of [...ids.map((each) => `eq: ${each}`), `in: [${ids.slice(0, 3).join()}]`])
       found += await compare(client, field, `{ id: { ${id} } }`);
+  expect(found).toBeGreaterThan(0);
+});
+
+test.for(['heard', 'me', 'circle'])('where finds the client in %s, or leaves such people out', async (field) => {
+  let found = 0;
+  for (const client of clients) found += await compare(client, field, '{ id: { isMe: true } }');
   expect(found).toBeGreaterThan(0);
 });
 

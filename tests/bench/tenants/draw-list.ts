@@ -44,7 +44,7 @@ export interface List {
   readonly isUnconfined?: boolean;
 }
 
-/** A `where` can ask about entities that are so many associations away. */
+/** The `where` of these lists asks about entities that are so many associations away. */
 const whereStepsMax = 2;
 
 const people = { type: 'Person', level: null, kind: 'plain', field: 'people' } as const;
