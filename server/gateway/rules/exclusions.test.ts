@@ -103,6 +103,7 @@ function expectedAnswers(where: string, ranks: readonly number[]): readonly (rea
     ofTag(`all(${filter}, first: 3) ${nodes}`, newest),
     ofTag(`all(${filter}, ${ascending}) ${nodes}`, oldest),
     ofTag(`all(${filter}, orderBy: { rank: ASC }, last: 3) ${nodes}`, page(ranks.slice(0, 3).toReversed())),
+    ofTag(`allAggregate(${filter}) { count }`, { count }),
     ...(where === notMuted ? [ofTag(`unmuted(first: 3) ${nodes}`, newest)] : []),
   ];
 }

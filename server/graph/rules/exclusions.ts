@@ -3,7 +3,6 @@
  * muted by me" does. It is decided as a rule is: compiled once, shortened from the client's end, and recorded for each
  * entry. The rest of the list is then the same for everybody.
  */
-import { LRUCache } from 'lru-cache';
 import type { Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import { clientParameter } from '../query/id-parameters.ts';
@@ -46,7 +45,7 @@ function canExclude(condition: Condition): boolean {
   return !leadsToClient(condition) && !isAboutEdge(condition);
 }
 
-const seenRulesOf = oncePer((_declarations: Declarations) => new LRUCache<string, Rule>({ max: compiledMax }));
+const seenRulesOf = oncePer((_declarations: Declarations) => new Map<string, Rule>());
 
 /**
  * The rule as it is decided on the whole graph. That of an exclusion gains the rules of the entities and associations that
@@ -62,6 +61,7 @@ export function onWholeGraph(declarations: Declarations, rule: Rule, callers: Me
   // Each variant of the rule states again whether the client has an entity, and which associations are paired.
   const conditions = new RuleConditions(declarations, { subject: clientParameter, callers, isPaired: () => true });
   seen = { grants: (grants ?? []).map((each) => ({ ...each, where: conditions.asSeen(each.where) })), denials: [] };
+  if (rules.size === compiledMax) rules.clear();
   rules.set(key, seen);
   return seen;
 }
