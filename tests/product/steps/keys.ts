@@ -1,7 +1,7 @@
 /** Look-ups and upserts by unique combinations, and upserts that change nothing. */
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldsOf, shades, typeOf } from '../model/app.ts';
+import { fieldsOf, longText, shades, typeOf } from '../model/app.ts';
 import type { Change, Link } from '../model/changes.ts';
 import type { Entity, Graph } from '../model/graph.ts';
 import type { Parts } from '../model/reads.ts';
@@ -48,7 +48,7 @@ export const keySteps = {
         const drawn = run.changes(draws, 'operator').update(run.graph, entity);
         const back = { ...withParts({ ...drawn, values: {}, links: [] }, parts), act: 'update' } as const;
         const away = draws.chance(0.6)
-          ? { ...drawn, values: { shade: draws.pick(shades), title: `moved ${nth}` } }
+          ? { ...drawn, values: { shade: draws.pick(shades), title: `moved ${nth}`, [longText]: null } }
           : drawn;
         for (const change of [away, updateOf(run.graph, 'operator', entity, back)]) {
           await readAround(run, client, { query, after: type }, () => sendTyped(run, draws, run.operator, change));
