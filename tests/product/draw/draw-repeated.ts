@@ -34,11 +34,17 @@ export function withRepeatedSteps(draws: Draws, plain: App): App {
   const denials = draws.some(0.5, [
     { paths: [`${step()}.${draws.pick(pathsFrom(plain, 'Tool', 1))}`], isDenial: true },
   ]);
+  const inherits = { right: 'guest', path: 'toolAbove+', type: 'Tool', isInDenial: true } as const;
+  const inherited = { paths: ['may(guest, toolAbove+)'], inherits, isDenial: true };
+  const added: readonly Statement[] = denials.length > 0 ? denials : [inherited];
   const types = app.types.map((type) => {
     if (type.isBuiltIn) return type;
     const rules = inRules(type.name, type.rules);
-    const read = type.name === 'Tool' && denials.length > 0 ? [...(rules['read'] ?? []), ...denials] : rules['read'];
-    return { ...type, rules: { ...rules, read }, named: type.named && inRules(type.name, type.named) };
+    const read = type.name === 'Tool' ? [...(rules['read'] ?? []), ...added] : rules['read'];
+    // The guests of a tool are inherited through a repeated step, so their own paths repeat none.
+    const guests = type.name === 'Tool' && added.includes(inherited) && { guest: [{ paths: ['toolOwner'] }] };
+    const named = type.named && { ...inRules(type.name, type.named), ...guests };
+    return { ...type, rules: { ...rules, read }, named };
   });
   return withoutInvalidGrants({ ...app, types });
 }
