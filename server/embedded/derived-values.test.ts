@@ -10,8 +10,9 @@ test('a trigger can stamp its entity with the time or a random value', async () 
     `import { randomBytes, randomUUID } from 'node:crypto';
     export function Note(note, before, graph) {
       graph.operator.updateNote({ id: note, stamp: String(eval(note.code)) });
+      if (!note.code.includes('Date')) return;
       for (const end = Date.now() + 2; Date.now() < end; );
-      if (note.code.includes('Date')) graph.operator.createRun({ key: randomUUID() });
+      graph.operator.createRun({ key: randomUUID() });
     }`,
     options,
   );
