@@ -45,6 +45,9 @@ async function check(shape: Shape, routes: Readonly<Record<string, Route>>): Pro
   const isRight = (text: string): boolean =>
     shape.answer === undefined ? text.includes('"data":{') && !text.includes('"errors"') : text.includes(shape.answer);
   const all = random.shuffled(Object.entries(routes));
+  // The first few hundred requests at once make the heap grow by about 400 kB, and later ones do not.
+  const small = queryShapes['small documents'] ?? expect.fail();
+  (await all[0]?.[1](node.url, drawn(small, small.count, node, random)))?.close();
   for (const [name, route] of all.slice(0, scaled(all.length))) {
     // The first requests load code and build indexes.
     (await route(node.url, drawn(shape, Math.ceil(shape.count / 10), node, random))).close();
