@@ -82,7 +82,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   const storesCycles = draws.hasRepeatedSteps && seed % 2 === 1;
   const trial = new Trial(storesCycles ? withoutRepetitions(() => true)(app) : app, spelled);
   for (let nth = 0; nth < 120; nth++) {
-    if (nth === 50 && draws.hasRepeatedSteps) await trial.nestTools(draws.aside);
+    if (nth === 50 && draws.hasRepeatedSteps) await trial.nestTools(draws);
     const actor = nth < 50 ? 'operator' : { handle: draws.pick(handles) };
     const wanted = nth < 25 ? ({ act: 'create', ...(nth < 5 && { type: app.person }) } as const) : {};
     await trial.change(actor, new ChangeDraws(draws, actor, []).one(trial.graph, wanted));
@@ -163,8 +163,13 @@ class Trial {
   /** Random changes seldom make long chains. */
   async nestTools(draws: Draws): Promise<void> {
     const field = this.graph.app.fields.find(({ name }) => name === 'toolAbove');
-    const tags = draws.shuffled(this.graph.all('Tool')).map(({ tag }) => tag);
     if (field === undefined) return;
+    for (let nth = 0; nth < 5; nth++)
+      await this.change(
+        'operator',
+        new ChangeDraws(draws, 'operator', []).one(this.graph, { act: 'create', type: 'Tool' }),
+      );
+    const tags = draws.shuffled(this.graph.all('Tool')).map(({ tag }) => tag);
     for (const [nth, tag] of tags.entries()) {
       const to = draws.chance(0.8) ? (tags[nth + 1] ?? tag) : draws.pick(tags);
       const links = [{ how: field.isSingle ? 'set' : 'add', field: field.name, to }] as const;

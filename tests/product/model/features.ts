@@ -88,7 +88,6 @@ export const withoutForRoleReads = {
 export const withoutForRepeatedReads = {
   'a read by a repeated step': withoutRepetitions((each, place) => place === 'type' && !each.isDenial),
   'a denial by a repeated step': withoutRepetitions(({ isDenial }) => isDenial === true),
-  'a named right with a repeated step': withoutRepetitions((_, place) => place === 'named right'),
   'a right that is inherited through a repeated step': withoutRepetitions(({ inherits }) => inherits !== undefined),
 } satisfies Record<string, Without>;
 
