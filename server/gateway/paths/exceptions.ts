@@ -3,6 +3,7 @@
  * let entries through. A few ends are collected in a set. Otherwise the entity is traced back, so their number does not matter.
  */
 import { bound } from '#server/graph/bound.ts';
+import type { ListEnds } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
@@ -23,6 +24,7 @@ import {
   type MaybePromise,
   type Waiting,
 } from '../context/maybe-promise.ts';
+import { Ancestry } from './ancestry.ts';
 import type { Position } from './entries.ts';
 import { edgesPerLookup, headLength, type PathReader } from './path-reader.ts';
 import { keptOf, type Lists } from './reached.ts';
@@ -107,6 +109,7 @@ class PathEnds {
   /** By the number of steps. Null: there are too many. */
   readonly #sets: MaybePromise<ReadonlySet<EntityId> | null>[] = [];
   readonly #wholes: MaybePromise<ReadonlySet<EntityId>>[] = [];
+  readonly #ancestries: Ancestry[] = [];
   readonly #inner = new Map<string, readonly (readonly PathEnds[])[]>();
 
   constructor(reader: PathReader, reach: Reach, start: EntityId, steps: readonly ThroughStep[]) {
@@ -204,7 +207,7 @@ class PathEnds {
     if (step.isRepeated)
       return inverse === null
         ? (yield* waitFor(this.#wholeOf(length))).has(id)
-        : yield* this.#hasAncestor(step, inverse, length, id);
+        : yield* waitFor((this.#ancestries[length] ??= this.#ancestry(step, inverse, length)).has(id));
     const owners = yield* waitFor(inverse === null ? this.#wholeOf(length - 1) : this.#setOf(length - 1));
     // The shorter side is read: the lists of the owners, or the list back from the entity.
     if (inverse !== null && (owners === null || owners.size > 1)) {
@@ -228,20 +231,20 @@ class PathEnds {
     return yield* this.#some([...owners], (from) => andThen(edgeOf(from), (edge) => edge?.to === id));
   }
 
-  *#hasAncestor(step: AssociationStep, inverse: string, length: number, id: EntityId): Waiting<boolean> {
-    const { conditions, unfiltered, work } = this.#reader;
-    const met = new Set<EntityId>();
-    for (let level: readonly EntityId[] = [id]; level.length > 0;) {
-      const lists = yield* waitFor(
-        work.map(level, (to) => this.#reader.whole(unfiltered, to, inverse, tracedMax, headLength)),
-      );
-      if (lists.some(({ complete }) => !complete)) throw this.#tooMany(length);
-      const owners = [...new Set(lists.flatMap(({ ids }) => ids)).difference(met)];
-      if (yield* this.#some(owners, (from) => this.#has(length - 1, from))) return true;
-      for (const owner of owners) met.add(owner);
-      level = yield* waitFor(work.filter(owners, (owner) => conditions.admits(step, owner)));
-    }
-    return false;
+  #ancestry(step: AssociationStep, inverse: string, length: number): Ancestry {
+    const reader = this.#reader;
+    const idsOf = ({ complete, ids }: ListEnds): readonly EntityId[] => {
+      if (!complete) throw this.#tooMany(length);
+      return ids;
+    };
+    return new Ancestry(
+      {
+        ownersOf: (id) => andThen(reader.whole(reader.unfiltered, id, inverse, tracedMax, headLength), idsOf),
+        isStart: (id) => this.#has(length - 1, id),
+        admits: (id) => reader.conditions.admits(step, id),
+      },
+      reader.work,
+    );
   }
 
   *#isInField({ field, text }: FieldStep, owner: EntityId, id: EntityId): Waiting<boolean> {

@@ -14,6 +14,7 @@ const served = pathSchema({
     unranked: [Post!]! @through(paths: "posts(rank: null)")
     fresh: [Post!]! @through(paths: "posts", except: "boosts")
     unmuted: [Post!]! @through(paths: "boosts", except: "muted.posts")
+    quiet: [Post!]! @through(paths: "posts", except: "boosts.replies+")
     boosted: [Post!]! @through(paths: "following.boosts")`,
   post: 'above: [Post!]! @through(paths: "replyOf+", width: 2)',
 });
@@ -128,6 +129,18 @@ test('except has no limit of its own', async () => {
   ]);
   expect(await listOf(graph, 'fresh { isCut nodes { name } }')).toEqual({ isCut: false, nodes: [] });
   expect(await listOf(graph, 'unmuted { nodes { name } }')).toEqual({ nodes: nodes('p10001') });
+});
+
+test('the entries of a page are traced back along a long chain only once', async () => {
+  const graph = await graphWith(2_500, (post, index) => [
+    ['ada', 'wrote', post, index],
+    ...(index === 0 ? [] : [[post, 'answers', `p${index - 1}`, index] as const]),
+  ]);
+  await graph.link([['ada', 'boosts', 'p1', 0]]);
+  const page = { isCut: false, nodes: nodes('p1', 'p0') };
+  expect(await listOf(graph, 'quiet { isCut nodes { name } }')).toEqual(page);
+  graph.node.forget();
+  expect(await listOf(graph, 'quiet { isCut nodes { name } }')).toEqual(page);
 });
 
 test('a repeated step reaches 10,000 entities, whatever the width, and says if there are more', async () => {
