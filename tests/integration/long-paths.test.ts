@@ -98,5 +98,36 @@ test.for(caches)('a thread of 100,000 replies, with a $cache cache', { timeout }
   const thread = (list: string) => twoPages(graph, `post(id: "${root}")`, list);
   expect(await thread('thread(since: null)')).toEqual({ isCut: true, ranks: range(10).map((nth) => count - nth) });
   expect(await thread('thread(orderBy: { rank: ASC })')).toEqual({ isCut: true, ranks: range(10) });
-  expect(await thread('thread(orderBy: { time: ASC })')).toMatchObject({ isCut: true });
+  // The replies of one batch have the same time, and are newest first.
+  expect(await thread('thread(orderBy: { time: ASC })')).toEqual({
+    isCut: true,
+    ranks: [0, ...range(9).map((nth) => 250 - nth)],
+  });
+});
+
+test('a chain of 10,000 replies under costly rules has pages in each order', { timeout }, async () => {
+  const costly = `${schema}
+    extend type Post @deny(read: ["parent.blocked", "parent.parent.blocked", "parent.parent.parent.blocked"]) {
+      blocked: [Person!]!
+    }`;
+  await using graph = await startPatiently({ memory: true, social: false, schema: costly });
+  const [ada, author] = await create(graph, [{ createPerson: { handle: 'ada' } }, { createPerson: { handle: 'bob' } }]);
+  await create(graph, [{ updatePerson: { id: ada, following: { connect: [author] } } }]);
+  // So many blocks cannot be collected from her side, and each post is checked.
+  await create(
+    graph,
+    range(2_000).map((rank) => ({ createPost: { rank, author, blocked: [ada] } })),
+  );
+  const chain = [...(await create(graph, [{ createPost: { rank: -1, author } }]))];
+  while (chain.length <= 10_000) {
+    const replies = range(250).map((nth) => ({
+      createPost: { rank: chain.length + nth - 1, author, parent: nth === 0 ? chain.at(-1) : `#${nth - 1}` },
+    }));
+    chain.push(...(await create(graph, replies)));
+  }
+  const thread = (list: string) => twoPages(graph, `post(id: "${chain[0]}")`, list);
+  expect(await thread('thread(orderBy: { rank: ASC })')).toEqual({ isCut: true, ranks: range(10) });
+  expect(await thread('thread(orderBy: { distance: ASC })')).toEqual({ isCut: true, ranks: range(10) });
+  const { ranks } = await thread('thread(since: null)');
+  expect(ranks).toEqual(range(10).map((nth) => (ranks[0] ?? 0) - nth));
 });

@@ -18,10 +18,23 @@ export interface RepetitionOptions {
   readonly seesHidden: boolean;
   /** Of a list that is too long, the oldest entries are followed, and not the newest. */
   readonly prefersOldest: boolean;
+  /** The lists of all owners will be read as a whole, which decides as many rules again. */
+  readonly isReadWhole: boolean;
 }
 
 /** Entities may be reached many times. So this many edges may be read for each one that may be reached. */
 const edgesPerEntity = 30;
+/** The rules of the owners may take this many look-ups. That leaves the query enough of its limit for the page. */
+const ruleLookupsMax = { lazy: 65_000, whole: 25_000 };
+/** This many owners are decided at a time. The first ones are decided whatever they cost, since other fields add look-ups meanwhile. */
+const decidedAtOnce = 1_000;
+
+interface Repeated {
+  readonly owners: Reached;
+  readonly isCut: boolean;
+  /** With `prefersOldest`: what was followed of each list that is too long, hidden entries too. */
+  readonly oldest: ReadonlyMap<EntityId, ListEnds>;
+}
 
 interface Found extends Position {
   readonly distance: number;
@@ -31,16 +44,14 @@ interface Found extends Position {
  * The owners of all lists that the step follows: the first ones, and those that it reaches. Each counts as one way, at
  * its shortest distance. Most entities of a tree have an empty list. They are left out before any rule is decided.
  */
-export function* repeated(
-  reader: PathReader,
-  first: Reached,
-  options: RepetitionOptions,
-): Waiting<{ readonly owners: Reached; readonly isCut: boolean }> {
+export function* repeated(reader: PathReader, first: Reached, options: RepetitionOptions): Waiting<Repeated> {
   const { step, most, seesHidden } = options;
   const { unfiltered, work } = reader;
   const distances = new Map(first.ids.map((id, nth) => [id, valueAt(first.distances, nth)]));
   const met = new Set<EntityId>();
+  const oldest = new Map<EntityId, ListEnds>();
   let [edgesLeft, isCut] = [edgesPerEntity * most, false];
+  const rules = new RuleBudget(reader, ruleLookupsMax[options.isReadWhole ? 'whole' : 'lazy']);
   const hasList = ({ to }: Found) => andThen(unfiltered.newest(to, step.type, 'time'), isPresent);
   for (let level = first.ids; level.length > 0;) {
     const found: Found[] = [];
@@ -49,6 +60,7 @@ export function* repeated(
       const distance = (distances.get(from) ?? 0) + 1;
       edgesLeft -= ids.length;
       isCut ||= !complete;
+      if (!complete && options.prefersOldest) oldest.set(from, { complete, ids, times });
       for (const [nth, to] of ids.entries()) {
         if (met.size === most && !met.has(to)) return void (isCut = true);
         met.add(to);
@@ -62,13 +74,42 @@ export function* repeated(
         : andThen(partOf(reader, from, length, options), (ends) => take(from, ends));
     yield* waitFor(work.map(level, read, quickItems));
     let owners = yield* waitFor(work.filter(found, hasList));
-    if (!seesHidden) owners = yield* waitFor(reader.seen(owners));
+    if (!seesHidden) owners = yield* rules.seen(owners);
+    isCut ||= rules.isCut;
     if (step.where.length > 0)
       owners = yield* waitFor(work.filter(owners, ({ to }) => reader.conditions.admits(step, to)));
     for (const { to, distance } of owners) distances.set(to, Math.min(distance, distances.get(to) ?? distance));
     level = [...new Set(owners.map(({ to }) => to))];
   }
-  return { owners: { ids: [...distances.keys()], counts: 1, distances: [...distances.values()] }, isCut };
+  return { owners: { ids: [...distances.keys()], counts: 1, distances: [...distances.values()] }, isCut, oldest };
+}
+
+/** Decides the rules of owners until these have cost too much. In a chain, every entity is an owner. */
+class RuleBudget {
+  /** Whether owners were left undecided. */
+  isCut = false;
+  readonly #reader: PathReader;
+  #lookupsLeft: number;
+  #decided = 0;
+
+  constructor(reader: PathReader, lookups: number) {
+    this.#reader = reader;
+    this.#lookupsLeft = lookups;
+  }
+
+  *seen(owners: readonly Found[]): Waiting<readonly Found[]> {
+    const { unfiltered } = this.#reader;
+    const seen: Found[] = [];
+    for (let start = 0; start < owners.length; start += decidedAtOnce) {
+      this.isCut ||= this.#lookupsLeft < 0 && this.#decided >= decidedAtOnce;
+      if (this.isCut) break;
+      const [part, before] = [owners.slice(start, start + decidedAtOnce), unfiltered.lookups];
+      seen.push(...(yield* waitFor(this.#reader.seen(part))));
+      this.#lookupsLeft -= unfiltered.lookups - before;
+      this.#decided += part.length;
+    }
+    return seen;
+  }
 }
 
 function isPresent(time: number | null): boolean {

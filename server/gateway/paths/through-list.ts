@@ -125,7 +125,10 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
       if (where.length > 0 || this.#order.isByEntity) this.#seen = new SeenConditions(context, { type, where, order });
     }
     const prefersOldest = this.#order.orders[0]?.isDescending === false;
-    this.#walk = new Walk(new PathReader(context), field, start.id, { prefersOldest });
+    this.#walk = new Walk(new PathReader(context), field, start.id, {
+      prefersOldest,
+      isReadWhole: this.#order.orders.length > 0,
+    });
   }
 
   readonly cursor = (edge: ThroughEdge): string => edge.cursor?.() ?? '';

@@ -18,6 +18,8 @@ export interface WalkOptions {
   readonly exceptedMax?: number;
   /** See `RepetitionOptions`. */
   readonly prefersOldest?: boolean;
+  /** Whether its last lists may be read as a whole, as for an order or for the step of another field. */
+  readonly isReadWhole?: boolean;
   /** What another walk from the same entity and with the same bounds has reached, by the text of the steps. */
   readonly reached?: Map<string, MaybePromise<Reached>>;
 }
@@ -44,6 +46,8 @@ export class Walk {
   readonly #start: EntityId;
   readonly #options: WalkOptions;
   readonly #reached: Map<string, MaybePromise<Reached>>;
+  /** The oldest entries of the lists that were too long for a repeated step, by owner and type. */
+  #oldest: Map<string, ListEnds> | undefined;
   #ends: MaybePromise<Ends> | undefined;
 
   constructor(reader: PathReader, field: ThroughField, start: EntityId, options: WalkOptions = {}) {
@@ -114,7 +118,11 @@ export class Walk {
       const entriesAt = (nth: number) => perform(this.#entriesOfField(step, before, nth, path));
       return (yield* waitFor(work.map([...before.ids.keys()], entriesAt))).flat();
     }
-    const lists = { owners: step.isRepeated ? yield* this.#repeated(before, step) : before, step, path };
+    const lists = {
+      owners: step.isRepeated ? yield* this.#repeated(before, step, this.#options.isReadWhole === true) : before,
+      step,
+      path,
+    };
     if (!context.wasList(step.type)) return lists;
     const distinct = new DistinctEntries(true);
     yield* waitFor(this.#collect(lists, distinct));
@@ -138,7 +146,7 @@ export class Walk {
       yield* waitFor(this.reader.work.map([...before.ids.keys()], add));
       return union.all;
     }
-    const owners = step.isRepeated ? yield* this.#repeated(before, step) : before;
+    const owners = step.isRepeated ? yield* this.#repeated(before, step, true) : before;
     const take: Take = (nth, { ids }) =>
       union.add({ ids, counts: valueAt(owners.counts, nth), distances: valueAt(owners.distances, nth) + 1 });
     yield* waitFor(this.#follow(owners, step, take, union));
@@ -147,15 +155,17 @@ export class Walk {
     return union.all;
   }
 
-  *#repeated(first: Reached, step: AssociationStep): Waiting<Reached> {
+  *#repeated(first: Reached, step: AssociationStep, isReadWhole: boolean): Waiting<Reached> {
     const { exceptedMax = widthMax, prefersOldest = false } = this.#options;
-    const { owners, isCut } = yield* repeated(this.reader, first, {
+    const { owners, isCut, oldest } = yield* repeated(this.reader, first, {
       step,
       most: exceptedMax,
       seesHidden: this.#isExcept,
       prefersOldest,
+      isReadWhole,
     });
     this.isCut ||= isCut;
+    for (const [from, ends] of oldest) (this.#oldest ??= new Map()).set(`${from} ${step.type}`, ends);
     return owners;
   }
 
@@ -195,9 +205,22 @@ export class Walk {
     const read = (from: EntityId): MaybePromise<void> => {
       const nth = next++;
       if (taken.size > most) return void (this.isCut = true);
-      return andThen(reader.whole(graph, from, step.type, width, length), (ends) => takeWithin(nth, ends));
+      const list = this.#oldestSeen(from, step) ?? reader.whole(graph, from, step.type, width, length);
+      return andThen(list, (ends) => takeWithin(nth, ends));
     };
     return reader.work.map(ids, read);
+  }
+
+  /** Undefined if the step follows the newest entries of this list. */
+  #oldestSeen(from: EntityId, { isRepeated, type }: AssociationStep): MaybePromise<ListEnds> | undefined {
+    const oldest = isRepeated ? this.#oldest?.get(`${from} ${type}`) : undefined;
+    if (oldest === undefined) return undefined;
+    const entries = oldest.ids.slice(0, widthMax).map((to, nth) => ({ time: oldest.times[nth] ?? 0, to, from, type }));
+    return andThen(this.reader.seen(entries), (seen) => ({
+      complete: false,
+      ids: seen.map(({ to }) => to),
+      times: seen.map(({ time }) => time),
+    }));
   }
 
   /** Leaves out the ends that fail the conditions of the step. */
@@ -221,6 +244,7 @@ export class Walk {
     const { exceptedMax } = this.#options;
     const isAlike = start === this.#start && field.width === this.field.width;
     return new Walk(this.reader, field, start, {
+      isReadWhole: true,
       ...(exceptedMax && { exceptedMax }),
       ...(isAlike && { reached: this.#reached }),
     });

@@ -108,9 +108,7 @@ class Entries {
     const page = planned(this.#context.plans, { wanted: 'page', list: 'field' }, () => list.forwards(walkedMax, null));
     return andThen(page, ({ edges, hasNextPage, isCut }): Conditions => {
       if (isCut === true)
-        throw this.#refusal(
-          `a list on its way is longer than its width, or a step with + leads to more than ${widthMax} entities`,
-        );
+        throw this.#refusal('a list on its way is longer than its width, or a step with + leads to too many entities');
       if (hasNextPage) throw this.#refusal(`more than ${walkedMax} entities would have to be read one by one`);
       return edges.length === 0 ? never : [{ kind: 'ids', ids: edges.map(({ to }) => to) }];
     });
