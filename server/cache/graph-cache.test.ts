@@ -72,6 +72,21 @@ test('a list answers counts and single edges: present in it, absent from a compl
   expect([cache.association(ann, 'friend', id(9)), cache.association(bob, 'friend', id(9))]).toEqual([null, undefined]);
 });
 
+test('the time of the newest edge follows each change of its list, also when it is remembered', () => {
+  const cache = cacheAt(5);
+  const times = () => [undefined, { time: 30, to: id(3) }].map((after) => cache.newest(ann, 'friend', 'time', after));
+  cache.fill(friends, { kind: 'list', prefix: { edges: [], complete: true } }, at(5));
+  expect(times()).toEqual([null, null]);
+  apply(cache, entry(6, put(edge(1, 2, 20))));
+  expect(times()).toEqual([20, 20]);
+  apply(cache, entry(7, put(edge(1, 3, 30))));
+  expect(times()).toEqual([30, 20]);
+  apply(cache, entry(8, { kind: 'association-removed', from: ann, type: 'friend', to: id(3) }));
+  expect(times()).toEqual([20, 20]);
+  cache.clear(at(20));
+  expect(times()).toEqual([undefined, undefined]);
+});
+
 test('a list answers as far as it reaches', () => {
   const cache = cacheAt(5);
   const edges = [edge(1, 4, 40), edge(1, 3, 30), edge(1, 2, 20)];

@@ -23,6 +23,7 @@ import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
 import { CacheTransfer } from './cache-transfer.ts';
 import { Coverage, uncountedEdgesMax } from './coverage.ts';
+import { HeadTimes, noHead } from './head-times.ts';
 import { CachedIndexes } from './indexes/cached-indexes.ts';
 import { IndexChanges } from './indexes/index-changes.ts';
 import { stepsFor } from '#server/graph/query/steps.ts';
@@ -67,6 +68,7 @@ export class GraphCache implements GraphView {
   readonly bytesMax: number;
   readonly #records: CacheRecords;
   readonly #past: PastValues;
+  readonly #heads: HeadTimes;
   /** The indexes of records marked as ahead. Invariant: each is greater than P. */
   readonly #asOfIndexes = new Map<number, LogIndex>();
   #appliedIndex: LogIndex;
@@ -81,6 +83,7 @@ export class GraphCache implements GraphView {
   constructor({ bytesMax, horizon }: { readonly bytesMax: number; readonly horizon: LogIndex }) {
     this.tail = new Tail(horizon);
     this.#past = new PastValues(this.tail);
+    this.#heads = new HeadTimes(bytesMax);
     this.#appliedIndex = horizon;
     this.bytesMax = bytesMax;
     this.indexes = new CachedIndexes(
@@ -175,7 +178,31 @@ export class GraphCache implements GraphView {
     return ends && this.#counted(ends);
   }
 
-  newest<Name extends keyof ListPosition>(from: EntityId, type: AssociationType, name: Name, after?: ListPosition) {
+  newest<Name extends keyof ListPosition>(
+    from: EntityId,
+    type: AssociationType,
+    name: Name,
+    after?: ListPosition,
+  ): ListPosition[Name] | null | undefined;
+  newest(
+    from: EntityId,
+    type: AssociationType,
+    name: keyof ListPosition,
+    after?: ListPosition,
+  ): number | null | undefined {
+    // Once values are evicted, each use of a list must count for its record.
+    if (name === 'to' || this.hasBeenFull) return this.#newest(from, type, name, after);
+    let time = this.#heads.get(from, type);
+    if (time === undefined) {
+      const found = this.#newest(from, type, name);
+      if (found === undefined) return undefined;
+      this.#heads.set(from, type, (time = found ?? noHead));
+    } else this.#hits += 1;
+    if (time === noHead) return null;
+    return after === undefined || time < after.time ? time : this.#newest(from, type, name, after);
+  }
+
+  #newest(from: EntityId, type: AssociationType, name: keyof ListPosition, after?: ListPosition) {
     const record = this.#records.listRecord(from, type);
     if (record < 0) return this.coverage.isEmpty(from, type) ? this.#counted(null) : undefined;
     const value = this.#reached(record) ? this.#records.newest(record, name, after) : undefined;
@@ -225,6 +252,7 @@ export class GraphCache implements GraphView {
     assert(index === this.#appliedIndex + 1, `entry ${index} noted after ${this.#appliedIndex}`);
     assert(this.includes(index), `entry ${index} is only noted, and may change a cached value`);
     this.indexes.clear();
+    this.#heads.clear();
     const scanned = this.tail.append(entry);
     this.#appliedIndex = index;
     this.#reachAsOfIndexes();
@@ -311,6 +339,7 @@ export class GraphCache implements GraphView {
     this.tail.clear(horizon);
     this.#past.clear();
     this.indexes.clear();
+    this.#heads.clear();
     this.#appliedIndex = horizon;
   }
 
@@ -480,6 +509,7 @@ export class GraphCache implements GraphView {
   #roll({ head, decode }: LazyEffect, index: LogIndex): void {
     const key = changedKey(head);
     const { isTracking } = this.coverage;
+    if (key.kind === 'association') this.#heads.forget(key.from, key.type);
     if (key.kind === 'association') this.#rollEdge(key, decode, head.kind === 'association-put');
     else if (key.kind === 'count' && isTracking) this.#trackCount(key, decode);
     else if (key.kind === 'count') this.#rollCount(key, index, decode);
