@@ -106,7 +106,12 @@ export const kinds = {
     'a caught refusal',
     'a read that rules restrict',
   ],
-  trigger: ['a deletion by a trigger', 'a trigger that writes for a large deletion', 'LIMIT_EXCEEDED'],
+  trigger: [
+    'a deletion by a trigger',
+    'a trigger that writes for a large deletion',
+    'triggers that share a commit',
+    'LIMIT_EXCEEDED',
+  ],
   outcome: ['done', 'BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'UNAUTHENTICATED', 'REFUSED', 'FUNCTION_FAILED'],
   field: ['BAD_INPUT with a field', 'CONFLICT with a field', 'REFUSED with a field'],
   event: ['ADDED', 'CHANGED', 'REMOVED', 'an association that is reported', 'an association that is not reported'],

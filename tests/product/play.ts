@@ -41,6 +41,7 @@ import { NotApplicable, type Step } from './steps/step.ts';
 import { strictWriteSteps } from './steps/strict-writes.ts';
 import { undeclaredPropertySteps } from './steps/undeclared-properties.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
+import { busyEntitySteps } from './steps/busy-entities.ts';
 import { slowTriggerSteps } from './steps/slow-triggers.ts';
 import { triggerSteps } from './steps/triggers.ts';
 import { secondProviderSteps } from './steps/two-providers.ts';
@@ -77,6 +78,7 @@ const closingSteps = {
   ...liveFunctionSteps,
   ...carelessSteps,
   ...keyedJobSteps,
+  ...busyEntitySteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -200,6 +202,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...lostFileSteps,
     ...carelessSteps,
     ...keyedJobSteps,
+    ...busyEntitySteps,
     ...liveFunctionSteps,
     ...undeclaredPropertySteps,
     ...keySteps,

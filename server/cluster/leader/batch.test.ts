@@ -1,17 +1,19 @@
 import { describe, expect, test } from 'vitest';
+import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
+import { allChanges } from '#server/graph/evaluation/wanted-changes.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId } from '#server/graph/identifiers.ts';
 import { decodePayload } from '#server/graph/payload/decode-payload.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
-import { SocialGraph } from '#server/graph/testing/social-graph.ts';
+import { change, SocialGraph } from '#server/graph/testing/social-graph.ts';
 import { Batch, type BatchOptions } from './batch.ts';
 import { LogEnd } from './entries-in-flight.ts';
 
 const index = 900 as LogIndex;
 
 function newBatch(
-  options: Partial<Pick<BatchOptions, 'commandsMax' | 'bytesMax' | 'end' | 'changesAfter'>> = {},
+  options: Partial<Pick<BatchOptions, 'commandsMax' | 'bytesMax' | 'end' | 'changesAfter' | 'functions'>> = {},
 ): Batch {
   const { commandsMax = 10_000, bytesMax = 10_000_000, end = new LogEnd() } = options;
   return new Batch({
@@ -24,6 +26,7 @@ function newBatch(
     commandsMax,
     bytesMax,
     end,
+    functions: options.functions ?? null,
     changesAfter: options.changesAfter ?? (() => []),
   });
 }
@@ -198,5 +201,53 @@ describe('a bulk mutation', () => {
 
   test('is outdated if the changes since its search are not known', () => {
     expect(() => newBatch({ changesAfter: () => undefined }).add(renameAll(), graph.replayed)).toThrow('keep changing');
+  });
+});
+
+describe('a trigger that counts at one person for each new status', () => {
+  const post: Operation = { kind: 'create-entity', type: 'Status', properties: { text: 'hi' } };
+
+  function counting(countOf: (id: EntityId, count: number) => Operation = (id, count) => change(id, { count })) {
+    const { graph, id } = someone();
+    const functions: AppFunctions = {
+      loading: null,
+      has: () => true,
+      call: (_, { execute }) => (execute([post]), [id]),
+      triggerOf: (type) => (type === 'Status' ? allChanges : undefined),
+      runTriggers: ([first], { draft, execute }) => {
+        execute([countOf(id, Number(draft.entity(id)?.properties['count'] ?? 0) + 1)]);
+        return first;
+      },
+    };
+    const kindsOf = (...commands: (readonly Operation[])[]) => {
+      const batch = newBatch({ functions });
+      const kinds = commands.map((operations) => batch.add(request(...operations), graph.replayed).kind);
+      const after = graph.replayed.copy();
+      for (const { effects } of batch.records) after.apply(effects);
+      return { kinds, person: after.entity(id) };
+    };
+    return { id, kindsOf };
+  }
+
+  test('does not end the batch, and loses no update', () => {
+    expect(counting().kindsOf([post], [post], [post])).toMatchObject({
+      kinds: ['added', 'added', 'added'],
+      person: { version: index, properties: { count: 3 } },
+    });
+  });
+
+  test('shares no entry with a command that changes, names or returns the person', () => {
+    const { id, kindsOf } = counting();
+    const naming: readonly Operation[] = [change(id, {}), post];
+    const call: Operation = { kind: 'call', name: 'post', input: {} };
+    for (const other of [[rename(id, 'Ada')], [rename(id, 'Ada'), post], naming, [call]]) {
+      expect(kindsOf([post], other).kinds).toEqual(['added', 'full']);
+      expect(kindsOf(other, [post]).kinds).toEqual(['added', 'full']);
+    }
+  });
+
+  test('ends the batch if it changes a key again', () => {
+    const { kindsOf } = counting((id, count) => change(id, { count, handle: `ada${count}` }));
+    expect(kindsOf([post], [post]).kinds).toEqual(['added', 'full']);
   });
 });

@@ -38,6 +38,8 @@ type Added = { readonly kind: 'added' | 'full' } | { readonly kind: 'missing'; r
 /** The command lacks nothing, but must be evaluated again. */
 const again: Added = { kind: 'missing', keys: [] };
 
+const none: ReadonlySet<EntityId> = new Set();
+
 /** The functions of an app create more entities than fit into what is left of the entry. */
 class EntryFull extends Error {}
 
@@ -48,6 +50,8 @@ export class Batch {
   readonly #encoder: PayloadEncoder;
   readonly #overlay: GraphOverlay;
   readonly #end: LogEnd;
+  /** The entities that must stay as a command has left them. */
+  readonly #answered = new Set<EntityId>();
   /** How many ids the records have taken. */
   #ids = 0;
   /** The latest timestamp of a key from the future, in this entry or before it. */
@@ -93,8 +97,11 @@ export class Batch {
       return (index * idsPerEntryMax + ids++) as EntityId;
     };
     let evaluation: Evaluation;
+    let sideUpdates = none;
     try {
-      evaluation = ofClient(this.#evaluate(request, view, { nextId, progress }), client);
+      const evaluated = this.#evaluate(request, view, { nextId, progress });
+      sideUpdates = evaluated.sideUpdates ?? none;
+      evaluation = ofClient(evaluated, client);
     } catch (error) {
       if (error instanceof KeysMissing) return { kind: 'missing', keys: error.keys };
       if (!(error instanceof EntryFull)) throw error;
@@ -106,13 +113,17 @@ export class Batch {
       const message = `the command changes ${size} bytes of the graph at once; at most ${recordBytesMax} are allowed`;
       evaluation = ofClient(tooLarge(message), client);
       size = this.#encoder.pack({ key, hash, ...evaluation });
-    } else if (!isFirst && (this.#changesAgain(evaluation.effects) || this.#encoder.bytes + size > bytesMax))
+    } else if (
+      !isFirst &&
+      (this.#changesAgain(evaluation.effects, sideUpdates) || this.#encoder.bytes + size > bytesMax)
+    )
       return { kind: 'full' };
     const { outcome } = evaluation;
     if (outcome.kind === 'refused' && outcome.code === 'TOO_LARGE' && progress?.deferTriggers()) return again;
     this.#futureUntil = Math.max(this.#futureUntil, futureTimestamp(key, time) ?? 0);
     if (evaluation.outcome.kind !== 'refused') this.#ids = ids;
     this.#overlay.apply(evaluation.effects);
+    this.#noteAnswered(evaluation.effects, sideUpdates);
     this.#encoder.add();
     this.records.push({ key, hash, ...evaluation });
     return { kind: 'added' };
@@ -134,9 +145,22 @@ export class Batch {
   /**
    * Whether an earlier command has changed the same entity or edge. Both changes would have the same version, and the first command would be
    * answered with the result of the second.
+   *
+   * Only triggers may update one entity several times, such as a channel for each message. Otherwise a busy entity would end every batch.
+   * Nobody sees the values in between: readers get the graph after the whole entry, and functions cannot read a version.
    */
-  #changesAgain(effects: readonly Effect[]): boolean {
-    return effects.some((effect) => isAnswered(effect, this.#options.index) && this.#overlay.hasChanged(effect));
+  #changesAgain(effects: readonly Effect[], sideUpdates: ReadonlySet<EntityId>): boolean {
+    return effects.some((effect) => {
+      if (!isAnswered(effect, this.#options.index)) return false;
+      const isSideUpdate = effect.kind === 'entity-put' && sideUpdates.has(effect.entity.id);
+      return isSideUpdate ? this.#answered.has(effect.entity.id) : this.#overlay.hasChanged(effect);
+    });
+  }
+
+  #noteAnswered(effects: readonly Effect[], sideUpdates: ReadonlySet<EntityId>): void {
+    for (const effect of effects)
+      if (effect.kind === 'entity-put' && isAnswered(effect, this.#options.index) && !sideUpdates.has(effect.entity.id))
+        this.#answered.add(effect.entity.id);
   }
 
   #evaluate(

@@ -128,9 +128,23 @@ function next(index: LogIndex): LogIndex {
 
 /** None for an entry that changed nothing in the graph. */
 function effectsOf({ index, payload }: AppliedEntry): readonly Effect[] {
-  return payload?.kind === 'mutations'
-    ? payload.records.flatMap(({ effects }) => announcedEffects(effects, index))
-    : [];
+  if (payload?.kind !== 'mutations') return [];
+  const announced = payload.records.flatMap(({ effects }) => announcedEffects(effects, index));
+  return payload.records.length === 1 ? announced : withLastUpdates(announced);
+}
+
+/**
+ * Triggers and computed properties may update an entity several times in one entry. Subscribers get that as one change, since rules are only
+ * decided for the graph after an entry: the entity may have been hidden at an earlier update.
+ */
+function withLastUpdates(effects: readonly Effect[]): readonly Effect[] {
+  const last = new Map<EntityId, Effect>();
+  for (const effect of effects) if (isUpdate(effect)) last.set(effect.entity.id, effect);
+  return last.size === 0 ? effects : effects.filter((each) => !isUpdate(each) || last.get(each.entity.id) === each);
+}
+
+function isUpdate(effect: Effect): effect is Extract<Effect, { kind: 'entity-put' }> & { readonly created: false } {
+  return effect.kind === 'entity-put' && !effect.created && effect.entity.deletingKey === null;
 }
 
 function isAbout(effects: readonly Effect[], topics: ChangesOptions['topics']): boolean {

@@ -51,6 +51,8 @@ interface EvaluateOptions extends Omit<DraftOptions, 'isDeleting'> {
 export interface Evaluation {
   readonly outcome: Outcome;
   readonly effects: readonly Effect[];
+  /** The entities that the command does not name, and that only its triggers or computed properties have updated. */
+  readonly sideUpdates?: ReadonlySet<EntityId>;
 }
 
 const nothing: ReadonlySet<EntityId> = new Set();
@@ -93,6 +95,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const context = { draft, results, progress, key, nextId, alone, hidden, marksOnly: progress.defersTriggers };
   const app = functions && new CalledFunctions({ functions, evaluateOperation, context, view, command });
   let isPending: boolean;
+  let sideEffects: readonly Effect[] = [];
   /** The position of the operation that is being evaluated. */
   let position: number | null = null;
   try {
@@ -119,9 +122,13 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     refuseLongChains(context);
     // `undelete` restores entities with their times, and their associations in later commits.
     if (command.operations[0]?.kind !== 'module') followSingleAssociations(draft);
+    const ownEffects = draft.effectsCount;
     followComputed(draft, view);
     isPending = alone && !isCall(command) && draft.deletions.length > 0;
-    if (app !== null) runTriggers(app, command, context);
+    if (app !== null) {
+      runTriggers(app, command, context);
+      sideEffects = draft.effects.slice(ownEffects);
+    }
     afterCommand(draft, view, command);
     draft.refuseTooMany();
   } catch (error) {
@@ -140,7 +147,23 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     const id = typeof reference === 'number' ? reference : (results[reference.created]?.id ?? null);
     results[at] = { id, changed: results[at]?.changed === true, type };
   }
-  return { outcome: { kind: 'done', results }, effects: draft.takeEffects() };
+  const done: Evaluation = { outcome: { kind: 'done', results }, effects: draft.takeEffects() };
+  return sideEffects.length === 0 ? done : { ...done, sideUpdates: unnamedUpdates(sideEffects, command, results) };
+}
+
+/** The entities that these effects update, without those that the command or its results name. */
+function unnamedUpdates(
+  effects: readonly Effect[],
+  { operations }: Command,
+  results: readonly OperationResult[],
+): ReadonlySet<EntityId> {
+  const ids = new Set<EntityId>();
+  for (const effect of effects)
+    if (effect.kind === 'entity-put' && !effect.created && effect.entity.deletingKey === null)
+      ids.add(effect.entity.id);
+  for (const { id } of results) if (id !== null) ids.delete(id);
+  for (const each of operations) if (each.kind === 'update-entity' && typeof each.id === 'number') ids.delete(each.id);
+  return ids;
 }
 
 function runTriggers(app: CalledFunctions, command: Command, context: EvaluationContext): void {

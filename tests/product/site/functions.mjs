@@ -64,6 +64,11 @@ export async function executeAll(request, client) {
 export function Mark(now, before, { operator }) {
   if (now?.text?.startsWith('stamp'))
     operator.updateMark({ id: now, text: `stamp ${Date.now()} ${Math.random().toFixed(12)}` });
+  if (now?.text === 'counts') {
+    const busy = operator.mark(now.next.first(1)[0]);
+    const { text } = operator.updateMark({ id: busy, text: String(Number(busy.text) + 1) });
+    operator.updateMark({ id: now, text: `number ${text}` });
+  }
   if (before?.text !== 'counted') return;
   for (const endMs = performance.now() + 10; performance.now() < endMs;);
   if (now !== null) return;
