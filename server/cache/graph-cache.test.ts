@@ -277,6 +277,35 @@ test('a cache that has been full uses the memory of indexes, until they need it'
   expect(cache.freeBytes).toBeLessThan(200);
 });
 
+test('a cache whose owner raises its size stays whole', () => {
+  const cache: GraphCache = new GraphCache({
+    bytesMax: 10_000,
+    horizon: at(5),
+    onNearlyFull: (graphBytes) => cache.raiseBytesMax(Math.min(2 * graphBytes, 100_000)),
+  });
+  cache.coverage.track(at(5));
+  for (let nth = 1; !cache.hasBeenFull; nth++)
+    cache.fill({ kind: 'entity', id: id(nth) }, { kind: 'entity', entity: user(nth) }, at(5));
+  expect(cache.bytesMax).toBe(100_000);
+  expect(cache.stats().bytes).toBeGreaterThan(99_000);
+});
+
+test('indexes take the memory that the graph leaves free, and give it back', () => {
+  const cache = cacheAt(5, 1_000_000);
+  cache.coverage.track(at(5));
+  for (let type = 0; cache.indexes.bytes < 2 * indexShare * cache.bytesMax; type++) {
+    const index = cache.indexes.begin(defineIndex(wordsShape({ type: `T${type}`, properties: [] }), { kind: 'type' }));
+    for (let nth = 1; nth < 500; nth++) cache.indexes.put(index, `word${nth}`, [id(nth)]);
+    cache.makeSpace();
+    expect(cache.indexes.size).toBe(type + 1);
+  }
+  for (let nth = 1; cache.filledShare < 0.95; nth++)
+    cache.fill({ kind: 'entity', id: id(nth) }, { kind: 'entity', entity: user(nth) }, at(5));
+  cache.makeSpace();
+  expect(cache.hasBeenFull).toBe(false);
+  expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(cache.bytesMax * (1 + indexShare));
+});
+
 test('a snapshot empties everything and moves on', () => {
   const cache = cacheAt(3);
   cache.fill({ kind: 'entity', id: ann }, { kind: 'entity', entity: user(1) }, at(3));

@@ -16,7 +16,7 @@ import { createdIn } from '#server/graph/identifiers.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
-import { indexShare } from '#server/graph/limits.ts';
+import { indexShare, nearlyFullShare } from '#server/graph/limits.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { changedNames } from '#server/graph/query/property-indexes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
@@ -43,6 +43,14 @@ export interface CacheStats {
   readonly misses: number;
 }
 
+interface GraphCacheOptions {
+  readonly bytesMax: number;
+  /** The index before the first entry that will be applied. */
+  readonly horizon: LogIndex;
+  /** Called before each eviction could happen, while the graph takes `nearlyFullShare` of its space or more. It may call `raiseBytesMax`. */
+  readonly onNearlyFull?: (graphBytes: number) => void;
+}
+
 /** The most work for finding the properties that one entry changes. Its further updates touch all properties of their types. */
 const comparingStepsMax = bound(1_000, { small: 2 });
 
@@ -65,7 +73,7 @@ export class GraphCache implements GraphView {
   readonly coverage: Coverage;
   readonly transfer: CacheTransfer;
   readonly indexes: CachedIndexes;
-  readonly bytesMax: number;
+  readonly #onNearlyFull: GraphCacheOptions['onNearlyFull'];
   readonly #records: CacheRecords;
   readonly #past: PastValues;
   readonly #heads: HeadTimes;
@@ -79,16 +87,14 @@ export class GraphCache implements GraphView {
   #hits = 0;
   #misses = 0;
 
-  /** The cache starts empty. `horizon`: the index before the first entry that will be applied. */
-  constructor({ bytesMax, horizon }: { readonly bytesMax: number; readonly horizon: LogIndex }) {
+  /** The cache starts empty. */
+  constructor({ bytesMax, horizon, onNearlyFull }: GraphCacheOptions) {
     this.tail = new Tail(horizon);
     this.#past = new PastValues(this.tail);
     this.#heads = new HeadTimes(bytesMax);
     this.#appliedIndex = horizon;
-    this.bytesMax = bytesMax;
-    this.indexes = new CachedIndexes(
-      () => bytesMax * (this.#records.eviction.hasBeenFull ? indexShareWhenFull : indexShare),
-    );
+    this.#onNearlyFull = onNearlyFull;
+    this.indexes = new CachedIndexes(() => this.#indexBytesMax);
     this.#records = new CacheRecords({
       bytesMax,
       onForgotten: (record) => {
@@ -96,7 +102,7 @@ export class GraphCache implements GraphView {
         this.coverage.onForgotten(record);
       },
       onFull: () => this.coverage.end(),
-      spareBytes: () => bytesMax * indexShare - this.indexes.bytes,
+      spareBytes: () => this.bytesMax * indexShare - this.indexes.bytes,
     });
     this.coverage = new Coverage(this.#records);
     this.transfer = new CacheTransfer({ records: this.#records, coverage: this.coverage, tail: this.tail });
@@ -117,6 +123,26 @@ export class GraphCache implements GraphView {
     if (this.coverage.isTracking || this.#asOfIndexes.size < this.#records.table.size) return false;
     for (const asOfIndex of this.#asOfIndexes.values()) if (asOfIndex < index) return false;
     return true;
+  }
+
+  /** The memory for values. Indexes have `indexShare` of that on top. */
+  get bytesMax(): number {
+    return this.#records.eviction.bytesMax;
+  }
+
+  raiseBytesMax(bytes: number): void {
+    this.#records.eviction.raiseBytesMax(bytes);
+  }
+
+  /** Lets the owner raise `bytesMax` for a graph of this size. */
+  expectGraph(bytes: number): void {
+    if (bytes >= this.bytesMax * nearlyFullShare) this.#onNearlyFull?.(bytes);
+  }
+
+  /** Beyond their share, indexes may take what the graph leaves free. They give it back when the graph grows. */
+  get #indexBytesMax(): number {
+    const { bytesMax, hasBeenFull, neededBytes } = this.#records.eviction;
+    return hasBeenFull ? bytesMax * indexShareWhenFull : bytesMax * indexShare + Math.max(0, bytesMax - neededBytes);
   }
 
   get freeBytes(): number {
@@ -242,7 +268,7 @@ export class GraphCache implements GraphView {
     this.indexes.touchDropped(touch);
     for (const list of this.#grown) if (this.#records.recordOf(list) < 0) this.#recall(list);
     this.#grown = [];
-    this.#records.eviction.makeSpace();
+    this.#makeSpaceForValues();
     return scanned;
   }
 
@@ -275,7 +301,7 @@ export class GraphCache implements GraphView {
     const record = isNews ? this.#records.put(key, rolled) : found;
     if (record < 0) return false;
     if (isNews) this.#setLabel(record, asOfIndex);
-    this.#records.eviction.makeSpace();
+    this.#makeSpaceForValues();
     return true;
   }
 
@@ -372,6 +398,11 @@ export class GraphCache implements GraphView {
     for (const asOfIndex of this.#asOfIndexes.values()) {
       assert(asOfIndex > this.#appliedIndex, `the asOfIndex ${asOfIndex} was reached at ${this.#appliedIndex}`);
     }
+  }
+
+  #makeSpaceForValues(): void {
+    this.expectGraph(this.filledShare * this.bytesMax);
+    this.#records.eviction.makeSpace();
   }
 
   /** Looks for the value in the tail, and caches it if it is found there. Returns whether it was. */

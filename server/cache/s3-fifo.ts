@@ -40,7 +40,7 @@ export interface Evicted {
 export class S3Fifo {
   readonly #table: RecordTable;
   readonly #owner: Evicted;
-  readonly #bytesMax: number;
+  #bytesMax: number;
   readonly #small = new RecordQueue();
   readonly #main = new RecordQueue();
   readonly #ghosts = new GhostList();
@@ -58,6 +58,19 @@ export class S3Fifo {
 
   get bytes(): number {
     return this.#smallBytes + this.#mainBytes + this.#ghosts.bytes;
+  }
+
+  get bytesMax(): number {
+    return this.#bytesMax;
+  }
+
+  raiseBytesMax(bytes: number): void {
+    this.#bytesMax = Math.max(this.#bytesMax, bytes);
+  }
+
+  /** What the records cannot give up without ending a whole cache. */
+  get neededBytes(): number {
+    return this.#smallBytes + Math.min(this.#mainBytes, this.#bytesMax * expendableShare);
   }
 
   /** Until the cache is full: the bytes of the records that are not expendable. */
@@ -111,6 +124,7 @@ export class S3Fifo {
 
   makeSpace(): void {
     if (this.#toSweep > 0) this.#sweep();
+    if (!this.#hasBeenFull) this.#yieldExpendable();
     // Each pass over a used record of the main queue takes away one of its uses, so this loop ends.
     while (this.bytes > this.#bytesAllowed || this.#table.size > recordsMax) {
       const { size } = this.#main;
@@ -169,6 +183,14 @@ export class S3Fifo {
       }
     }
     this.#toSweep = 0;
+  }
+
+  /** Expendable records make space for what the owner keeps beyond its share. */
+  #yieldExpendable(): void {
+    while (this.#mainBytes > this.#bytesMax * expendableShare) {
+      if (this.bytes <= this.#bytesMax + (this.#owner.spareBytes?.() ?? 0)) return;
+      this.#passMain();
+    }
   }
 
   #passExpendable(): void {

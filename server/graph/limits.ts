@@ -56,6 +56,11 @@ export const listLengthMax = 1_000;
 
 /** The memory for the indexes of a cache, as a share of that for its values. */
 export const indexShare = 1 / 5;
+/**
+ * When the graph takes this share of its space in a cache, the node gives up a gateway thread, or else warns. A start preloads at most nine
+ * tenths, so this leaves the graph a fifth to grow. `alerts.yml` has the same threshold.
+ */
+export const nearlyFullShare = 0.75;
 
 /** The largest `maxBytes` of a property with files. */
 export const fileBytesMax = 2 ** 30;

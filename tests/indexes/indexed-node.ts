@@ -102,6 +102,15 @@ export class IndexedNode {
     }
   }
 
+  /** Nearly fills the cache with other values, so that indexes have little more than their share. */
+  fillUp(): void {
+    const properties = { text: ' '.repeat(this.cache.bytesMax / 200) };
+    for (let id = 1 as EntityId; this.cache.filledShare < 0.98; id++) {
+      const entity = { id, type: 'Other', properties, createdAt: 0, updatedAt: 0, deletingKey: null };
+      this.commit((version) => [{ kind: 'entity-put', created: true, entity: { ...entity, version } }]);
+    }
+  }
+
   /** How many applied entries the database lacks. */
   get lag(): number {
     return this.#unwritten.length;

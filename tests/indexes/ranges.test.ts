@@ -150,6 +150,7 @@ test('queries that widen one table at the same time need no SQL', async () => {
 test('an index is built in slices, and one that does not fit is not tried again at once', async () => {
   const { node } = toolsIn({ isWhole: true, bytesMax: 700_000 });
   let slices = 0;
+  node.fillUp();
   node.meanwhile = () => void (slices += 1);
   expect(await node.ask(cheapest)).toMatchObject({ reason: reasons.notBuilt, result: { ids: [0, 1, 2].map(idOf) } });
   expect([node.cache.coverage.isWhole, node.cache.indexes.bytes, slices > 2]).toEqual([true, 0, true]);

@@ -1,9 +1,8 @@
-/** A start preloads at most nine tenths of the cache, so this leaves the graph a fifth to grow. `alerts.yml` has the same threshold. */
-const nearlyFull = 0.75;
+import { nearlyFullShare } from '#server/graph/limits.ts';
 
 /** A warning if the graph is about to outgrow the cache, or has; else null. `fill`: see `ReadView.cacheFill`. */
 export function cacheWarning(fill: number | null, cacheBytes: number): string | null {
-  if (fill === null || fill < nearlyFull) return null;
+  if (fill === null || fill < nearlyFullShare) return null;
   const cache = `the cache of ${Math.round(cacheBytes / 2 ** 20)} MiB`;
   const state =
     fill < 1
