@@ -265,12 +265,12 @@ test('a cache that has been full uses the memory of indexes, until they need it'
   expect(cache.freeBytes).toBe(0);
 
   const index = cache.indexes.begin(defineIndex(wordsShape({ type: 'User', properties: [] }), { kind: 'type' }));
-  for (let nth = 1; nth < 200; nth++) cache.indexes.put(index, `word${nth}`, [id(nth)]);
+  for (let nth = 1; nth < 200; nth++) cache.indexes.put(index, `${nth}`.padEnd(50), [id(nth)]);
   cache.makeSpace();
   expect(cache.indexes.bytes).toBeGreaterThan(10_000);
   expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(allBytes);
 
-  for (let nth = 200; nth < 600; nth++) cache.indexes.put(index, `word${nth}`, [id(nth)]);
+  for (let nth = 200; nth < 600; nth++) cache.indexes.put(index, `${nth}`.padEnd(50), [id(nth)]);
   cache.makeSpace();
   expect(cache.indexes.bytes, 'indexes now displace values').toBeGreaterThan(1.5 * indexShare * cache.bytesMax);
   expect(cache.stats().bytes + cache.indexes.bytes).toBeLessThanOrEqual(allBytes);

@@ -49,6 +49,8 @@ interface GraphCacheOptions {
   readonly horizon: LogIndex;
   /** Called before each eviction could happen, while the graph takes `nearlyFullShare` of its space or more. It may call `raiseBytesMax`. */
   readonly onNearlyFull?: (graphBytes: number) => void;
+  /** The most that its indexes may keep in the heap. Default: no bound of its own. */
+  readonly indexHeapBytesMax?: number;
 }
 
 /** The most work for finding the properties that one entry changes. Its further updates touch all properties of their types. */
@@ -88,13 +90,13 @@ export class GraphCache implements GraphView {
   #misses = 0;
 
   /** The cache starts empty. */
-  constructor({ bytesMax, horizon, onNearlyFull }: GraphCacheOptions) {
+  constructor({ bytesMax, horizon, onNearlyFull, indexHeapBytesMax }: GraphCacheOptions) {
     this.tail = new Tail(horizon);
     this.#past = new PastValues(this.tail);
     this.#heads = new HeadTimes(bytesMax);
     this.#appliedIndex = horizon;
     this.#onNearlyFull = onNearlyFull;
-    this.indexes = new CachedIndexes(() => this.#indexBytesMax);
+    this.indexes = new CachedIndexes(() => this.#indexBytesMax, indexHeapBytesMax);
     this.#records = new CacheRecords({
       bytesMax,
       onForgotten: (record) => {

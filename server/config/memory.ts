@@ -22,6 +22,8 @@ const usualCacheBytes = { min: limitSettings.cacheBytesMax.fallback, max: 2_048 
 const heap = { baseBytes: 192 * mebibyte, perCacheByte: 2, youngBytes: 48 * mebibyte };
 /** Cached answers fill whatever they get, also for a small graph. So the rest of a large cache is for the graph. */
 const answerBytesMax = 256 * mebibyte;
+/** What indexes keep in the heap, such as the values of their tables. More would make collections too long. */
+const indexHeap = { share: 1 / 4, bytesMax: 512 * mebibyte };
 /** The smallest heap of a gateway thread. It is enough for the largest query that the limits allow. */
 const threadHeapBytesMin = 256 * mebibyte;
 const verifiedTokens = { min: 10_000, cacheBytesEach: 16_384 };
@@ -103,6 +105,11 @@ export function documentCacheBytesFor(inFlightBytes: number): number {
 export function inFlightBytesOfThread(bytesOfNode: number, threads: number): number {
   const inHeap = getHeapStatistics().heap_size_limit * inFlight.heapShareMax;
   return Math.floor(Math.max(inFlight.bytesMin, Math.min(bytesOfNode / threads, inHeap)));
+}
+
+/** The most that the indexes of this thread may keep in its heap, however large its cache is. */
+export function indexHeapBytesOfThread(): number {
+  return Math.min(indexHeap.bytesMax, getHeapStatistics().heap_size_limit * indexHeap.share);
 }
 
 /** How many verified tokens a gateway remembers, since verifying one takes as long as a page. Each takes about 500 bytes beside the cache. */

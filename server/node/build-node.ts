@@ -21,7 +21,7 @@ import { writeAddress } from '#server/config/address.ts';
 import { measureDisk } from '#server/observability/disk-space.ts';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
 import type { Config } from '#server/config/config.ts';
-import { cacheParts } from '#server/config/memory.ts';
+import { cacheParts, indexHeapBytesOfThread } from '#server/config/memory.ts';
 import { certificateEndMs, certificateWarning } from '#server/config/credentials/peer-certificates.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { AppDigests } from '#server/cluster/node-service.ts';
@@ -220,6 +220,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   const cache = new GraphCache({
     bytesMax: cacheParts(config.limits.cacheBytesMax).values,
     horizon: initial.mark.index,
+    indexHeapBytesMax: indexHeapBytesOfThread(),
   });
   const service = new InstafaceNode({
     config,

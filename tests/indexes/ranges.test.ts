@@ -148,14 +148,18 @@ test('queries that widen one table at the same time need no SQL', async () => {
 });
 
 test('an index is built in slices, and one that does not fit is not tried again at once', async () => {
-  const { node } = toolsIn({ isWhole: true, bytesMax: 700_000 });
+  const node = new IndexedNode({ isWhole: true, bytesMax: 600_000 });
+  // Rows with long keys take the most memory.
+  const name = (nth: number) => String(nth).padStart(4, '0').padEnd(48, 'x');
+  node.commit((index) => Array.from({ length: 2_000 }, (_, nth) => put(nth, { name: name(nth) }, index)));
+  const byName = { ...cheapest, order: { property: 'name', isDescending: false } };
   let slices = 0;
   node.fillUp();
   node.meanwhile = () => void (slices += 1);
-  expect(await node.ask(cheapest)).toMatchObject({ reason: reasons.notBuilt, result: { ids: [0, 1, 2].map(idOf) } });
+  expect(await node.ask(byName)).toMatchObject({ reason: reasons.notBuilt, result: { ids: [0, 1, 2].map(idOf) } });
   expect([node.cache.coverage.isWhole, node.cache.indexes.bytes, slices > 2]).toEqual([true, 0, true]);
   slices = 0;
-  await node.ask(cheapest);
+  await node.ask(byName);
   expect(slices, 'the wait for the database').toBe(1);
 });
 

@@ -2,6 +2,7 @@ import { bound } from '#server/graph/bound.ts';
 import type { Dependency, OnDependency } from '#server/graph/dependencies.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import type { Cell } from './column-table.ts';
 import { edgesShape, positionOfColumn } from './index-shapes.ts';
 import { Memberships } from './memberships.ts';
@@ -17,13 +18,19 @@ const rowsPerMiss = 200;
 /** An index that was too large is tried again this many times later than another one. */
 const tooLargeFactor = 100;
 const costsMax = 10_000;
+/**
+ * A table or an index of a list is dropped if it grows beyond this, which is twice the largest that is built. Growing its Maps, and dropping it, take a
+ * time that depends on its size.
+ */
+const heldEntitiesMax = 2 * Math.max(thresholds.tableRows, thresholds.listRows);
 
 const none: readonly OrderedIndex[] = [];
 const noTypes: ReadonlySet<EntityType> = new Set();
 
-/** The indexes that a node holds, bounded in bytes. It decides which ones are built and evicted. `index-changes.ts` keeps them true. */
+/** The indexes that a node holds, bounded in bytes, and in the bytes that are in the heap. It decides which ones are built and evicted. `index-changes.ts` keeps them true. */
 export class CachedIndexes {
   readonly #allowedBytes: () => number;
+  readonly #heapBytesMax: number;
   /** In the order in which eviction looks at them. */
   readonly #byName = new Map<string, OrderedIndex>();
   readonly #held = new Set<OrderedIndex>();
@@ -36,9 +43,12 @@ export class CachedIndexes {
   /** For each association in an `IndexShape.followed`, the types of those shapes. */
   readonly #followers = new Map<AssociationType, Set<EntityType>>();
   #lastSerial = 0;
+  /** The sums of `OrderedIndex.counted`. */
   #rowBytes = 0;
+  #rowHeapBytes = 0;
 
-  constructor(allowedBytes: () => number) {
+  constructor(allowedBytes: () => number, heapBytesMax = Infinity) {
+    this.#heapBytesMax = heapBytesMax;
     this.#allowedBytes = allowedBytes;
   }
 
@@ -50,8 +60,14 @@ export class CachedIndexes {
     return this.size === 0 ? 0 : this.#rowBytes + this.#members.bytes;
   }
 
-  get freeBytes(): number {
-    return Math.max(0, this.#bytesMax - this.bytes);
+  /** The part of `bytes` that is in the heap. */
+  get heapBytes(): number {
+    return this.size === 0 ? 0 : this.#rowHeapBytes + this.#members.heapBytes;
+  }
+
+  /** Of the bound that is nearer. Above 1, indexes are evicted. */
+  get filledShare(): number {
+    return this.size === 0 ? 0 : Math.max(this.bytes / this.#bytesMax, this.heapBytes / this.#heapBytesMax);
   }
 
   get #bytesMax(): number {
@@ -134,7 +150,7 @@ export class CachedIndexes {
     for (const type of definition.shape.followed ?? [])
       this.#followers.set(type, (this.#followers.get(type) ?? new Set<EntityType>()).add(definition.shape.type));
     this.#byOwner.set(owner, [...(this.#byOwner.get(owner) ?? none), index]);
-    this.#rowBytes += index.bytes;
+    this.#count(index, index.bytes, index.heapBytes);
     return index;
   }
 
@@ -159,7 +175,7 @@ export class CachedIndexes {
       if (key === undefined) return this.drop(index);
       this.resizing(index, () => index.cutAfter(last, key));
     }
-    index.changed.clear();
+    this.resizing(index, () => index.changed.clear());
     index.trueSince = applied;
     this.makeSpace();
   }
@@ -191,11 +207,9 @@ export class CachedIndexes {
   /** Makes a change and accounts for its bytes, unless the index was dropped. */
   resizing(index: OrderedIndex, change: () => void): void {
     if (!this.holds(index)) return;
-    const before = index.bytes;
     change();
-    this.#rowBytes += index.bytes - before;
-    if (index.bytes > Math.min(this.#bytesMax * largestShare, index.words === null ? Infinity : postingBytesMax))
-      this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
+    this.#count(index, index.bytes, index.heapBytes);
+    if (this.#isTooLarge(index)) this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
   }
 
   /** `cost`: in rows, see `admits`. */
@@ -207,18 +221,19 @@ export class CachedIndexes {
     if (others.length > 0) this.#byOwner.set(owner, others);
     else this.#byOwner.delete(owner);
     this.#byName.delete(definition.name);
-    this.#rowBytes -= index.bytes;
+    this.#count(index, 0, 0);
     this.#dropped.add(index.dependency);
     this.#setCost(definition.name, cost);
-    if (hasMembers(definition))
-      for (const id of [...index.ids(), ...index.rowless]) this.#members.set(id, index, false);
+    if (!hasMembers(definition)) return;
+    for (const id of [...index.ids(), ...index.rowless]) this.#members.set(id, index, false);
+    this.#members.forget();
   }
 
   /** Evicts by the clock algorithm: an index that was read gets a second chance. */
   makeSpace(): void {
-    if (this.bytes <= this.#bytesMax) return;
+    if (this.filledShare <= 1) return;
     for (const [name, index] of this.#byName) {
-      if (this.bytes <= this.#bytesMax) return;
+      if (this.filledShare <= 1) return;
       if (!index.isUsed) this.drop(index);
       else if (this.#byName.delete(name)) this.#byName.set(name, index);
       index.isUsed = false;
@@ -238,6 +253,21 @@ export class CachedIndexes {
     for (const map of [this.#byName, this.#held, this.#byOwner, this.#costs]) map.clear();
     this.#members = new Memberships();
     this.#rowBytes = 0;
+    this.#rowHeapBytes = 0;
+  }
+
+  #count({ counted }: OrderedIndex, bytes: number, heapBytes: number): void {
+    this.#rowBytes += bytes - counted.bytes;
+    this.#rowHeapBytes += heapBytes - counted.heapBytes;
+    counted.bytes = bytes;
+    counted.heapBytes = heapBytes;
+  }
+
+  #isTooLarge({ counted, definition, size, table, words }: OrderedIndex): boolean {
+    if (counted.bytes > this.#bytesMax * largestShare || counted.heapBytes > this.#heapBytesMax * largestShare)
+      return true;
+    if (words !== null) return words.postingBytes > postingBytesMax;
+    return size > heldEntitiesMax && (table !== null || hasMembers(definition));
   }
 
   #setListed(index: OrderedIndex, id: EntityId, isListed: boolean, hasRows: boolean): void {

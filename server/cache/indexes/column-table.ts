@@ -1,4 +1,5 @@
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { IdMap } from './id-map.ts';
 
 /** A value as an index holds it, or the entity at the end of a single association. */
 export type Cell = string | EntityId;
@@ -6,8 +7,8 @@ export type Cell = string | EntityId;
 /** The cell of a single association that an entity does not have. */
 export const noEnd = 0 as EntityId;
 
-/** With the entries of Maps, and the spare capacity of arrays that grow. */
-const bytesOf = { row: 56, cell: 6, value: 88 };
+/** In the heap, with the entries of Maps and the spare capacity of arrays that grow. */
+const bytesOf = { id: 10, value: 88, column: 500 };
 
 /**
  * The values by which the entities of one list or type are filtered and grouped. Each entity has a _slot_, and the slots have no gaps. Testing a slot
@@ -17,7 +18,7 @@ export class ColumnTable {
   /** By slot. */
   readonly ids: EntityId[] = [];
   readonly columns: readonly Column[];
-  readonly #slots = new Map<EntityId, number>();
+  readonly #slots = new IdMap();
 
   constructor(width: number) {
     this.columns = Array.from({ length: width }, () => new Column());
@@ -27,10 +28,17 @@ export class ColumnTable {
     return this.ids.length;
   }
 
-  /** An estimate. */
   get bytes(): number {
-    const ofRows = this.size * (bytesOf.row + this.columns.length * bytesOf.cell);
-    return this.columns.reduce((sum, column) => sum + column.bytes, ofRows);
+    return this.columns.reduce((sum, column) => sum + column.codes.byteLength, this.#slots.bytes + this.#ownHeapBytes);
+  }
+
+  get heapBytes(): number {
+    return this.#slots.heapBytes + this.#ownHeapBytes;
+  }
+
+  /** An estimate. */
+  get #ownHeapBytes(): number {
+    return this.columns.reduce((sum, column) => sum + column.heapBytes, this.size * bytesOf.id);
   }
 
   slotOf(id: EntityId): number | undefined {
@@ -76,8 +84,8 @@ export class Column {
   readonly #freeCodes: number[] = [];
   #characters = 0;
 
-  get bytes(): number {
-    return this.cells.length * bytesOf.value + this.#characters;
+  get heapBytes(): number {
+    return bytesOf.column + this.cells.length * bytesOf.value + this.#characters;
   }
 
   cellAt(slot: number): Cell {

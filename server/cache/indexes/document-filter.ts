@@ -77,11 +77,11 @@ export class DocumentFilter {
     return (document) => this.#decide(document, where, bySlot);
   }
 
-  #decide({ id, slot }: Document, where: Conditions, bySlot: Uint8Array): boolean {
-    const known = bySlot[slot] ?? outcomes.unknown;
+  #decide(document: Document, where: Conditions, bySlot: Uint8Array): boolean {
+    const known = bySlot[document] ?? outcomes.unknown;
     if (known !== outcomes.unknown) return known === outcomes.met;
-    const isMet = this.#read.meets(id, where);
-    if (isMet !== undefined) bySlot[slot] = isMet ? outcomes.met : outcomes.unmet;
+    const isMet = this.#read.meets(this.#words.idOf(document), where);
+    if (isMet !== undefined) bySlot[document] = isMet ? outcomes.met : outcomes.unmet;
     return isMet !== false;
   }
 
@@ -92,7 +92,7 @@ export class DocumentFilter {
     bySlot.fill(outcomes.unmet);
     for (const id of ids) {
       const document = this.#words.document(id);
-      if (document !== undefined) bySlot[document.slot] = outcomes.met;
+      if (document !== undefined) bySlot[document] = outcomes.met;
     }
     return bySlot;
   }

@@ -1,3 +1,4 @@
+import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { DocumentFilter, type DocumentTest } from './document-filter.ts';
 import { DocumentSet, type Document } from './document-set.ts';
@@ -19,9 +20,9 @@ export class DocumentScope extends SearchScope<Document, DocumentSet> {
   /** Visits the candidates that have the word. Returns the number of texts that have it, whoever they belong to. */
   visit(word: string, visit: Visitor['visit']): number {
     const before = this.#postings;
-    const isWanted = (slot: number): boolean => {
+    const isWanted = (document: Document): boolean => {
       if (this.#postings++ === this.read.limits.shortList) this.narrow();
-      return this.candidates === null || this.candidates.hasSlot(slot);
+      return this.candidates === null || this.candidates.has(document);
     };
     this.index.visit(word, { isWanted, visit });
     return this.#postings - before;
@@ -35,12 +36,12 @@ export class DocumentScope extends SearchScope<Document, DocumentSet> {
     return documents.filter((document) => this.isCandidate(document));
   }
 
-  protected memberOf(id: Document['id']): Document | undefined {
+  protected memberOf(id: EntityId): Document | undefined {
     return this.index.words.document(id);
   }
 
   protected setOf(documents: readonly Document[]): DocumentSet {
-    return new DocumentSet(documents, this.index.words.slots);
+    return new DocumentSet(documents, this.index.words);
   }
 
   protected testOf(where: Conditions): DocumentTest {
@@ -48,7 +49,7 @@ export class DocumentScope extends SearchScope<Document, DocumentSet> {
     const [{ read }, steps] = [this, leafCount(where) / 64];
     let filter: DocumentTest | undefined;
     return (document) => {
-      if (!this.hasNarrowed) return read.meets(document.id, where) !== false;
+      if (!this.hasNarrowed) return read.meets(this.index.words.idOf(document), where) !== false;
       filter ??= new DocumentFilter(read, this.index.words, this.type).testOf(where);
       return read.charge(steps) && filter(document);
     };

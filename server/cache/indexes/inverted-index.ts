@@ -1,53 +1,38 @@
 import { bound } from '#server/graph/bound.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { longTextsOf, wordsInEntity, type WeightedText } from '#server/graph/query/counted-texts.ts';
+import { longTextsOf, wordsInEntity } from '#server/graph/query/counted-texts.ts';
+import { stepsForTexts } from '#server/graph/query/steps.ts';
 import { sectionsOf, WordCounts } from '#server/graph/query/word-counts.ts';
 import type { SearchedType } from '#server/graph/query/word-search.ts';
-import { byNewest, type Document, type DocumentSet } from './document-set.ts';
+import type { Document, DocumentSet } from './document-set.ts';
+import { IdMap } from './id-map.ts';
+import { gone, IndexedTexts, type LongText } from './indexed-texts.ts';
 import { keptLists, keptNearWords, KeptValues } from './kept-values.ts';
-import { PostingLists } from './posting-lists.ts';
-import { SortedRows } from './sorted-rows.ts';
-import { stepsForTexts } from '#server/graph/query/steps.ts';
+import { NumberTable } from './number-table.ts';
+import { rangeOfKey, SortedRows } from './sorted-rows.ts';
+import { WordLists } from './word-lists.ts';
 
-interface DocumentWithTexts extends Document {
-  texts: readonly Text[];
-}
-
-/** One long text, or all texts that are stored in the entity itself. A text that changes gets a new number. */
-interface Text {
-  readonly number: number;
-  readonly reference: WeightedText | null;
-  length: number;
-  postings: number;
-}
-
-export interface LongText extends Text {
-  readonly reference: WeightedText;
-}
-
-/** It gets a document once for each of its texts that has a word, if it wants its slot. */
+/** It gets a document once for each of its texts that has a word, if it wants the document. */
 export interface Visitor {
-  readonly isWanted: (slot: number) => boolean;
+  readonly isWanted: (document: Document) => boolean;
   readonly visit: (document: Document, count: number) => void;
 }
 
-const gone = -1;
-
-/** Beside the rows and the postings. */
-const bytesOf = { word: 48, document: 278, number: 10, longText: 220 };
+/** `length`: the number of words in all of its texts. `position`: for the running search, see `Matches` in `rank-query.ts`. */
+const ofDocument = { id: 0, length: 1, position: 2, firstText: 3, width: 4 };
 /** Fewer postings of former texts are not worth a new build. */
 const deadPostingsMin = bound(100_000, { small: 100 });
 const keptConditionsMax = 16;
+/** Enough for the sample of most searches. */
+const newestMax = bound(2_048, { small: 2 });
 
 /**
  * The counted words of all entities of a type, without their texts. The postings of a former text stay in their lists and are skipped, since its
- * words are not known. Queries may use the index only while no text is `unread`.
+ * words are not known. Queries may use the index only while no text is unread.
  */
 export class InvertedIndex {
-  /** The long texts whose words are still to be added with `read`. */
-  readonly unread = new Set<LongText>();
-  /** By slot, which documents meet the conditions that are the same for all clients: see `document-filter.ts`. */
+  /** By document, which ones meet the conditions that are the same for all clients: see `document-filter.ts`. */
   readonly outcomes = new KeptValues<Uint8Array>(keptConditionsMax);
   /** The documents of the lists that were searched last. */
   readonly ofLists = keptLists<DocumentSet>(({ bytes }) => bytes);
@@ -56,18 +41,14 @@ export class InvertedIndex {
   /** How many documents were removed so far. */
   removals = 0;
   readonly #searched: SearchedType;
-  readonly #postings = new PostingLists();
-  /** By word. */
-  readonly #lists = new Map<string, number>();
-  readonly #sortedWords = new SortedRows();
-  readonly #documents = new Map<EntityId, DocumentWithTexts>();
-  /** The document in each slot, or null where it is gone. */
-  readonly #bySlot: (Document | null)[] = [];
-  /** By the number of a text, the slot of its document, or `gone`. */
-  readonly #owners: number[] = [];
-  /** The documents, newest first. Null if documents have come or gone since they were sorted. */
-  #newestFirst: readonly Document[] | null = null;
-  #longTexts = 0;
+  readonly #words = new WordLists();
+  readonly #texts = new IndexedTexts();
+  readonly #documents = new NumberTable(ofDocument.width);
+  readonly #byId = new IdMap();
+  /** A row for each document, with its negative id. */
+  readonly #order = new SortedRows();
+  /** The first documents of that order. Null until a search needs them. */
+  #newest: Document[] | null = null;
   #allPostings = 0;
   #deadPostings = 0;
 
@@ -76,24 +57,30 @@ export class InvertedIndex {
   }
 
   get size(): number {
-    return this.#documents.size;
+    return this.#byId.size;
   }
 
-  /** Greater than the slot of any document. */
+  /** Greater than any document. */
   get slots(): number {
-    return this.#bySlot.length;
+    return this.#documents.size;
   }
 
   /** Words are only added. */
   get wordCount(): number {
-    return this.#lists.size;
+    return this.#words.size;
   }
 
-  /** An estimate. */
   get bytes(): number {
-    const ofWords = this.#postings.bytes + this.#sortedWords.bytes + this.#lists.size * bytesOf.word;
-    const ofTexts = this.#owners.length * bytesOf.number + this.#longTexts * bytesOf.longText;
-    return ofWords + ofTexts + this.#documents.size * bytesOf.document;
+    return this.#words.bytes + this.#texts.bytes + this.#documents.bytes + this.#byId.bytes + this.#order.bytes;
+  }
+
+  get heapBytes(): number {
+    const ofDocuments = this.#documents.heapBytes + this.#byId.heapBytes + this.#order.heapBytes;
+    return this.#words.heapBytes + this.#texts.heapBytes + ofDocuments;
+  }
+
+  get postingBytes(): number {
+    return this.#words.postings.bytes;
   }
 
   /** Whether most postings are those of former texts. */
@@ -101,123 +88,158 @@ export class InvertedIndex {
     return this.#deadPostings > Math.max(deadPostingsMin, this.#allPostings / 2);
   }
 
-  document(id: EntityId): Document | undefined {
-    return this.#documents.get(id);
+  /** Whether the words of some long texts are still to be added with `read`. */
+  get hasUnread(): boolean {
+    return this.#texts.hasUnread;
   }
 
-  /** They were added nearly in order, so sorting them takes linear time. */
-  newestFirst(): readonly Document[] {
-    return (this.#newestFirst ??= [...this.#documents.values()].sort(byNewest));
+  unread(): Iterable<LongText> {
+    return this.#texts.unread();
+  }
+
+  isUnread({ number }: LongText): boolean {
+    return this.#texts.isUnread(number);
+  }
+
+  document(id: EntityId): Document | undefined {
+    const slot = this.#byId.get(id);
+    return slot === undefined ? undefined : ((slot | 0) as Document);
+  }
+
+  idOf(document: Document): EntityId {
+    return this.#documents.get(document, ofDocument.id) as EntityId;
+  }
+
+  lengthOf(document: Document): number {
+    return this.#documents.get(document, ofDocument.length);
+  }
+
+  positionOf(document: Document): number {
+    return this.#documents.get(document, ofDocument.position) | 0;
+  }
+
+  setPosition(document: Document, position: number): void {
+    this.#documents.set(document, ofDocument.position, position);
+  }
+
+  /** The next few documents, the newest first. None: there are no older ones. */
+  olderThan(last: Document | undefined): readonly Document[] {
+    if (last === undefined) return (this.#newest ??= this.#documentsAfter(-Infinity));
+    return this.#documentsAfter(-1 * this.idOf(last));
   }
 
   has(word: string): boolean {
-    return this.#lists.has(word);
+    return this.#words.listOf(word) !== undefined;
   }
 
   wordsBeginning(prefix: string): IteratorObject<string> {
-    const range = { from: { key: prefix, id: -1 }, to: { key: `${prefix}\uffff`, id: -1 } };
-    return this.#sortedWords.within(range).map(({ key }) => key);
+    return this.#words.beginning(prefix);
   }
 
   firstFrom(text: string): string | undefined {
-    return this.#sortedWords.firstKeyFrom(text);
+    return this.#words.firstFrom(text);
   }
 
   /** See `PostingLists.read`. */
   visit(word: string, max: number, { isWanted, visit }: Visitor): number {
-    const list = this.#lists.get(word);
+    const [list, texts] = [this.#words.listOf(word), this.#texts];
     if (list === undefined) return 0;
-    return this.#postings.read(list, max, (text, count) => {
-      const slot = this.#owners[text] ?? gone;
-      const document = slot !== gone && isWanted(slot) && this.#bySlot[slot];
-      if (document) visit(document, count);
+    return this.#words.postings.read(list, max, (text, count) => {
+      const document = texts.ownerOf(text);
+      if (document !== gone && isWanted(document)) visit(document, count);
     });
   }
 
-  /** Adds or replaces an entity. `added`: its new long texts, which are now `unread`. */
+  /** Adds or replaces an entity. `added`: its new long texts, which are now unread. */
   put(entity: Entity): { readonly steps: number; readonly added: readonly LongText[] } {
-    const { id } = entity;
-    const document = this.#documents.get(id) ?? { id, slot: this.slots, length: 0, texts: [], position: 0 };
-    this.#bySlot[document.slot] = document;
+    const texts = this.#texts;
+    const document = this.document(entity.id) ?? this.#newDocument(entity.id);
     const references = longTextsOf(this.#searched, entity);
-    const kept = document.texts.filter((text) => references.some((reference) => isText(text, reference)));
-    for (const text of document.texts) if (!kept.includes(text)) this.#retire(document, text);
-    const own = this.#newText(document, null);
+    const former = this.#textsOf(document);
+    const kept = former.filter((text) => references.some((reference) => texts.isOf(text, reference)));
+    let first = gone;
+    for (const text of former) {
+      if (kept.includes(text)) {
+        texts.link(text, first);
+        first = text;
+      } else this.#retire(document, text);
+    }
+    const own = (first = texts.add(document, first, null));
     const added = references
-      .filter((reference) => !kept.some((text) => isText(text, reference)))
-      .map((reference) => this.#newText(document, reference));
-    document.texts = kept.concat(own, added);
-    if (!this.#documents.has(id)) this.#newestFirst = null;
-    this.#documents.set(id, document);
-    for (const text of added) this.unread.add(text);
-    this.#longTexts += added.length;
+      .filter((reference) => !kept.some((text) => texts.isOf(text, reference)))
+      .map((reference) => ({ number: (first = texts.add(document, first, reference)), reference }));
+    this.#documents.set(document, ofDocument.firstText, first);
     const words = wordsInEntity(this.#searched, entity);
     return { steps: this.#add(own, words).reduce((sum, steps) => sum + steps, words.length / 2), added };
   }
 
   remove(id: EntityId): void {
-    const document = this.#documents.get(id);
+    const document = this.document(id);
     if (document === undefined) return;
-    for (const text of document.texts) this.#retire(document, text);
-    this.#documents.delete(id);
-    this.#bySlot[document.slot] = null;
+    for (const text of this.#textsOf(document)) this.#retire(document, text);
+    this.#byId.delete(id);
+    this.#order.delete({ key: '', id: -1 * id });
     this.removals += 1;
-    this.#newestFirst = null;
+    if (this.#newest?.includes(document) === true) this.#newest = null;
   }
 
   /** Adds the words of an unread text. It yields its steps, and the index may change at each yield. */
-  *read(text: LongText, content: string): Generator<number, void> {
+  *read({ number, reference }: LongText, content: string): Generator<number, void> {
     const words = new WordCounts(this.#searched);
     for (const section of sectionsOf(content)) {
-      words.addSection(section, text.reference.weight);
+      words.addSection(section, reference.weight);
       yield stepsForTexts([section]);
     }
-    yield* this.#add(text, words);
-    this.unread.delete(text);
+    yield* this.#add(number, words);
+    this.#texts.setRead(number);
   }
 
-  *#add(text: Text, { counts, length }: WordCounts): Generator<number, void> {
-    const slot = this.#owners[text.number] ?? gone;
-    const document = slot !== gone && this.#bySlot[slot];
-    if (!document) return;
-    text.length = length;
-    document.length += length;
+  *#add(text: number, { counts, length }: WordCounts): Generator<number, void> {
+    const [texts, words] = [this.#texts, this.#words];
+    const document = texts.ownerOf(text);
+    if (document === gone) return;
+    texts.setLength(text, length);
+    this.#documents.set(document, ofDocument.length, this.lengthOf(document) + length);
     for (const [word, count] of counts) {
-      if (this.#owners[text.number] === gone) return;
-      const list = this.#lists.get(word);
-      this.#postings.add(list ?? this.#newList(word), text.number, count);
-      text.postings += 1;
+      if (texts.ownerOf(text) === gone) return;
+      const known = words.size;
+      words.postings.add(words.listToAdd(word), text, count);
+      texts.countPosting(text);
       this.#allPostings += 1;
-      yield list === undefined ? 2 : 1 / 4;
+      yield words.size > known ? 2 : 1 / 4;
     }
   }
 
-  #newList(word: string): number {
-    // Without a copy, V8 would keep the whole text that the word was cut from.
-    const [key, list] = [structuredClone(word), this.#postings.create()];
-    this.#lists.set(key, list);
-    this.#sortedWords.add({ key, id: 0 });
-    return list;
+  #newDocument(id: EntityId): Document {
+    const document = this.#documents.add() as Document;
+    this.#documents.set(document, ofDocument.id, id);
+    this.#documents.set(document, ofDocument.firstText, gone);
+    this.#byId.set(id, document);
+    this.#order.add({ key: '', id: -1 * id });
+    const [newest] = this.#newest ?? [];
+    if (newest === undefined || id < this.idOf(newest)) this.#newest = null;
+    else if ((this.#newest?.unshift(document) ?? 0) > newestMax) this.#newest?.pop();
+    return document;
   }
 
-  #newText<Reference>(document: Document, reference: Reference) {
-    return { number: this.#owners.push(document.slot) - 1, reference, length: 0, postings: 0 };
+  #documentsAfter(negativeId: number): Document[] {
+    const documents: Document[] = [];
+    const keeps = (id: number): false | undefined => {
+      const document = this.document(-id as EntityId);
+      return document !== undefined && documents.push(document) === newestMax ? undefined : false;
+    };
+    this.#order.within({ ...rangeOfKey(''), from: { key: '', id: negativeId } }, undefined, { keeps }).next();
+    return documents;
   }
 
-  #retire(document: Document, text: Text): void {
-    this.#owners[text.number] = gone;
-    this.#deadPostings += text.postings;
-    document.length -= text.length;
-    if (!isLong(text)) return;
-    this.unread.delete(text);
-    this.#longTexts -= 1;
+  #textsOf(document: Document): readonly number[] {
+    return this.#texts.from(this.#documents.get(document, ofDocument.firstText));
   }
-}
 
-function isLong(text: Text): text is LongText {
-  return text.reference !== null;
-}
-
-function isText({ reference }: Text, { id, hash, weight }: WeightedText): boolean {
-  return reference?.id === id && reference.hash === hash && reference.weight === weight;
+  #retire(document: Document, text: number): void {
+    const texts = this.#texts;
+    texts.retire(text);
+    this.#deadPostings += texts.count(text, 'postings');
+    this.#documents.set(document, ofDocument.length, this.lengthOf(document) - texts.count(text, 'length'));
+  }
 }

@@ -41,7 +41,7 @@ export function foundInLongTexts(read: IndexRead, query: FindQuery, searched: Se
   const [search, all, compare] = [{ ...query, asked, by }, matches.flat(), comparingPositions(query)];
   const found = candidates.flatMap((document) => {
     const place = positionOfWords(wordsOf(document, all), search);
-    const position = place && { stage: place.stage, by: place.by, word: place.word, id: document.id };
+    const position = place && { stage: place.stage, by: place.by, word: place.word, id: index.words.idOf(document) };
     return position !== null && (after === null || compare(position, after) > 0) ? { position, document } : [];
   });
   const first = firstSorted(

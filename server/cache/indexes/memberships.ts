@@ -1,70 +1,112 @@
 import { bound } from '#server/graph/bound.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { mix } from '#server/graph/mix.ts';
+import { IdMap } from './id-map.ts';
 
-/** A Map is copied when it grows. One with millions of entries would stop the node for too long. */
-const mapCount = 256;
-/** An entry of a Map for the first membership of an entity, and a share of an array for each further one. */
-const membershipBytes = 36;
+/** A group with its array, and each of its indexes. */
+const heapBytesOf = { group: 120, inArray: 8, inSet: 32 };
 /** An array is copied at each change, so an entity in more indexes gets a Set of its own. */
 const sharedMax = bound(16, { small: 1 });
+/** How many of the latest changes are remembered. */
+const changesMax = 64;
 
-type Held<Index> = readonly Index[] | Set<Index>;
+/** Some indexes, and how many entities are in exactly these. Other groups may have the same ones. */
+interface Group<Index> {
+  readonly number: number;
+  readonly indexes: readonly Index[] | Set<Index>;
+  entities: number;
+}
 
 const none: readonly never[] = [];
 
-/** Which indexes of lists hold an entity. The entities of one list are mostly in the same indexes, and then share one array of them. */
+/** Which indexes of lists hold an entity. The entities of one list are mostly in the same indexes, and then share one group. */
 export class Memberships<Index> {
-  readonly #maps: (Map<EntityId, Held<Index>> | undefined)[] = Array.from({ length: mapCount });
-  #size = 0;
-  /** What the arrays have become to which one index was last added, or from which it was removed. */
-  #changed: { readonly index: Index; readonly arrays: WeakMap<object, readonly Index[]> } | null = null;
+  /** The number of each entity's group. */
+  readonly #numbers = new IdMap();
+  readonly #groups: (Group<Index> | undefined)[] = [];
+  readonly #freeNumbers: number[] = [];
+  /** For the indexes that were added or removed last, what groups have become by that. */
+  readonly #changes = new Map<Index, Map<Group<Index> | undefined, Group<Index>>>();
+  #groupBytes = 0;
 
-  /** An estimate. */
   get bytes(): number {
-    return this.#size * membershipBytes;
+    return this.#numbers.bytes + this.#groupBytes;
+  }
+
+  get heapBytes(): number {
+    return this.#numbers.heapBytes + this.#groupBytes;
   }
 
   of(id: EntityId): Iterable<Index> {
-    return this.#mapOf(id).get(id) ?? none;
+    return this.#groupOf(id)?.indexes ?? none;
   }
 
   has(id: EntityId, index: Index): boolean {
-    return isIn(this.#mapOf(id).get(id) ?? none, index);
+    return isIn(this.#groupOf(id)?.indexes ?? none, index);
   }
 
   set(id: EntityId, index: Index, isMember: boolean): void {
-    const map = this.#mapOf(id);
-    const before: Held<Index> = map.get(id) ?? none;
-    if (isIn(before, index) === isMember) return;
-    this.#size += isMember ? 1 : -1;
-    if (before instanceof Set) {
-      if (!before.delete(index)) before.add(index);
-      if (before.size <= sharedMax) map.set(id, [...before]);
+    const before = this.#groupOf(id);
+    const indexes = before?.indexes ?? none;
+    if (isIn(indexes, index) === isMember) return;
+    if (indexes instanceof Set && (isMember || indexes.size > sharedMax + 1)) {
+      if (!indexes.delete(index)) indexes.add(index);
+      this.#groupBytes += isMember ? heapBytesOf.inSet : -heapBytesOf.inSet;
       return;
     }
-    const after = this.#toggled(before, index);
-    if (after.length === 0) map.delete(id);
-    else map.set(id, after.length > sharedMax ? new Set(after) : after);
+    if (isMember || indexes instanceof Set || indexes.length > 1) {
+      const after = this.#toggled(before, index);
+      after.entities += 1;
+      this.#numbers.set(id, after.number);
+    } else this.#numbers.delete(id);
+    if (before !== undefined && --before.entities === 0) this.#free(before);
   }
 
-  #mapOf(id: EntityId): Map<EntityId, Held<Index>> {
-    return (this.#maps[mix(id) & (mapCount - 1)] ??= new Map());
+  /** Call it when an index has no members any more, so that nothing here keeps it in memory. */
+  forget(): void {
+    this.#changes.clear();
   }
 
-  #toggled(before: readonly Index[], index: Index): readonly Index[] {
-    if (this.#changed === null || this.#changed.index !== index) this.#changed = { index, arrays: new WeakMap() };
-    const { arrays } = this.#changed;
-    const known = arrays.get(before);
-    if (known !== undefined) return known;
-    const at = before.indexOf(index);
+  #groupOf(id: EntityId): Group<Index> | undefined {
+    const number = this.#numbers.get(id);
+    return number === undefined ? undefined : this.#groups[number];
+  }
+
+  #toggled(before: Group<Index> | undefined, index: Index): Group<Index> {
+    let changes = this.#changes.get(index);
+    const known = changes?.get(before);
+    if (known !== undefined && known.entities > 0) return known;
+    const indexes = [...(before?.indexes ?? none)];
+    const at = indexes.indexOf(index);
     // Both copies have no spare capacity.
-    const after = at < 0 ? before.concat([index]) : before.toSpliced(at, 1);
-    arrays.set(before, after);
+    const after = this.#newGroup(at < 0 ? indexes.concat([index]) : indexes.toSpliced(at, 1));
+    if (after.indexes instanceof Set) return after;
+    if (changes === undefined || changes.size === changesMax) {
+      if (this.#changes.size === changesMax) this.#changes.clear();
+      this.#changes.set(index, (changes = new Map()));
+    }
+    changes.set(before, after);
     return after;
+  }
+
+  #newGroup(indexes: readonly Index[]): Group<Index> {
+    const number = this.#freeNumbers.pop() ?? this.#groups.length;
+    const group = { number, indexes: indexes.length > sharedMax ? new Set(indexes) : indexes, entities: 0 };
+    this.#groupBytes += bytesOf(group);
+    return (this.#groups[number] = group);
+  }
+
+  #free(group: Group<Index>): void {
+    this.#groups[group.number] = undefined;
+    this.#freeNumbers.push(group.number);
+    this.#groupBytes -= bytesOf(group);
   }
 }
 
-function isIn<Index>(held: Held<Index>, index: Index): boolean {
-  return held instanceof Set ? held.has(index) : held.includes(index);
+function bytesOf({ indexes }: Group<unknown>): number {
+  const { group, inArray, inSet } = heapBytesOf;
+  return group + (indexes instanceof Set ? indexes.size * inSet : indexes.length * inArray);
+}
+
+function isIn<Index>(indexes: Group<Index>['indexes'], index: Index): boolean {
+  return indexes instanceof Set ? indexes.has(index) : indexes.includes(index);
 }

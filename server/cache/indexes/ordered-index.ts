@@ -3,6 +3,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { marksOf } from '#server/graph/query/near-words.ts';
 import { ColumnTable, type Cell } from './column-table.ts';
+import { IdSet } from './id-map.ts';
 import type { IndexShape } from './index-shapes.ts';
 import { InvertedIndex } from './inverted-index.ts';
 import { PublicTotal } from './public-total.ts';
@@ -24,6 +25,8 @@ export interface IndexDefinition {
 
 /** Its shape, its name, and the entries by which it is found. */
 const indexBytes = 1_200;
+/** An entry of `rowless`. */
+const rowlessBytes = 40;
 const anyChunk = -1;
 const wordsChunk = -2;
 const totalChunk = -3;
@@ -58,13 +61,15 @@ export class OrderedIndex {
   readonly publicTotal: PublicTotal | null;
   readonly table: ColumnTable | null;
   /** The entities that entries have changed while the index is built. */
-  readonly changed = new Set<EntityId>();
+  readonly changed = new IdSet();
   /** Listed entities that have no row: they are gone, have another type, or are still to be added by the build. */
   readonly rowless = new Set<EntityId>();
   /** The index is true from this log index on. Null: it is being built. */
   trueSince: LogIndex | null = null;
   /** Whether it was read since eviction last looked at it. */
   isUsed = true;
+  /** Its `bytes` and `heapBytes` as `CachedIndexes` has last counted them. */
+  readonly counted = { bytes: 0, heapBytes: 0 };
   readonly #rows = new SortedRows();
   /** Whether the keys of its rows are words. */
   readonly #isOfWords: boolean;
@@ -89,7 +94,18 @@ export class OrderedIndex {
   }
 
   get bytes(): number {
-    return indexBytes + this.#rows.bytes + ((this.words ?? this.publicTotal ?? this.table)?.bytes ?? 0);
+    return this.#ownBytes + this.#rows.bytes + this.changed.bytes + ((this.words ?? this.table)?.bytes ?? 0);
+  }
+
+  /** The part of `bytes` that is in the heap. */
+  get heapBytes(): number {
+    return (
+      this.#ownBytes + this.#rows.heapBytes + this.changed.heapBytes + ((this.words ?? this.table)?.heapBytes ?? 0)
+    );
+  }
+
+  get #ownBytes(): number {
+    return indexBytes + this.rowless.size * rowlessBytes + (this.publicTotal?.bytes ?? 0);
   }
 
   /** Touched by every change of `words`. */
@@ -104,7 +120,7 @@ export class OrderedIndex {
 
   /** Whether a build must read some long texts before queries can use it. */
   get lacksTexts(): boolean {
-    return this.words !== null && this.words.unread.size > 0;
+    return this.words?.hasUnread === true;
   }
 
   /** Touched by every entry that changes `publicTotal`. */
@@ -140,7 +156,10 @@ export class OrderedIndex {
   }
 
   ids(): Iterable<EntityId> {
-    return this.table?.ids ?? this.#rows.within(this.#known).map(idOf);
+    if (this.table !== null) return this.table.ids;
+    const ids: EntityId[] = [];
+    this.#rows.within(this.#known, undefined, { keeps: (id) => (ids.push(idOf({ id })), false) }).next();
+    return ids;
   }
 
   /** Replaces the rows of an entity. */

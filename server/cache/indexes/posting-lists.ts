@@ -6,6 +6,8 @@ export const postingBytesMax = 2 ** 31;
 
 const pageBits = bound(14, { small: 6 });
 const pageBytes = 2 ** pageBits;
+/** A view and its buffer. */
+const pageHeapBytes = 200;
 /** A block ends with the address of the next one. */
 const blockBytes = 32;
 const linkOffset = blockBytes - 4;
@@ -24,6 +26,11 @@ export class PostingLists {
 
   get bytes(): number {
     return this.#pages.length * pageBytes;
+  }
+
+  /** Beside `bytes`. */
+  get heapBytes(): number {
+    return this.#pages.length * pageHeapBytes;
   }
 
   create(): number {

@@ -23,7 +23,7 @@ export class PublicTotal {
     return this.#total;
   }
 
-  /** An estimate for the time when all are decided. */
+  /** An estimate for the time when all are decided. All of it is in the heap. */
   get bytes(): number {
     return entityBytes * (this.#arePublic.size + this.undecided.size);
   }

@@ -7,32 +7,47 @@ import { DocumentScope } from './document-scope.ts';
 import type { Document } from './document-set.ts';
 import { firstSorted } from '#server/graph/query/first-sorted.ts';
 import type { IndexRead } from './index-read.ts';
+import type { InvertedIndex } from './inverted-index.ts';
 import { WordRead } from './word-read.ts';
 
 const stepsPerMatch = 1 / 8;
 const stepsPerSampled = 1 / 32;
 
 /**
- * The documents that have one word of the query, and how often. It is a sparse set: a document's `position` says where it is, so nothing has the
+ * The documents that have one word of the query, and how often. It is a sparse set: a document's position in the index says where it is, so nothing has the
  * size of the whole index. All sets share that field, so each is filled before the next one, and writes it again before it reads it.
  */
 class Matches {
   readonly documents: Document[] = [];
   readonly #frequencies: number[] = [];
+  readonly #words: InvertedIndex;
+
+  constructor(words: InvertedIndex) {
+    this.#words = words;
+  }
 
   add(document: Document, frequency: number): void {
-    if (!this.#has(document)) document.position = this.documents.push(document) - 1;
-    this.#frequencies[document.position] = (this.#frequencies[document.position] ?? 0) + frequency;
+    const position = this.#positionOf(document);
+    if (position >= 0) this.#frequencies[position] = (this.#frequencies[position] ?? 0) + frequency;
+    else {
+      this.#words.setPosition(document, this.documents.push(document) - 1);
+      this.#frequencies.push(frequency);
+    }
   }
 
   /** -1 for a document that does not have the word. */
   frequenciesIn(documents: readonly Document[]): readonly number[] {
-    this.documents.forEach((document, position) => void (document.position = position));
-    return documents.map((each) => (this.#has(each) ? (this.#frequencies[each.position] ?? 0) : -1));
+    this.documents.forEach((document, position) => this.#words.setPosition(document, position));
+    return documents.map((each) => {
+      const position = this.#positionOf(each);
+      return position < 0 ? -1 : (this.#frequencies[position] ?? 0);
+    });
   }
 
-  #has(document: Document): boolean {
-    return document.position < this.documents.length && this.documents[document.position] === document;
+  /** -1: it is not in the set. */
+  #positionOf(document: Document): number {
+    const position = this.#words.positionOf(document);
+    return position < this.documents.length && this.documents[position] === document ? position : -1;
   }
 }
 
@@ -52,7 +67,12 @@ export function rankedPositions(read: IndexRead, query: RankQuery, searched: Sea
   const frequencies = all.map(() => 0);
   const ranked = found.map((document, position) => {
     for (let nth = 0; nth < all.length; nth++) frequencies[nth] = byWord[nth]?.[position] ?? 0;
-    return { score: scoreOf(frequencies, document.length), id: document.id, sample, document };
+    return {
+      score: scoreOf(frequencies, index.words.lengthOf(document)),
+      id: index.words.idOf(document),
+      sample,
+      document,
+    };
   });
   const first = firstSorted(
     ranked,
@@ -64,7 +84,7 @@ export function rankedPositions(read: IndexRead, query: RankQuery, searched: Sea
 }
 
 function matchesOf(scope: DocumentScope, asked: QueryWord): Matches {
-  const matches = new Matches();
+  const matches = new Matches(scope.index.words);
   for (const word of scope.index.wordsBeginning(asked.text)) {
     const share = word === asked.text ? 1 : shareOfLonger(asked);
     scope.visit(word, (document, count) => matches.add(document, count * share));
@@ -81,15 +101,19 @@ function having(documents: readonly Document[], matches: Matches): readonly Docu
 function sampleOf(read: IndexRead, scope: DocumentScope, all: readonly Matches[]): Sample {
   scope.narrow();
   const { candidates } = scope;
+  const index = scope.index.words;
   let [entities, words, oldest] = [0, 0, Infinity];
-  for (const document of candidates?.newestFirst ?? scope.index.words.newestFirst()) {
-    if (entities === sampleSize || !read.charge(stepsPerSampled)) break;
+  let some = candidates?.newestFirst ?? index.olderThan(undefined);
+  for (let nth = 0; entities < sampleSize; nth++) {
+    if (nth === some.length && nth > 0 && candidates === null) [some, nth] = [index.olderThan(some.at(-1)), 0];
+    const document = some[nth];
+    if (document === undefined || !read.charge(stepsPerSampled)) break;
     if (scope.meets(document)) {
       entities += 1;
-      words += document.length;
-      oldest = document.id;
+      words += index.lengthOf(document);
+      oldest = index.idOf(document);
     } else if (scope.candidates !== candidates) return sampleOf(read, scope, all);
   }
-  const isSampled = (document: Document): boolean => document.id >= oldest && scope.meets(document);
+  const isSampled = (document: Document): boolean => index.idOf(document) >= oldest && scope.meets(document);
   return { entities, words, having: all.map(({ documents }) => documents.filter(isSampled).length) };
 }

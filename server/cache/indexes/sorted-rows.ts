@@ -1,11 +1,9 @@
 import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
+import { ChunkReader, ChunkWriter, type Row } from './row-chunk.ts';
+import { RowPage } from './row-page.ts';
 
-/** Rows are sorted by key, then by id. */
-export interface Row {
-  readonly key: string;
-  readonly id: number;
-}
+export type { Row };
 
 /** The rows between two positions. Both are exclusive. */
 export interface Range {
@@ -21,228 +19,309 @@ export interface Walk {
   readonly keeps?: ((id: number) => boolean | undefined) | undefined;
 }
 
-/** A chunk has the rows from its own position up to that of the next chunk. The first one also has all rows before. */
-interface Chunk extends Row {
-  readonly serial: number;
-  keys: string[];
-  ids: number[];
-  previous: Chunk | null;
-  next: Chunk | null;
-}
-
-/** Chunks that follow each other. It has the position of the first one. */
-interface Branch {
-  key: string;
-  id: number;
-  readonly chunks: Chunk[];
-}
-
-/** Where a row is or would be. */
+/** A chunk, by the number of its page and its number there. */
 interface Place {
-  readonly branch: Branch;
-  readonly chunk: Chunk;
-  readonly offset: number;
+  readonly nth: number;
+  readonly page: RowPage;
+  readonly chunk: number;
 }
 
 /** `isReplaced`: the chunk was split or removed, so that other chunks now hold rows of its range. */
 export type OnChange = (chunk: number, isReplaced: boolean) => void;
 
-/** An answer depends on whole chunks, so they are small. */
+/** An answer depends on whole chunks, so they are small. Twice as many must fit into a byte. */
 const chunkRowsMax = bound(48, { small: 2 });
-/** A new chunk moves those after it in its array. With one array for all, building an index would take quadratic time. */
-const branchChunksMax = bound(128, { small: 2 });
-/** With the spare capacity of arrays that grow. */
-const bytesOf = { row: 22, chunk: 236, string: 24 };
+/** That of the first chunk. Who reads an empty set depends on it. */
+const firstSerial = 0;
 
-/** A sorted set: a B+ tree of three levels. Neighbours with equal keys share one string, so most rows are no object for the garbage collector. */
+/** No method is interrupted while it uses these. A walk has a reader of its own. */
+const [reader, neighbour, writer] = [new ChunkReader(), new ChunkReader(), new ChunkWriter()];
+
+/**
+ * A sorted set: a B+ tree of pages (`row-page.ts`), chunks (`row-chunk.ts`) and rows. Only the pages are objects, one for some thousand rows.
+ * A chunk has the rows from its own position up to that of the next chunk. The first one also has all rows before. No page or chunk is empty.
+ */
 export class SortedRows {
-  readonly #branches: Branch[];
-  #chunkCount = 1;
-  #lastSerial = 0;
+  readonly #pages: RowPage[] = [];
+  #lastSerial = firstSerial;
   #size = 0;
-  #keyBytes = 0;
-  /** A build adds neighbouring rows one after the other, which then need no search from the root. Null after a chunk was split or removed. */
-  #lastAdded: Place | null = null;
-
-  constructor() {
-    const first = { key: '', id: -Infinity, serial: 0, keys: [], ids: [], previous: null, next: null };
-    this.#branches = [branchOf([first])];
-  }
+  #bytes = 0;
+  #heapBytes = 0;
+  /** Grows with each change. A walk would read other bytes after one. */
+  #version = 0;
 
   get size(): number {
     return this.#size;
   }
 
-  /** An estimate. */
   get bytes(): number {
-    return this.#size * bytesOf.row + this.#chunkCount * bytesOf.chunk + this.#keyBytes;
+    return this.#bytes;
+  }
+
+  /** The part of `bytes` that is in the heap. */
+  get heapBytes(): number {
+    return this.#heapBytes;
   }
 
   /** Returns whether it is the first row with its key. */
   add(row: Row, onChange?: OnChange): boolean {
-    const place = this.#placeToAdd(row);
-    const isFirst = !isBesideKey(place, row.key);
-    if (!isAt(place.chunk, place.offset, row)) this.#insert(place, row.key, [row.id], onChange);
-    return isFirst;
+    const place = this.#placeOf(row) ?? this.#firstPlace();
+    const hasNext = place.page.open(place.chunk, reader).seek(row);
+    if (reader.isAtKey && reader.id === row.id) return false;
+    const isKnown =
+      reader.isAtKey ||
+      reader.before.hasKey ||
+      (reader.before.rows === 0 && this.#keyBeside(place, -1) === row.key) ||
+      (!hasNext && this.#keyBeside(place, 1) === row.key);
+    this.#insert(place, row.key, [row.id], onChange);
+    return !isKnown;
   }
 
   /** Adds rows with one key, several times faster than one by one. The ids must ascend. */
   addAll(key: string, ids: readonly number[]): void {
     for (let start = 0, end = 1; start < ids.length; start = end++) {
       const row = { key, id: ids[start] ?? 0 };
-      const place = this.#placeToAdd(row);
-      const { chunk, offset } = place;
-      if (isAt(chunk, offset, row)) continue;
-      const next = offset < chunk.ids.length ? rowAt(chunk, offset) : chunk.next;
-      const nextId = next?.key === key ? next.id : Infinity;
+      const place = this.#placeOf(row) ?? this.#firstPlace();
+      const hasNext = place.page.open(place.chunk, reader).seek(row);
+      if (reader.isAtKey && reader.id === row.id) continue;
+      const after = hasNext || end === ids.length ? undefined : this.#beside(place, 1);
+      const position = after?.page.open(after.chunk, neighbour).position();
+      const nextId = reader.isAtKey ? reader.id : position?.key === key ? position.id : Infinity;
       while (end - start < chunkRowsMax && (ids[end] ?? Infinity) < nextId && ids[end] !== ids[end - 1]) end++;
       this.#insert(place, key, ids.slice(start, end));
     }
   }
 
-  #placeToAdd(row: Row): Place {
-    const last = this.#lastAdded;
-    return last !== null && isInChunk(row, last.chunk) ? placeIn(last.branch, last.chunk, row) : this.#seek(row);
-  }
-
-  /** At most as many rows as a chunk holds, so that one split is enough. */
-  #insert(place: Place, key: string, ids: readonly number[], onChange?: OnChange): void {
-    const { branch, chunk, offset } = place;
-    const shared = sharedKey(chunk, offset, key);
-    if (shared === undefined) this.#keyBytes += keyBytes(key);
-    chunk.keys.splice(offset, 0, ...ids.map(() => shared ?? key));
-    chunk.ids.splice(offset, 0, ...ids);
-    this.#size += ids.length;
-    const isFull = chunk.ids.length > chunkRowsMax;
-    this.#lastAdded = isFull ? null : place;
-    if (isFull) this.#split(chunk, branch);
-    onChange?.(chunk.serial, isFull);
-  }
-
   delete(row: Row, onChange?: OnChange): void {
-    const { branch, chunk, offset } = this.#seek(row);
-    if (!isAt(chunk, offset, row)) return;
-    chunk.keys.splice(offset, 1);
-    chunk.ids.splice(offset, 1);
-    this.#size -= 1;
-    if (sharedKey(chunk, offset, row.key) === undefined) this.#keyBytes -= keyBytes(row.key);
-    const isRemoved = chunk.ids.length === 0 && this.#chunkCount > 1;
-    if (isRemoved) this.#remove(chunk, branch);
-    onChange?.(chunk.serial, isRemoved);
+    const place = this.#placeOf(row);
+    if (!place?.page.open(place.chunk, reader).seek(row) || !reader.isAtKey || reader.id !== row.id) return;
+    const { page, chunk } = place;
+    const { before, serial, size } = reader;
+    this.#account(page, -1);
+    if (size === 1) page.removeChunk(chunk);
+    else {
+      let to = reader.at;
+      writer.length = 0;
+      if (before.rows + 1 < size) {
+        const hasOwnKey = reader.next();
+        writer.difference(reader.id - before.id, hasOwnKey || !before.hasKey);
+        if (!hasOwnKey && !before.hasKey) writer.key(row.key, reader.shared);
+        to = reader.idEnd;
+      }
+      page.replace(chunk, writer, { from: before.end, to, addedRows: -1 });
+    }
+    if (page.chunks > 0) this.#account(page, 1);
+    else this.#pages.splice(place.nth, 1);
+    onChange?.(serial, size === 1);
   }
 
   /** Searches all rows. */
   keysOf(id: number): readonly string[] {
-    return this.#branches
-      .flatMap(({ chunks }) => chunks)
-      .flatMap(({ keys, ids }) => (ids.includes(id) ? keys.filter((_, at) => ids[at] === id) : []));
+    const keys: string[] = [];
+    for (const page of this.#pages)
+      for (let chunk = 0; chunk < page.chunks; chunk++)
+        for (let left = page.open(chunk, reader).size; left > 0; left--) {
+          reader.next();
+          if (reader.id === id) keys.push(reader.key());
+        }
+    return keys;
   }
 
   /** The rows must not change meanwhile. `onChunk` gets each chunk in which a change could alter what was yielded so far. */
   *within(range: Range, onChunk?: (chunk: number) => void, { step = 1, keeps }: Walk = {}): Generator<Row, void> {
-    const [start, end] = step > 0 ? [range.from, range.to] : [range.to, range.from];
-    let { chunk, offset } = this.#seek(start);
-    if (step < 0 || isAt(chunk, offset, start)) offset += step;
-    for (;;) {
-      onChunk?.(chunk.serial);
-      const mayEndHere = step < 0 || chunk.next === null || compareRows(chunk.next, end) > 0;
-      for (; offset >= 0 && offset < chunk.ids.length; offset += step) {
-        if (mayEndHere && step * compareRows(rowAt(chunk, offset), end) >= 0) return;
-        const isKept = keeps === undefined || keeps(chunk.ids[offset] ?? 0);
+    const version = this.#version;
+    const rows = new RowsOfChunk();
+    let place = this.#placeOf(step > 0 ? range.from : range.to);
+    if (place === undefined) onChunk?.(firstSerial);
+    for (let isFirst = true; place !== undefined; isFirst = false) {
+      const next = this.#nextWithin(place, range, step);
+      const isLast = next === undefined;
+      rows.read(place, (step > 0 ? isFirst : isLast) && range.from, (step > 0 ? isLast : isFirst) && range.to);
+      onChunk?.(rows.serial);
+      for (let nth = step > 0 ? 0 : rows.size - 1; nth >= 0 && nth < rows.size; nth += step) {
+        const isKept = keeps === undefined || keeps(rows.idAt(nth));
         if (isKept === undefined) return;
-        if (isKept) yield rowAt(chunk, offset);
+        if (isKept) yield rows.rowAt(nth);
+        assert(this.#version === version, 'the rows of an index do not change during a walk');
       }
-      const next = step > 0 ? chunk.next : chunk.previous;
-      if (next === null) return;
-      chunk = next;
-      offset = step > 0 ? 0 : chunk.ids.length - 1;
+      place = next;
     }
   }
 
   /** The first key that is not before this one. */
   firstKeyFrom(key: string): string | undefined {
-    const { chunk, offset } = this.#seek({ key, id: -Infinity });
-    return offset < chunk.keys.length ? chunk.keys[offset] : chunk.next?.keys[0];
+    const row = { key, id: -Infinity };
+    const place = this.#placeOf(row);
+    if (place === undefined) return undefined;
+    if (!place.page.open(place.chunk, reader).seek(row)) return this.#keyBeside(place, 1);
+    return reader.isAtKey ? key : reader.key();
   }
 
   count({ from, to }: Range): number {
-    if (compareRows(from, to) >= 0) return 0;
-    const [start, end] = [this.#seek(from), this.#seek(to)];
-    let count = end.offset - start.offset - Number(isAt(start.chunk, start.offset, from));
-    if (start.chunk.previous === null && end.chunk.next === null) return count + this.#size - end.chunk.ids.length;
-    for (let { chunk } = start; chunk !== end.chunk && chunk.next !== null; chunk = chunk.next)
-      count += chunk.ids.length;
+    const [start, end] = [this.#placeOf(from), this.#placeOf(to)];
+    if (start === undefined || end === undefined || compareRows(from, to) >= 0) return 0;
+    let count = rowsBefore(end, to) - rowsUpTo(start, from);
+    if (start.page === end.page) {
+      for (let { chunk } = start; chunk < end.chunk; chunk++) count += start.page.rowsOf(chunk);
+      return count;
+    }
+    count += end.page.rowsBefore(end.chunk) - start.page.rowsBefore(start.chunk);
+    if (start.nth === 0 && end.nth === this.#pages.length - 1) return count + this.#size - end.page.rows;
+    for (let { nth } = start; nth < end.nth; nth++) count += this.#pages[nth]?.rows ?? 0;
     return count;
   }
 
-  #seek(row: Row): Place {
-    const branch = holderOf(row, this.#branches);
-    return placeIn(branch, holderOf(row, branch.chunks), row);
+  /** Where a row is or would be. Undefined: there are no rows. */
+  #placeOf(row: Row): Place | undefined {
+    const pages = this.#pages;
+    let nth = 0;
+    for (let last = pages.length - 1; nth < last;) {
+      const middle = (nth + last + 1) >>> 1;
+      if (compareRows(pages[middle] ?? row, row) <= 0) nth = middle;
+      else last = middle - 1;
+    }
+    const page = pages[nth];
+    return page && { nth, page, chunk: page.chunkOf(row) };
   }
 
-  #split(chunk: Chunk, branch: Branch): void {
-    const { keys, ids, next } = chunk;
-    const half = ids.length >>> 1;
-    const { key, id } = rowAt(chunk, half);
-    // A key is counted once in each chunk that has it.
-    if (keys[half - 1] === key) this.#keyBytes += keyBytes(key);
-    chunk.keys = keys.slice(0, half);
-    chunk.ids = ids.slice(0, half);
-    const serial = ++this.#lastSerial;
-    const added = { key, id, serial, keys: keys.slice(half), ids: ids.slice(half), previous: chunk, next };
-    chunk.next = added;
-    if (next !== null) next.previous = added;
-    this.#chunkCount += 1;
-    const { chunks } = branch;
-    chunks.splice(chunks.indexOf(chunk) + 1, 0, added);
-    if (chunks.length > branchChunksMax)
-      this.#branches.splice(this.#branches.indexOf(branch) + 1, 0, branchOf(chunks.splice(chunks.length >>> 1)));
+  #firstPlace(): Place {
+    const page = new RowPage();
+    page.insertChunk(0, writer.chunk(firstSerial, { key: '', id: 0 }, []));
+    this.#pages.push(page);
+    this.#account(page, 1);
+    return { nth: 0, page, chunk: 0 };
   }
 
-  #remove(chunk: Chunk, branch: Branch): void {
-    const { previous, next } = chunk;
-    if (previous !== null) previous.next = next;
-    if (next !== null) next.previous = previous;
-    this.#chunkCount -= 1;
-    this.#lastAdded = null;
-    const { chunks } = branch;
-    chunks.splice(chunks.indexOf(chunk), 1);
-    if (chunks.length > 0) Object.assign(branch, branchOf(chunks));
-    else this.#branches.splice(this.#branches.indexOf(branch), 1);
+  #beside({ nth, page, chunk }: Place, step: 1 | -1): Place | undefined {
+    if (chunk + step >= 0 && chunk + step < page.chunks) return { nth, page, chunk: chunk + step };
+    const other = nth + step < 0 ? undefined : this.#pages[nth + step];
+    return other && { nth: nth + step, page: other, chunk: step > 0 ? 0 : other.chunks - 1 };
+  }
+
+  /** The next chunk of a walk, if it can have rows of the range. */
+  #nextWithin(place: Place, { from, to }: Range, step: 1 | -1): Place | undefined {
+    const next = this.#beside(place, step);
+    if (next === undefined) return undefined;
+    const { page, chunk } = step > 0 ? next : place;
+    return step * page.open(chunk, neighbour).comparePosition(step > 0 ? to : from) < 0 ? next : undefined;
+  }
+
+  /** The first key of the next chunk, or the last one of the chunk before. */
+  #keyBeside(place: Place, step: 1 | -1): string | undefined {
+    const other = this.#beside(place, step);
+    if (other === undefined) return undefined;
+    other.page.open(other.chunk, neighbour);
+    for (let left = step > 0 ? 1 : neighbour.size; left > 0; left--) neighbour.next();
+    return neighbour.key();
+  }
+
+  /** Inserts where `reader` has sought the first row. At most as many rows as a chunk holds, so that one split is enough. */
+  #insert({ nth, page, chunk }: Place, key: string, ids: readonly number[], onChange?: OnChange): void {
+    const { before, serial, size, isAtKey } = reader;
+    let [lastId, needsKey] = [before.id, !before.hasKey];
+    writer.length = 0;
+    for (const id of ids) {
+      writer.difference(id - lastId, needsKey);
+      if (needsKey) writer.key(key, reader.shared);
+      lastId = id;
+      needsKey = false;
+    }
+    if (before.rows < size) writer.difference(reader.id - lastId, !isAtKey);
+    const to = before.rows < size && !isAtKey ? reader.idEnd : reader.at;
+    const isFull = size + ids.length > chunkRowsMax;
+    this.#account(page, -1);
+    page.replace(chunk, writer, { from: before.end, to, addedRows: ids.length });
+    if (isFull) this.#split(page, chunk);
+    if (page.isTooLarge) {
+      const added = page.split();
+      this.#pages.splice(nth + 1, 0, added);
+      this.#account(added, 1);
+    }
+    this.#account(page, 1);
+    onChange?.(serial, isFull);
+  }
+
+  #split(page: RowPage, chunk: number): void {
+    const { size } = page.open(chunk, reader);
+    const half = size >>> 1;
+    for (let nth = 0; nth < half; nth++) reader.next();
+    const from = reader.at;
+    const rows: Row[] = [];
+    for (let nth = half, key = ''; nth < size; nth++) {
+      if (reader.next() || nth === half) key = reader.key();
+      rows.push({ key, id: reader.id });
+    }
+    const [first] = rows;
+    assert(first !== undefined, 'a full chunk has rows');
+    writer.length = 0;
+    page.replace(chunk, writer, { from, addedRows: -rows.length });
+    page.insertChunk(chunk + 1, writer.chunk(++this.#lastSerial, first, rows));
+  }
+
+  /** A page is subtracted before a change, and added afterwards. */
+  #account(page: RowPage, sign: 1 | -1): void {
+    this.#size += sign * page.rows;
+    this.#bytes += sign * page.bytes;
+    this.#heapBytes += sign * page.heapBytes;
+    this.#version += 1;
   }
 }
 
-function isInChunk(row: Row, chunk: Chunk): boolean {
-  return compareRows(chunk, row) <= 0 && (chunk.next === null || compareRows(row, chunk.next) < 0);
-}
+/** The rows of a walk in one chunk. A key becomes a string only if its row is wanted. */
+class RowsOfChunk {
+  size = 0;
+  readonly #reader = new ChunkReader();
+  readonly #ids: number[] = [];
+  readonly #keyOffsets: number[] = [];
+  #key = '';
+  #keyAt = -1;
 
-function placeIn(branch: Branch, chunk: Chunk, row: Row): Place {
-  let offset = 0;
-  for (let end = chunk.ids.length; offset < end;) {
-    const middle = (offset + end) >>> 1;
-    if (compareRows(rowAt(chunk, middle), row) < 0) offset = middle + 1;
-    else end = middle;
+  get serial(): number {
+    return this.#reader.serial;
   }
-  return { branch, chunk, offset };
-}
 
-function branchOf(chunks: Chunk[]): Branch {
-  const [first] = chunks;
-  assert(first !== undefined, 'no branch is empty');
-  return { key: first.key, id: first.id, chunks };
-}
-
-/** The last branch or chunk whose position is not after the row, or the first one. */
-function holderOf<Holder extends Row>(row: Row, holders: readonly Holder[]): Holder {
-  let nth = 0;
-  for (let last = holders.length - 1; nth < last;) {
-    const middle = (nth + last + 1) >>> 1;
-    if (compareRows(holders[middle] ?? row, row) <= 0) nth = middle;
-    else last = middle - 1;
+  /** The rows between two positions. False: the chunk is not limited at this end. */
+  read(place: Place, from: Row | false, to: Row | false): void {
+    const own = place.page.open(place.chunk, this.#reader);
+    const end = to === false ? own.size : rowsBefore(place, to);
+    let [nth, size] = [0, 0];
+    if (from !== false) {
+      const isWanted = own.seek(from) && !(own.isAtKey && own.id === from.id);
+      nth = own.before.rows + 1;
+      if (isWanted && nth <= end) this.#keep(size++);
+    }
+    for (; nth < end; nth++) {
+      own.next();
+      this.#keep(size++);
+    }
+    this.size = size;
+    this.#keyAt = -1;
   }
-  const holder = holders[nth];
-  assert(holder !== undefined, 'no level of the tree is empty');
-  return holder;
+
+  idAt(nth: number): number {
+    return this.#ids[nth] ?? 0;
+  }
+
+  rowAt(nth: number): Row {
+    const keyAt = this.#keyOffsets[nth] ?? 0;
+    if (keyAt !== this.#keyAt) this.#key = this.#reader.key((this.#keyAt = keyAt));
+    return { key: this.#key, id: this.idAt(nth) };
+  }
+
+  #keep(nth: number): void {
+    this.#ids[nth] = this.#reader.id;
+    this.#keyOffsets[nth] = this.#reader.keyAt;
+  }
+}
+
+/** In the chunk. */
+function rowsBefore({ page, chunk }: Place, row: Row): number {
+  page.open(chunk, reader).seek(row);
+  return reader.before.rows;
+}
+
+function rowsUpTo(place: Place, row: Row): number {
+  return rowsBefore(place, row) + Number(reader.isAtKey && reader.id === row.id);
 }
 
 export function compareRows(left: Row, right: Row): number {
@@ -289,28 +368,4 @@ export function* merged(sources: readonly Iterator<Row, unknown>[]): Generator<R
     last = head.row;
     advance(head.source);
   }
-}
-
-function rowAt(chunk: Chunk, offset: number): Row {
-  return { key: chunk.keys[offset] ?? chunk.key, id: chunk.ids[offset] ?? 0 };
-}
-
-function isAt({ keys, ids }: Chunk, offset: number, row: Row): boolean {
-  return offset < ids.length && ids[offset] === row.id && keys[offset] === row.key;
-}
-
-/** Whether a row before or after the place has this key, also in another chunk. */
-function isBesideKey({ chunk, offset }: Place, key: string): boolean {
-  const before = offset > 0 ? chunk.keys[offset - 1] : chunk.previous?.keys.at(-1);
-  return before === key || (offset < chunk.keys.length ? chunk.keys[offset] : chunk.next?.keys[0]) === key;
-}
-
-/** The equal key of a row beside this gap. */
-function sharedKey({ keys }: Chunk, offset: number, key: string): string | undefined {
-  if (offset > 0 && keys[offset - 1] === key) return keys[offset - 1];
-  return offset < keys.length && keys[offset] === key ? keys[offset] : undefined;
-}
-
-function keyBytes(key: string): number {
-  return bytesOf.string + key.length;
 }

@@ -36,7 +36,7 @@ export class WordRead {
 
   /** Visits the entities that have a word with this beginning, some of them several times. */
   visitIds(beginning: string, visit: (id: EntityId) => void): void {
-    const visitor: Visitor = { isWanted: () => true, visit: ({ id }) => visit(id) };
+    const visitor: Visitor = { isWanted: () => true, visit: (document) => visit(this.words.idOf(document)) };
     for (const word of this.wordsBeginning(beginning)) this.visit(word, visitor);
   }
 

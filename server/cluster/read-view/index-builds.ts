@@ -1,5 +1,6 @@
 import { edgesShape, keyOfTime, rowValues } from '#server/cache/indexes/index-shapes.ts';
-import type { InvertedIndex, LongText } from '#server/cache/indexes/inverted-index.ts';
+import type { LongText } from '#server/cache/indexes/indexed-texts.ts';
+import type { InvertedIndex } from '#server/cache/indexes/inverted-index.ts';
 import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
 import { stepsFor, stepsForTexts } from '#server/graph/query/steps.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
@@ -151,7 +152,7 @@ export class IndexBuilds {
       if (contents.every((each) => each === undefined)) throw interrupted();
       // A text that was evicted meanwhile is loaded in the next round.
       for (const [nth, text] of texts.entries())
-        if (words.unread.has(text) && contents[nth] !== undefined)
+        if (words.isUnread(text) && contents[nth] !== undefined)
           await this.#inSlices(index, words.read(text, textIn(contents[nth])));
     }
     cache.makeSpace();
@@ -352,10 +353,10 @@ class RowsByKey {
   }
 }
 
-function nextTexts({ unread }: InvertedIndex): readonly LongText[] {
+function nextTexts(words: InvertedIndex): readonly LongText[] {
   const texts: LongText[] = [];
   let bytes = 0;
-  for (const text of unread) {
+  for (const text of words.unread()) {
     bytes += text.reference.bytes;
     if (texts.push(text) === entitiesPerFill || bytes >= textBytesPerFill) break;
   }

@@ -4,6 +4,7 @@ import { LinkError, requestFailed, type Channel, type LinkState, type Payload } 
 import { impossible } from '#consensus/core/assert.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
+import { indexHeapBytesOfThread } from '#server/config/memory.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { withDeadline, type Clock } from '../clock.ts';
 import type { ClusterEventsOptions, ClusterState, FeedEvent, NodeHealth, NodeService } from '../node-service.ts';
@@ -105,7 +106,11 @@ export async function openRemoteReadView(
   const start = await member.look();
   const { health } = start.view;
   const remote = new RemoteMember({ member, start, self, clock });
-  const cache = new GraphCache({ bytesMax: cacheBytesMax, horizon: start.mark.index });
+  const cache = new GraphCache({
+    bytesMax: cacheBytesMax,
+    horizon: start.mark.index,
+    indexHeapBytesMax: indexHeapBytesOfThread(),
+  });
   const readView = new ReadView({
     ...options,
     nodeId: health.node,

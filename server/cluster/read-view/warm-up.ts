@@ -67,7 +67,7 @@ export class WarmUp {
     const wanted = this.#definitionsOf(await wantedIndexes());
     this.#indexes = { built: 0, wanted: wanted.length };
     for (const definition of wanted) {
-      if (this.#isStopped || indexes.bytes > filledShare * (indexes.bytes + indexes.freeBytes)) return;
+      if (this.#isStopped || indexes.filledShare > filledShare) return;
       await builds.build(definition);
       this.#indexes.built += 1;
     }
