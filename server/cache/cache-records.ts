@@ -9,23 +9,21 @@ import {
   type EntityType,
   type LogIndex,
 } from '#server/graph/identifiers.ts';
-import { textBytes } from '#server/graph/heap-bytes.ts';
 import { interned } from '#server/graph/interned.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { EdgeLists } from './edge-lists.ts';
+import type { PackedEdges } from './packed-edges.ts';
 import { PackedEntities } from './packed-entities.ts';
 import type { PageReader, PageWriter } from './record-page.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';
 import { S3Fifo } from './s3-fifo.ts';
-import { ValuePool } from './value-pool.ts';
+import { noAddress } from './slabs.ts';
+import { TextPool } from './text-pool.ts';
 
-/** A position in a pool, and its pointer. */
-const positionBytes = 8;
-/** An entry of a Map from number to number. */
-const presentBytes = 24;
-/** The position of an absent entity or an empty list, which have no value in a pool. */
+/** The position of an absent entity. */
 const nowhere = -1;
+const recentTypesMask = 31;
 /** The cost of checking a record with the wanted code, and the most work between two yields. Skipping any other record costs 1. */
 const scanWork = { withCode: 32, ofStretch: 512 };
 /** The most age groups into which entities are sorted for eviction. */
@@ -50,12 +48,16 @@ export class CacheRecords {
   /** The names of types, including the spaces of unique keys. Records refer to them by their positions here. */
   readonly #types: string[] = [];
   readonly #typeNumbers = new Map<string, number>();
-  readonly #texts = new ValuePool<string>();
+  /** The numbers of the types that were looked up last, by the lengths of their names. This is faster than the Map. */
+  readonly #recentTypes = new Int32Array(recentTypesMask + 1);
+  readonly #texts = new TextPool();
   readonly #entities: PackedEntities;
-  readonly #lists = new EdgeLists();
-  /** The single edges that exist, each as a list with one edge. Most edges that are asked for do not exist. */
-  readonly #present = new Map<number, number>();
-  readonly table = new RecordTable((position) => this.#texts.get(position));
+  readonly table: RecordTable = new RecordTable(
+    (position) => this.#texts.get(position),
+    (record) => this.#lists.newest(record, 'to') ?? 0,
+  );
+  /** By their records. A single edge that exists is a list with one edge. Most edges that are asked for do not exist. */
+  readonly #lists = new EdgeLists(this.table);
   readonly eviction: S3Fifo;
 
   readonly #onForgotten: (record: number) => void;
@@ -132,7 +134,7 @@ export class CacheRecords {
   endsOfEdges(from: EntityId, type: AssociationType): Iterable<EntityId | null> {
     const code = this.#codeOf(recordKinds.association, type);
     return this.#scan(code, (record) => {
-      const to = this.#second(record);
+      const to = this.table.toOf(record);
       return this.#first(record) === from && this.table.find(code, from, to) === record ? to : null;
     });
   }
@@ -155,8 +157,7 @@ export class CacheRecords {
   }
 
   associationAt(record: number): Association | null {
-    const list = this.#present.get(record);
-    return list === undefined ? null : this.#lists.edge(this.#ownerOf(record), list, this.#second(record) as EntityId);
+    return this.#hasEdges(record) ? (this.#lists.head(this.#ownerOf(record), record, 1)[0] ?? null) : null;
   }
 
   countAt(record: number): number {
@@ -168,18 +169,17 @@ export class CacheRecords {
   }
 
   lengthAt(record: number): number {
-    return this.#lists.length(this.#second(record));
+    return this.#lists.length(record);
   }
 
   /** The newest edges; `length` of them at most. */
   prefixAt(record: number, length: number): ListPrefix {
-    const held = this.lengthAt(record);
-    const edges = this.#lists.head(this.#ownerOf(record), this.#second(record), length);
-    return { edges, complete: this.isComplete(record) && length >= held };
+    const edges = this.#lists.head(this.#ownerOf(record), record, length);
+    return { edges, complete: this.isComplete(record) && (edges.length < length || this.lengthAt(record) <= length) };
   }
 
   endsAt(record: number, length: number, after?: ListPosition): ListEnds | undefined {
-    return this.#lists.ends(this.#second(record), length, this.isComplete(record), after);
+    return this.#lists.ends(record, length, this.isComplete(record), after);
   }
 
   newest<Name extends keyof ListPosition>(
@@ -187,18 +187,19 @@ export class CacheRecords {
     name: Name,
     after?: ListPosition,
   ): ListPosition[Name] | null | undefined {
-    if (after === undefined) return this.#lists.newest(this.#second(record), name);
-    return this.#lists.newestAfter(this.#second(record), name, after) ?? (this.isComplete(record) ? null : undefined);
+    return (
+      this.#lists.newest(record, name, after) ?? (after === undefined || this.isComplete(record) ? null : undefined)
+    );
   }
 
   /** An edge of a list, or null if the prefix does not hold it. */
   edgeAt(record: number, to: EntityId): Association | null {
-    return this.#lists.edge(this.#ownerOf(record), this.#second(record), to);
+    return this.#lists.edge(this.#ownerOf(record), record, to);
   }
 
   /** See `EdgeLists.page`. */
   pageAt(record: number, query: PageQuery): ListPrefix | undefined {
-    return this.#lists.page(this.#second(record), query, this.isComplete(record));
+    return this.#lists.page(record, query, this.isComplete(record));
   }
 
   has(record: number, mark: number): boolean {
@@ -218,7 +219,7 @@ export class CacheRecords {
     const isExpendable = value.kind === 'entity' && value.entity !== null && !isPreloaded(value.entity.type);
     const record = known < 0 ? this.#add(key, isExpendable) : known;
     const before = this.bytesOf(record);
-    this.#release(record);
+    if (known >= 0) this.#release(record);
     this.#hold(record, value);
     this.#resized(record, before);
     return record;
@@ -227,17 +228,15 @@ export class CacheRecords {
   /** Adds an edge to a cached list at its position, or moves it there if it is not new. See `EdgeLists.put`. */
   putEdge(record: number, association: Association, isNew: boolean): void {
     const before = this.bytesOf(record);
-    const position = this.#second(record);
-    const left = this.#lists.put(position, association, { complete: this.isComplete(record), isNew });
-    this.table.setSecond(record, left.position);
-    if (!left.complete) this.mark(record, marks.yes, false);
+    const complete = this.#lists.put(record, association, { complete: this.isComplete(record), isNew });
+    if (!complete) this.mark(record, marks.yes, false);
     this.#resized(record, before);
     this.#dropIfUnknown(record);
   }
 
   removeEdge(record: number, to: EntityId): void {
     const before = this.bytesOf(record);
-    this.table.setSecond(record, this.#lists.remove(this.#second(record), to));
+    this.#lists.remove(record, to);
     this.#resized(record, before);
     this.#dropIfUnknown(record);
   }
@@ -257,7 +256,6 @@ export class CacheRecords {
     this.#texts.clear();
     this.#entities.clear();
     this.#lists.clear();
-    this.#present.clear();
   }
 
   /** Orders what is cached now: old entities and their lists are evicted before new ones, and unique keys last. */
@@ -278,12 +276,10 @@ export class CacheRecords {
         return second !== nowhere && isPreloaded(this.#entities.typeAt(second));
       case recordKinds.unique:
         return this.uniqueAt(record) !== null;
-      case recordKinds.association:
-        return this.#present.has(record);
       case recordKinds.count:
         return second > 0;
       default:
-        return second !== nowhere;
+        return this.#hasEdges(record);
     }
   }
 
@@ -299,13 +295,13 @@ export class CacheRecords {
       case recordKinds.unique:
         return page.text(this.#texts.get(second));
       case recordKinds.association:
-        page.number(second);
-        return this.#lists.write(this.#present.get(record) ?? nowhere, page);
+        page.number(this.table.toOf(record));
+        return this.#lists.write(record, page);
       case recordKinds.count:
         return page.number(second);
       default:
         page.number(Number(this.isComplete(record)));
-        return this.#lists.write(second, page);
+        return this.#lists.write(record, page);
     }
   }
 
@@ -316,19 +312,19 @@ export class CacheRecords {
   reading(page: PageReader, isWanted: (key: CacheKey, known: number, isComplete: boolean) => boolean) {
     const typeOf = page.codes((name) => name);
     const [nextEntity, nextList] = [this.#entities.reading(page), this.#lists.reading(page)];
-    /** `held`: the count, the id of a unique key, or the position of the value. */
-    const add = (key: CacheKey, held: number, isComplete = false): { key: CacheKey; record: number } => {
+    /** `held`: the count, the id of a unique key, the position of an entity, or edges. */
+    const add = (key: CacheKey, held: number | PackedEdges, isComplete = false): { key: CacheKey; record: number } => {
       const known = this.recordOf(key);
       if (!isWanted(key, known, isComplete)) {
-        if (key.kind === 'entity') this.#entities.remove(held);
-        else if (key.kind === 'list' || key.kind === 'association') this.#lists.drop(held);
+        if (typeof held !== 'number') this.#lists.discard(held);
+        else if (key.kind === 'entity') this.#entities.remove(held);
         return { key, record: -1 };
       }
       if (known >= 0) this.drop(known);
       const record = this.#add(key, false);
       const before = this.bytesOf(record);
-      if (key.kind === 'unique') this.table.setFirst(record, held);
-      else if (key.kind === 'association') this.#present.set(record, held);
+      if (typeof held !== 'number') this.#lists.store(record, held);
+      else if (key.kind === 'unique') this.table.setFirst(record, held);
       else this.table.setSecond(record, held);
       this.mark(record, marks.yes, isComplete);
       this.#resized(record, before);
@@ -366,7 +362,7 @@ export class CacheRecords {
       case recordKinds.unique:
         return { kind: 'unique', type, key: this.#texts.get(second) };
       case recordKinds.association:
-        return { kind: 'association', from: first, type, to: second as EntityId };
+        return { kind: 'association', from: first, type, to: this.table.toOf(record) as EntityId };
       case recordKinds.count:
         return { kind: 'count', from: first, type };
       default:
@@ -394,15 +390,12 @@ export class CacheRecords {
     const second = this.#second(record);
     switch (kindOf(this.table.codeOf(record))) {
       case recordKinds.entity:
-        return recordBytes + (second === nowhere ? 0 : positionBytes + this.#entities.bytes(second));
+        return recordBytes + (second === nowhere ? 0 : this.#entities.bytes(second));
       case recordKinds.unique:
-        return recordBytes + positionBytes + textBytes(this.#texts.get(second));
-      case recordKinds.association: {
-        const list = this.#present.get(record);
-        return recordBytes + (list === undefined ? 0 : presentBytes + this.#lists.bytes(list));
-      }
+        return recordBytes + this.#texts.bytes(second);
+      case recordKinds.association:
       case recordKinds.list:
-        return recordBytes + this.#lists.bytes(second);
+        return recordBytes + this.#lists.bytes(record);
       default:
         return recordBytes;
     }
@@ -427,13 +420,13 @@ export class CacheRecords {
       case 'unique':
         return this.table.setFirst(record, value.id ?? 0);
       case 'association':
-        if (value.association !== null) this.#present.set(record, this.#lists.add([value.association]));
+        if (value.association !== null) this.#lists.add(record, [value.association]);
         return;
       case 'count':
         return this.table.setSecond(record, value.count);
       case 'list': {
         const { edges, complete } = value.prefix;
-        this.table.setSecond(record, this.#lists.add(edges));
+        this.#lists.add(record, edges);
         this.mark(record, marks.yes, complete && this.lengthAt(record) === edges.length);
       }
     }
@@ -441,7 +434,14 @@ export class CacheRecords {
 
   /** No record has the code that this returns for an unknown type. */
   #codeOf(kind: number, type: string): number {
-    return codeOf(kind, this.#typeNumbers.get(type) ?? this.#types.length);
+    const recent = this.#recentTypes[type.length & recentTypesMask] ?? 0;
+    return codeOf(kind, this.#types[recent] === type ? recent : this.#numberOf(type));
+  }
+
+  #numberOf(type: string): number {
+    const number = this.#typeNumbers.get(type);
+    if (number !== undefined) this.#recentTypes[type.length & recentTypesMask] = number;
+    return number ?? this.#types.length;
   }
 
   #resized(record: number, before: number): void {
@@ -467,16 +467,19 @@ export class CacheRecords {
         if (second !== nowhere) this.#entities.remove(second);
         this.table.setSecond(record, nowhere);
         return;
-      case recordKinds.association:
-        this.#lists.drop(this.#present.get(record) ?? nowhere);
-        this.#present.delete(record);
-        return;
+      case recordKinds.association: {
+        const to = this.table.toOf(record);
+        this.#lists.drop(record);
+        return this.table.setSecond(record, to);
+      }
       case recordKinds.list:
-        this.#lists.drop(second);
-        this.table.setSecond(record, nowhere);
-        return;
+        return this.#lists.drop(record);
       default:
     }
+  }
+
+  #hasEdges(record: number): boolean {
+    return this.table.addressOf(record) !== noAddress;
   }
 
   #ownerOf(record: number): { readonly from: EntityId; readonly type: AssociationType } {

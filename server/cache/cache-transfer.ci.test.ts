@@ -125,7 +125,7 @@ test.each([
   ['has given its codes to others', 40],
   ['has no codes left', 300],
 ])('values arrive unchanged at a cache that %s', (_, others) => {
-  const texts = ['é', '😀', '\ud83d', '\0"\\', 'x'.repeat(5_000)];
+  const texts = ['é', '😀', '\ud83d', '\0"\\', 'x'.repeat(5_000), 'ő'.repeat(20_000)];
   const sent = [
     ...texts.map((text, nth) => entity(1 + nth, 'User', { text, [`name ${nth}`]: [nth, null] })),
     entity(9, 'Photo', {}),

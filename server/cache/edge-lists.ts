@@ -1,387 +1,300 @@
 import type { ListEnds, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
-import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
-import { comparePositions } from '#server/graph/opaque-text.ts';
-import { noProperties, withProperties } from '#server/graph/payload/large-properties.ts';
-import { spanOfPage, type Between, type PageQuery } from '#server/graph/query/page-of-list.ts';
-import { EdgeFinder, finderBytesFor } from './edge-finder.ts';
-import { notShared, OwnProperties, SharedProperties } from './edge-properties.ts';
+import { assert } from '#server/graph/errors.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { noProperties, propertiesJson, withProperties } from '#server/graph/payload/large-properties.ts';
+import { spanOfPage, type PageQuery } from '#server/graph/query/page-of-list.ts';
+import { findEdge, finderWordsFor, resetFinder } from './edge-finder.ts';
+import { notShared, ownProperties, SharedProperties } from './edge-properties.ts';
+import { countAt, PackedEdges, tagsMax, widthFor, widths, wordsFor, type EdgeNumbers } from './packed-edges.ts';
 import type { PageReader, PageWriter } from './record-page.ts';
-import { ValuePool } from './value-pool.ts';
-
-/**
- * The edges of a list prefix as one array of plain numbers, three to an edge: to, time, and the version with the tag of the properties.
- * Oldest first, so that a new edge, which nearly always is the newest, goes to the end.
- * V8 keeps such an array as bare doubles: 24 bytes an edge and 48 for the array.
- */
-type PackedEdges = number[];
-
-const numbersPerEdge = 3;
-/** A log index leaves so much space in a safe integer, as in an id. */
-const tagsMax = idsPerEntryMax;
-const singlesGrowth = 1.2;
-/** With its share of what growth leaves unused. */
-const singleBytes = 26;
-/** A list with up to this many edges is copied when it changes, so that it takes no spare memory. A longer one grows in place. */
-const exactEdgesMax = 64;
+import { noAddress, offsetOf, Slabs, type Addresses } from './slabs.ts';
 
 /** The most edges that are held of one list. When there are more, the oldest ones are dropped, several at a time. */
 export const edgesHeldMax = 12_288;
 /** More than the 10,000 edges that a path follows of one list, so that a path never needs the database for a list that is cached. */
 export const edgesHeldAfterCut = 10_752;
-/** The position of the empty list, which takes no memory. */
-const nowhere = -1;
-const empty: PackedEdges = [];
+
+/** The head of the empty list, which has no block. */
+const noEdges = new Int32Array(1);
+/** A slice of this holds bare doubles from the start. */
+const doubles = Array.from({ length: 1_024 }, () => 0.5);
+/** Edges are gathered here until their width is known. */
+const staging = new Int32Array(wordsFor(edgesHeldMax, widths.withProperties));
 
 interface Owner {
   readonly from: EntityId;
   readonly type: AssociationType;
 }
 
-/** Prefixes of lists, each found by a number, its position. */
+/** Prefixes of lists, outside the heap. Each is found by a number that the caller chooses, `list`, under which `addresses` keeps its block. */
 export class EdgeLists {
-  readonly #packed = new ValuePool<PackedEdges>();
-  #singles = new SingleEdges();
+  readonly #addresses: Addresses;
+  readonly #slabs: Slabs;
   readonly #shared = new SharedProperties(tagsMax);
-  readonly #properties = new Map<number, OwnProperties>();
-  /** Of the long lists in which edges were looked up. */
-  readonly #finders = new Map<number, EdgeFinder>();
+  /** Made when it is first needed, since most apps have none. */
+  #ownIfAny: ReturnType<typeof ownProperties> | null = null;
 
-  /** `edges`: newest first. Only the newest `edgesHeldMax` are kept. */
-  add(edges: readonly Association[]): number {
-    const packed: PackedEdges = [];
-    let properties: OwnProperties | undefined;
-    for (const edge of edges.slice(0, edgesHeldMax).reverse()) {
-      const tag = this.#shared.tagOf(edge);
-      packed.push(...numbersOf(edge, tag));
-      if (tag === notShared) (properties ??= new OwnProperties()).set(edge);
+  constructor(addresses: Addresses) {
+    this.#addresses = addresses;
+    this.#slabs = new Slabs(addresses);
+  }
+
+  /** Fills an empty list. `edges`: newest first. Only the newest `edgesHeldMax` are kept. */
+  add(list: number, edges: readonly Association[]): void {
+    const staged = stage(Math.min(edges.length, edgesHeldMax));
+    for (let nth = 0; nth < staged.count; nth++) {
+      const edge = edges[staged.count - 1 - nth];
+      assert(edge !== undefined, 'a list has no holes');
+      this.#set(staged, nth, this.#numbersOf(edge));
     }
-    // The copy has no spare capacity, unlike an array that grew by `push`.
-    return this.#replace(nowhere, packed.slice(), properties);
+    this.store(list, staged);
+  }
+
+  /** Packs these edges as tightly as they allow. The list must have no others. */
+  store(list: number, staged: PackedEdges): void {
+    if (staged.count > 0) staged.copyTo(this.#resize(list, staged.count, staged.leastWidth()));
+  }
+
+  discard(staged: PackedEdges): void {
+    this.#removeProperties(staged, 0, staged.count);
   }
 
   write(list: number, page: PageWriter): void {
     const packed = this.#get(list);
-    page.number(edgesIn(packed));
-    for (const number of packed) page.number(number);
-    for (let offset = 0; offset < packed.length; offset += numbersPerEdge) {
-      const tag = tagIn(packed[offset + 2] ?? 0);
-      if (tag === notShared) {
-        const held = this.#properties.get(list)?.get(positionAt(packed, offset).to) ?? noProperties;
-        page.text(typeof held === 'string' ? held : JSON.stringify(held));
-      } else if (tag > 0) page.explain('tag', tag, () => JSON.stringify(this.#shared.get(tag)));
+    page.number(packed.count);
+    for (let nth = 0; nth < packed.count; nth++) {
+      const tag = packed.tag(nth);
+      page.number(packed.to(nth));
+      page.number(packed.time(nth));
+      page.number(packed.version(nth) * tagsMax + tag);
+      if (tag === notShared) page.text(this.#own.texts.get(packed.own(nth)));
+      else if (tag > 0) page.explain('tag', tag, () => JSON.stringify(this.#shared.get(tag)));
     }
   }
 
-  /** Returns a function that adds the next list of the page, with the tags that its properties have here. That returns its position. */
-  reading(page: PageReader): (type: AssociationType) => number {
+  /** Returns a function that reads the next list of the page, with the tags that its properties have here. `store` or `discard` its result at once. */
+  reading(page: PageReader): (type: AssociationType) => PackedEdges {
     const sharedOf = page.codes((json, type: AssociationType) => ({
       json,
-      tag: this.#shared.tagOf(withProperties({ type, properties: noProperties }, json)),
+      tag: this.#shared.tagOf(withProperties({ type, properties: noProperties }, json), json),
     }));
     return (type) => {
-      const packed: PackedEdges = [];
-      let properties: OwnProperties | undefined;
-      for (let left = page.number(); left > 0; left--) {
-        const to = page.number() as EntityId;
+      const staged = stage(page.number());
+      for (let nth = 0; nth < staged.count; nth++) {
+        const to = page.number();
         const time = page.number();
         const tagged = page.number();
-        const sent = tagIn(tagged);
+        const version = Math.floor(tagged / tagsMax);
+        const sent = tagged - version * tagsMax;
         const shared = sent > notShared ? sharedOf(sent, type) : null;
         const tag = shared?.tag ?? sent;
-        packed.push(to, time, tagged - sent + tag);
-        if (tag === notShared)
-          (properties ??= new OwnProperties()).set(
-            withProperties({ to, properties: noProperties }, shared?.json ?? page.text()),
-          );
+        const own = tag === notShared ? this.#own.add(shared?.json ?? page.text()) : 0;
+        this.#set(staged, nth, { to, time, version, tag, own });
       }
-      return this.#replace(nowhere, packed.slice(), properties);
+      return staged;
     };
   }
 
   length(list: number): number {
-    return isSingle(list) ? 1 : edgesIn(this.#get(list));
+    const address = this.#addresses.addressOf(list);
+    return address === noAddress ? 0 : countAt(this.#slabs.wordsAt(address), offsetOf(address));
   }
 
   head(owner: Owner, list: number, length: number): Association[] {
     const packed = this.#get(list);
     // oxlint-disable-next-line unicorn/no-new-array -- An array that grows by `push` would take more memory than a few edges.
-    const edges = new Array<Association>(Math.min(length, edgesIn(packed)));
-    for (let nth = 0; nth < edges.length; nth++)
-      edges[nth] = this.#unpack(owner, list, packed, packed.length - (nth + 1) * numbersPerEdge);
+    const edges = new Array<Association>(Math.min(length, packed.count));
+    for (let nth = 0; nth < edges.length; nth++) edges[nth] = this.#unpack(owner, packed, packed.count - 1 - nth);
     return edges;
   }
 
   /** The newest ends beyond a position. `isComplete`: the prefix is the whole list. Undefined: it is too short. */
   ends(list: number, length: number, isComplete: boolean, after?: ListPosition): ListEnds | undefined {
     const packed = this.#get(list);
-    const end = after === undefined ? packed.length : offsetFor(packed, after);
-    const count = Math.min(length, end / numbersPerEdge);
+    const end = after === undefined ? packed.count : packed.placeOf(after.time, after.to);
+    const count = Math.min(length, end);
     if (count < length && !isComplete) return undefined;
     // oxlint-disable-next-line unicorn/no-new-array -- As above.
     const ids = new Array<EntityId>(count);
-    // A slice already holds bare doubles.
-    const times = packed.slice(0, count);
-    for (let nth = 0, offset = end - numbersPerEdge; nth < count; nth++, offset -= numbersPerEdge) {
-      ids[nth] = asId(packed[offset] ?? 0);
-      times[nth] = packed[offset + 1] ?? 0;
-    }
-    return { ids, times, complete: isComplete && count * numbersPerEdge === end };
+    while (doubles.length < count) doubles.push(0.5);
+    const times = doubles.slice(0, count);
+    packed.readEnds(end, ids, times);
+    return { ids, times, complete: isComplete && count === end };
   }
 
-  /** One member of the newest edge beyond a position. Null if the prefix has none. */
-  newestAfter(list: number, name: keyof ListPosition, after: ListPosition): EntityId | null {
+  /** One member of the newest edge, or of the newest one beyond a position. Null if the prefix has none. */
+  newest<Name extends keyof ListPosition>(list: number, name: Name, after?: ListPosition): ListPosition[Name] | null {
     const packed = this.#get(list);
-    const offset = offsetFor(packed, after) - numbersPerEdge;
-    return offset < 0 ? null : asId(packed[offset + (name === 'to' ? 0 : 1)] ?? 0);
-  }
-
-  /** One member of the newest edge, or null if there is none. */
-  newest<Name extends keyof ListPosition>(list: number, name: Name): ListPosition[Name] | null {
-    if (list === nowhere) return null;
-    const nth = name === 'to' ? 0 : 1;
-    const number = isSingle(list) ? this.#singles.numberAt(list, nth) : this.#packed.get(list).at(nth - numbersPerEdge);
-    return asId(number ?? 0);
+    const nth = (after === undefined ? packed.count : packed.placeOf(after.time, after.to)) - 1;
+    return nth < 0 ? null : asId(name === 'to' ? packed.to(nth) : packed.time(nth));
   }
 
   /** Finds a page by bisection, and unpacks only its edges. Undefined: edges beyond the prefix may belong to it. */
   page(list: number, query: PageQuery, isComplete: boolean): ListPrefix | undefined {
     const [packed, { older, newer }] = [this.#get(list), spanOfPage(query)];
-    const start = older === null ? 0 : offsetFor(packed, { time: older.time, to: older.to + 1 });
-    const end = newer === null ? packed.length : offsetFor(packed, newer);
-    const count = (end - start) / numbersPerEdge;
+    const start = older === null ? 0 : packed.placeOf(older.time, older.to + 1);
+    const end = newer === null ? packed.count : packed.placeOf(newer.time, newer.to);
+    const count = end - start;
     const complete = count <= query.length;
     if (!isComplete && start === 0 && (complete || query.isOldestFirst)) return undefined;
-    const [first, step] = query.isOldestFirst ? [start, numbersPerEdge] : [end - numbersPerEdge, -numbersPerEdge];
     const edges: Association[] = [];
     for (let nth = 0; nth < Math.min(count, query.length); nth++)
-      edges.push(this.#unpack(query, list, packed, first + nth * step));
+      edges.push(this.#unpack(query, packed, query.isOldestFirst ? start + nth : end - 1 - nth));
     return { edges, complete };
   }
 
   edge(owner: Owner, list: number, to: EntityId): Association | null {
     const packed = this.#get(list);
-    const offset = this.#find(list, packed, to);
-    return offset < 0 ? null : this.#unpack(owner, list, packed, offset);
+    const nth = this.#find(list, packed, to);
+    return nth < 0 ? null : this.#unpack(owner, packed, nth);
   }
 
   /**
-   * Adds an edge or moves it to its new time. An edge past the end of an incomplete prefix is left out. Returns the new position of the
-   * prefix, and whether it is still complete. `isNew`: the prefix does not hold the edge, so it need not be searched.
+   * Adds an edge or moves it to its new time. An edge past the end of an incomplete prefix is left out. Returns whether the prefix is still
+   * complete. `isNew`: the prefix does not hold the edge, so it need not be searched.
    */
-  put(
-    list: number,
-    edge: Association,
-    prefix: { readonly complete: boolean; readonly isNew: boolean },
-  ): { readonly position: number; readonly complete: boolean } {
-    let packed = this.#get(list);
-    const oldest = packed.length === 0 ? null : positionAt(packed, 0);
-    const present = prefix.isNew ? -1 : this.#find(list, packed, edge.to);
-    if (movesOthers(packed, edge, present)) this.#finders.delete(list);
-    if (present >= 0) packed = withoutEdge(packed, present);
-    const isInside = prefix.complete || (oldest !== null && comparePositions(edge, oldest) <= 0);
-    let properties = this.#properties.get(list);
-    properties?.delete(edge.to);
-    if (isInside) {
-      const tag = this.#shared.tagOf(edge);
-      packed = withEdge(packed, offsetFor(packed, edge), numbersOf(edge, tag));
-      if (tag === notShared) (properties ??= new OwnProperties()).set(edge);
-    }
-    const tooLong = edgesIn(packed) > edgesHeldMax;
-    const cut = tooLong ? newestEdges(packed, edgesHeldAfterCut) : packed;
-    for (let offset = 0; offset < packed.length - cut.length; offset += numbersPerEdge)
-      properties?.delete(positionAt(packed, offset).to);
-    return { position: this.#replace(list, cut, properties), complete: prefix.complete && !tooLong };
-  }
-
-  remove(list: number, to: EntityId): number {
+  put(list: number, edge: Association, prefix: { readonly complete: boolean; readonly isNew: boolean }): boolean {
     const packed = this.#get(list);
-    const present = this.#find(list, packed, to);
-    if (present < 0) return list;
-    this.#finders.delete(list);
-    const properties = this.#properties.get(list);
-    properties?.delete(to);
-    return this.#replace(list, withoutEdge(packed, present), properties);
+    const present = prefix.isNew ? -1 : this.#find(list, packed, edge.to);
+    if (present >= 0 && packed.time(present) === edge.time) {
+      this.#splice(list, present, 1, this.#numbersOf(edge));
+      return prefix.complete;
+    }
+    const place = packed.placeOf(edge.time, edge.to);
+    if (present >= 0) this.#splice(list, present, 1, null);
+    if (!prefix.complete && place === 0) return false;
+    this.#splice(list, present >= 0 && present < place ? place - 1 : place, 0, this.#numbersOf(edge));
+    const count = this.length(list);
+    if (count > edgesHeldMax) this.#splice(list, 0, count - edgesHeldAfterCut, null);
+    return prefix.complete && count <= edgesHeldMax;
   }
 
+  remove(list: number, to: EntityId): void {
+    const present = this.#find(list, this.#get(list), to);
+    if (present >= 0) this.#splice(list, present, 1, null);
+  }
+
+  /** Makes the list empty. */
   drop(list: number): void {
-    if (list === nowhere) return;
-    (isSingle(list) ? this.#singles : this.#packed).remove(list);
-    this.#properties.delete(list);
-    this.#finders.delete(list);
+    this.discard(this.#get(list));
+    this.#slabs.free(list);
   }
 
   bytes(list: number): number {
-    if (list === nowhere) return 0;
-    return (isSingle(list) ? singleBytes : 8 + packedBytes(this.#get(list))) + (this.#properties.get(list)?.bytes ?? 0);
+    const bytes = this.#slabs.bytesOf(list);
+    return this.#ownIfAny === null ? bytes : bytes + this.#get(list).ownBytes;
   }
 
+  /** The caller must forget the addresses. */
   clear(): void {
-    this.#packed.clear();
-    this.#singles = new SingleEdges();
-    this.#properties.clear();
-    this.#finders.clear();
+    this.#slabs.clear();
+    this.#ownIfAny?.clear();
   }
 
-  /** Where the edge to `to` starts, or -1. */
-  #find(list: number, packed: PackedEdges, to: EntityId): number {
-    if (finderBytesFor(edgesIn(packed)) === 0) return offsetOfEdge(packed, to);
-    let finder = this.#finders.get(list);
-    if (finder === undefined) this.#finders.set(list, (finder = new EdgeFinder(numbersPerEdge)));
-    return finder.offsetOf(packed, to);
+  get #own() {
+    return (this.#ownIfAny ??= ownProperties());
   }
 
   #get(list: number): PackedEdges {
-    if (isSingle(list)) return this.#singles.get(list);
-    return list === nowhere ? empty : this.#packed.get(list);
+    const address = this.#addresses.addressOf(list);
+    const words = address === noAddress ? noEdges : this.#slabs.wordsAt(address);
+    const packed = new PackedEdges(words, offsetOf(address));
+    assert(packed.count > 0 || address === noAddress, 'a freed list is read');
+    return packed;
   }
 
-  /** Returns the new position. */
-  #replace(list: number, packed: PackedEdges, properties: OwnProperties | undefined): number {
-    let position = list;
-    if (list > nowhere && edgesIn(packed) > 1) this.#packed.set(list, packed);
-    else {
-      this.drop(list);
-      if (packed.length === 0) return nowhere;
-      position = (edgesIn(packed) === 1 ? this.#singles : this.#packed).add(packed);
+  /** The number of the edge to `to`, or -1. */
+  #find(list: number, packed: PackedEdges, to: EntityId): number {
+    if (finderWordsFor(packed.count) === 0) return packed.scan(to, 0);
+    return findEdge(packed, this.#endOf(this.#addresses.addressOf(list)), to);
+  }
+
+  #endOf(address: number): number {
+    return offsetOf(address) + this.#slabs.capacityAt(address);
+  }
+
+  /** Replaces `removed` edges from `at` on by one edge or by none. */
+  #splice(list: number, at: number, removed: number, added: EdgeNumbers | null): void {
+    let packed = this.#get(list);
+    const before = packed.count;
+    const next = at + (added === null ? 0 : 1);
+    const count = before - removed + next - at;
+    if (count === 0) return this.drop(list);
+    const widthOfAdded = added === null ? widths.narrow : widthFor(added);
+    if (before === 0) packed = this.#resize(list, 1, widthOfAdded);
+    else if (widthOfAdded > packed.width) packed = this.#withWidth(list, widthOfAdded);
+    this.#removeProperties(packed, at, at + removed);
+    if (count > before) packed = this.#resize(list, count, packed.width, { keepsFinder: at === before });
+    packed.move(next, at + removed, before);
+    if (count < before) packed = this.#resize(list, count, packed.width);
+    if (added !== null) this.#set(packed, at, added);
+    if (removed === 0 || packed.width === widthOfAdded) return;
+    const width = packed.leastWidth();
+    if (width < packed.width) this.#withWidth(list, width);
+  }
+
+  /** The words of the edges stay where they are in the block. `keepsFinder`: the edges keep their numbers too. */
+  #resize(list: number, count: number, width: number, { keepsFinder = false } = {}): PackedEdges {
+    const before = this.#addresses.addressOf(list);
+    const finderWords = finderWordsFor(count);
+    const address = this.#slabs.resize(list, wordsFor(count, width) + finderWords);
+    const words = this.#slabs.wordsAt(address);
+    const hasFinder = keepsFinder && address === before && finderWordsFor(count - 1) > 0;
+    if (finderWords > 0 && !hasFinder) resetFinder(words, this.#endOf(address));
+    const packed = PackedEdges.begin(words, offsetOf(address), { count, width });
+    if (before === noAddress) packed.ownBytes = 0;
+    return packed;
+  }
+
+  #withWidth(list: number, width: number): PackedEdges {
+    const before = this.#get(list);
+    const staged = before.copyTo(stage(before.count));
+    return staged.copyTo(this.#resize(list, staged.count, width));
+  }
+
+  #set(packed: PackedEdges, nth: number, numbers: EdgeNumbers): void {
+    packed.set(nth, numbers);
+    if (numbers.tag === notShared) packed.ownBytes += this.#own.texts.bytes(numbers.own);
+  }
+
+  /** Adds the properties of the edge, if they are its own. */
+  #numbersOf(edge: Association): EdgeNumbers {
+    const json = propertiesJson(edge);
+    const tag = this.#shared.tagOf(edge, json);
+    const own = tag === notShared ? this.#own.add(json) : 0;
+    return { to: edge.to, time: edge.time, version: edge.version, tag, own };
+  }
+
+  #removeProperties(packed: PackedEdges, start: number, end: number): void {
+    if (packed.width !== widths.withProperties) return;
+    for (let nth = start; nth < end; nth++) {
+      if (packed.tag(nth) !== notShared) continue;
+      packed.ownBytes -= this.#own.texts.bytes(packed.own(nth));
+      this.#own.remove(packed.own(nth));
     }
-    if (properties !== undefined) this.#properties.set(position, properties);
-    return position;
   }
 
-  #unpack({ from, type }: Owner, list: number, packed: PackedEdges, offset: number): Association {
-    const to = (packed[offset] ?? 0) as EntityId;
-    const tagged = packed[offset + 2] ?? 0;
-    const version = Math.floor(tagged / tagsMax) as LogIndex;
-    const held = this.#shared.get(tagged - version * tagsMax) ?? this.#properties.get(list)?.get(to) ?? noProperties;
-    const properties = typeof held === 'string' ? noProperties : held;
-    const edge = { from, type, to, time: packed[offset + 1] ?? 0, properties, version };
-    return typeof held === 'string' ? withProperties(edge, held) : edge;
+  #unpack(owner: Owner, packed: PackedEdges, nth: number): Association {
+    const shared = this.#shared.get(packed.tag(nth));
+    return shared === undefined ? this.#unpackOwn(owner, packed, nth) : packed.association(nth, owner, shared);
+  }
+
+  #unpackOwn(owner: Owner, packed: PackedEdges, nth: number): Association {
+    const held = this.#own.get(packed.own(nth));
+    if (typeof held !== 'string') return packed.association(nth, owner, held);
+    return withProperties(packed.association(nth, owner, noProperties), held);
   }
 }
 
-/**
- * The lists with one edge, such as the author of a post. Most lists of an app are such. They share one array, so that each takes a third of the
- * memory and is no work for the garbage collector. The position of such a list is its negated offset in that array.
- */
-class SingleEdges {
-  #numbers = new Float64Array(64 * numbersPerEdge);
-  #end = numbersPerEdge;
-  /** The first of a chain of free offsets; 0: none. */
-  #free = 0;
-
-  add(edge: PackedEdges): number {
-    const offset = this.#take();
-    this.#numbers.set(edge, offset);
-    return -offset;
-  }
-
-  get(position: number): PackedEdges {
-    const numbers = this.#numbers;
-    return [numbers[-position] ?? 0, numbers[1 - position] ?? 0, numbers[2 - position] ?? 0];
-  }
-
-  numberAt(position: number, nth: number): number {
-    return this.#numbers[nth - position] ?? 0;
-  }
-
-  remove(position: number): void {
-    this.#numbers[-position] = this.#free;
-    this.#free = -position;
-  }
-
-  #take(): number {
-    const offset = this.#free > 0 ? this.#free : this.#end;
-    if (offset === this.#end) this.#end += numbersPerEdge;
-    else this.#free = this.#numbers[offset] ?? 0;
-    if (this.#end > this.#numbers.length) {
-      const numbers = new Float64Array(Math.ceil(this.#end * singlesGrowth));
-      numbers.set(this.#numbers);
-      this.#numbers = numbers;
-    }
-    return offset;
-  }
+function stage(count: number): PackedEdges {
+  if (!(count >= 0 && count <= edgesHeldMax)) throw new Error(`a prefix cannot have ${count} edges`);
+  const staged = PackedEdges.begin(staging, 0, { count, width: widths.withProperties });
+  staged.ownBytes = 0;
+  return staged;
 }
 
 /** V8 allocates no memory for an integer of 32 bits, but only if it knows that the number is one. */
 function asId(number: number): EntityId {
   return ((number | 0) === number ? number | 0 : number) as EntityId;
-}
-
-function isSingle(list: number): boolean {
-  return list < nowhere;
-}
-
-function numbersOf({ to, time, version }: Association, tag: number): PackedEdges {
-  return [to, time, version * tagsMax + tag];
-}
-
-function tagIn(tagged: number): number {
-  return tagged - Math.floor(tagged / tagsMax) * tagsMax;
-}
-
-function positionAt(packed: PackedEdges, offset: number): { readonly time: number; readonly to: EntityId } {
-  return { to: (packed[offset] ?? 0) as EntityId, time: packed[offset + 1] ?? 0 };
-}
-
-function edgesIn(edges: PackedEdges): number {
-  return edges.length / numbersPerEdge;
-}
-
-/** Where the edge to `to` starts, or -1. Begins with the newest one: recent edges are undone and looked up most often. */
-function offsetOfEdge(edges: PackedEdges, to: EntityId): number {
-  for (let offset = edges.length - numbersPerEdge; offset >= 0; offset -= numbersPerEdge) {
-    if (edges[offset] === to) return offset;
-  }
-  return -1;
-}
-
-/** Whether putting the edge may change the offsets of others. `present`: its own, or -1. */
-function movesOthers(edges: PackedEdges, edge: Association, present: number): boolean {
-  if (present >= 0) return positionAt(edges, present).time !== edge.time;
-  return edgesIn(edges) === edgesHeldMax || offsetFor(edges, edge) < edges.length;
-}
-
-/** Where an edge at this position is or would go. */
-function offsetFor(edges: PackedEdges, position: Between): number {
-  let low = 0;
-  let high = edgesIn(edges);
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const time = edges[middle * numbersPerEdge + 1] ?? 0;
-    const to = edges[middle * numbersPerEdge] ?? 0;
-    if (time < position.time || (time === position.time && to < position.to)) low = middle + 1;
-    else high = middle;
-  }
-  return low * numbersPerEdge;
-}
-
-/** Returns the array with one more edge. The array that was given must not be used afterwards. */
-function withEdge(edges: PackedEdges, offset: number, added: PackedEdges): PackedEdges {
-  if (edgesIn(edges) >= exactEdgesMax) {
-    if (offset === edges.length) edges.push(...added);
-    else edges.splice(offset, 0, ...added);
-    return edges;
-  }
-  if (edges.length === 0) return added;
-  return offset === edges.length ? edges.concat(added) : edges.slice(0, offset).concat(added, edges.slice(offset));
-}
-
-/** Returns the array without one edge. The array that was given must not be used afterwards. */
-function withoutEdge(edges: PackedEdges, offset: number): PackedEdges {
-  if (edgesIn(edges) > exactEdgesMax) {
-    edges.splice(offset, numbersPerEdge);
-    return edges;
-  }
-  return edges.slice(0, offset).concat(edges.slice(offset + numbersPerEdge));
-}
-
-function newestEdges(edges: PackedEdges, length: number): PackedEdges {
-  return edges.slice(Math.max(0, edges.length - length * numbersPerEdge));
-}
-
-/** The bytes of the array and its finder. An array that grows in place has up to half its length to spare; a quarter is counted. */
-function packedBytes(edges: PackedEdges): number {
-  const numbers = edges.length;
-  return 48 + 8 * (edgesIn(edges) > exactEdgesMax ? numbers * 1.25 : numbers) + finderBytesFor(edgesIn(edges));
 }

@@ -1,9 +1,9 @@
 import type { Association, Properties } from '#server/graph/entity.ts';
-import { propertiesBytes, textBytes } from '#server/graph/heap-bytes.ts';
-import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { noProperties, propertiesJson, unparsedProperties } from '#server/graph/payload/large-properties.ts';
+import type { AssociationType } from '#server/graph/identifiers.ts';
+import { eagerCharactersMax, noProperties } from '#server/graph/payload/large-properties.ts';
+import { ParsedTexts } from './parsed-texts.ts';
 
-/** The tag of an edge whose properties are among the `OwnProperties` of its list. */
+/** The tag of an edge that has properties of its own. */
 export const notShared = 1;
 /** So a type whose edges all differ leaves tags for other types. */
 const sharedPerTypeMax = 64;
@@ -25,8 +25,8 @@ export class SharedProperties {
     return this.#byTag[tag];
   }
 
-  tagOf(edge: Pick<Association, 'type' | 'properties'>): number {
-    const text = propertiesJson(edge);
+  /** `text`: the JSON of its properties. */
+  tagOf(edge: Pick<Association, 'type' | 'properties'>, text: string): number {
     if (text === '{}') return 0;
     if (text.length > sharedLengthMax) return notShared;
     const tags = this.#tags.get(edge.type) ?? new Map<string, number>();
@@ -38,34 +38,7 @@ export class SharedProperties {
   }
 }
 
-/** Large properties are held as JSON. */
-type HeldProperties = Properties | string;
-
-/** The other properties of the edges of one list. Their size is kept, because it is asked for with every change of the list. */
-export class OwnProperties {
-  readonly #ofEdges = new Map<EntityId, HeldProperties>();
-  bytes = 0;
-
-  get(to: EntityId): HeldProperties | undefined {
-    return this.#ofEdges.get(to);
-  }
-
-  set(edge: Pick<Association, 'to' | 'properties'>): void {
-    const [to, properties] = [edge.to, unparsedProperties(edge) ?? edge.properties];
-    this.delete(to);
-    this.#ofEdges.set(to, properties);
-    this.bytes += bytesOf(properties);
-  }
-
-  delete(to: EntityId): void {
-    const properties = this.#ofEdges.get(to);
-    if (properties === undefined) return;
-    this.#ofEdges.delete(to);
-    this.bytes -= bytesOf(properties);
-  }
-}
-
-/** The properties, and their entry in the Map. */
-function bytesOf(properties: HeldProperties): number {
-  return 40 + (typeof properties === 'string' ? textBytes(properties) : propertiesBytes(properties));
+/** The other properties of edges, as JSON. Large ones are returned as that, since they are parsed only when they are read. */
+export function ownProperties(): ParsedTexts<Properties | string> {
+  return new ParsedTexts((json) => (json.length > eagerCharactersMax ? json : (JSON.parse(json) as Properties)));
 }

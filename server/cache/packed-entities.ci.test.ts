@@ -2,6 +2,8 @@ import { expect, test, vi } from 'vitest';
 import * as fc from 'fast-check';
 import type { Entity, Properties } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { StoredJson } from '#server/graph/payload/large-properties.ts';
+import { stepsFor } from '#server/graph/query/steps.ts';
 import { PackedEntities } from './packed-entities.ts';
 
 function person(id: number, properties: Properties = { name: `Person ${id}` }): Entity {
@@ -70,6 +72,18 @@ test('the properties of a large entity are parsed once, when they are first read
   entities.remove(position);
   for (const copy of [{ ...found }, structuredClone(found)]) expect(copy).toStrictEqual(large);
   expect(Math.floor(parsedCharacters() / JSON.stringify(large.properties).length)).toBe(1);
+});
+
+test('an entity with a long text is not copied when it is read, and stays true after its removal', () => {
+  const entities = new PackedEntities();
+  const long = person(1, { text: `é😀\ud83d${'line\n'.repeat(20_000)}` });
+  const position = entities.add(long);
+  using toString = vi.spyOn(StoredJson.prototype, 'toString');
+  const found = entities.get(position);
+  expect([stepsFor(found) > 500, entities.bytes(position) > 200_000, toString.mock.calls]).toEqual([true, true, []]);
+  entities.remove(position);
+  expect(entities.get(entities.add(person(2, { text: 'x'.repeat(2_000) }))).properties['text']).toHaveLength(2_000);
+  expect({ ...found }).toStrictEqual(long);
 });
 
 test('any entity comes back from its text, also when there are more sets of names than layouts', () => {

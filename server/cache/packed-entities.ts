@@ -1,50 +1,47 @@
+import { bound } from '#server/graph/bound.ts';
 import type { Entity, Properties } from '#server/graph/entity.ts';
-import { textBytes } from '#server/graph/heap-bytes.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
-import { eagerCharactersMax, noProperties, propertiesJson } from '#server/graph/payload/large-properties.ts';
-import { unparsedProperties, withProperties } from '#server/graph/payload/large-properties.ts';
-import { PackedValues, packValues, withFirstNumber } from './packed-values.ts';
-import type { PageReader, PageWriter } from './record-page.ts';
 import { interned } from '#server/graph/interned.ts';
-import { ValuePool } from './value-pool.ts';
+import { propertiesBytesMax } from '#server/graph/limits.ts';
+import { eagerCharactersMax, noProperties, propertiesJson } from '#server/graph/payload/large-properties.ts';
+import { StoredJson, unparsedLength } from '#server/graph/payload/large-properties.ts';
+import { withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
+import { firstNumber, PackedValues, packValues, withFirstNumber } from './packed-values.ts';
+import { ParsedTexts } from './parsed-texts.ts';
+import type { PageReader, PageWriter } from './record-page.ts';
 
-/** How many entities that are read often are held as objects as well: a power of two, one for about this many bytes of the cache. */
-const objects = { min: 16_384, max: 65_536, cacheBytesEach: 8_192 };
-/** The same for those that were added or read last. Most are displaced while they are young, which costs the garbage collector nothing. */
-const recentObjects = 1_024;
-/** Longer texts are parsed at each read, so that the objects have a bound in bytes: 2 KB each, though 250 bytes are usual. */
-const objectTextMax = 1_024;
+/** Reading an entity copies its text, up to this length. Only long texts make one longer, and a page of those could fill the heap. */
+const copiedLengthMax = bound(propertiesBytesMax, { small: 1_500 });
+/** The objects of a `StoredJson`, and its entry in a Map. */
+const storedJsonBytes = 300;
+/** Enough to read a type whose name has up to half as many characters. */
+const typeLengthUsual = 128;
 
-/**
- * Entities, each found by a number, its position. They are held as texts: for the garbage collector a text is one object without references, where
- * an entity is about ten. A million cached entities would otherwise stop a node for longer than an election timeout. Some entities are
- * held as objects, too, and are not parsed.
- */
+/** Entities, each found by a number, its position. They are held as texts outside the heap, and some also as objects. */
 export class PackedEntities {
-  readonly #texts = new ValuePool<string>();
   readonly #codec = new EntityTexts();
-  readonly #recent = new EntityObjects(recentObjects);
-  readonly #frequent: EntityObjects;
-  /** The positions that were parsed last, by their low bits. An entity that is parsed again counts as frequent, so a scan displaces none of those. */
-  readonly #parsed: Int32Array;
+  readonly #entities: ParsedTexts<Entity>;
+  /** The properties of the entities that are too long to copy. Their texts have none. */
+  readonly #long = new Map<number, StoredJson>();
   readonly #counts = new Map<EntityType, number>();
 
   constructor(cacheBytes = 0) {
-    const wanted = Math.min(objects.max, Math.max(objects.min, cacheBytes / objects.cacheBytesEach));
-    const length = 2 ** Math.floor(Math.log2(wanted));
-    this.#frequent = new EntityObjects(length);
-    this.#parsed = new Int32Array(length).fill(-1);
+    this.#entities = new ParsedTexts((text, position) => {
+      const entity = this.#codec.entityOf(text);
+      const long = this.#long.get(position);
+      return long === undefined ? entity : withProperties(entity, long);
+    }, cacheBytes);
   }
 
   add(entity: Entity): number {
     const text = this.#codec.textOf(entity);
-    const position = this.#addText(text, entity.type);
-    if (text.length <= objectTextMax) this.#recent.set(position, entity);
-    return position;
+    this.#count(entity.type, 1);
+    return text.length > copiedLengthMax ? this.#addLong(entity) : this.#entities.add(text, entity);
   }
 
   write(position: number, page: PageWriter): void {
-    this.#codec.write(this.#texts.get(position), page);
+    const text = this.#long.has(position) ? this.#codec.textOf(this.get(position)) : this.#entities.texts.get(position);
+    this.#codec.write(text, page);
   }
 
   /** Returns a function that adds the next entity of the page, and returns its position. */
@@ -52,17 +49,22 @@ export class PackedEntities {
     const nextText = this.#codec.reading(page);
     return () => {
       const text = nextText();
-      return this.#addText(text, this.#codec.typeOf(text));
+      this.#count(this.#codec.typeOf(text), 1);
+      return text.length > copiedLengthMax ? this.#addLong(this.#codec.entityOf(text)) : this.#entities.add(text);
     };
   }
 
   get(position: number): Entity {
-    return this.#frequent.get(position) ?? this.#recent.get(position) ?? this.#parse(position);
+    return this.#entities.get(position);
   }
 
   /** Without parsing the entity. */
   typeAt(position: number): EntityType {
-    return this.#codec.typeOf(this.#texts.get(position));
+    const { texts } = this.#entities;
+    const ofLayout = this.#codec.typeOfLayout(firstNumber((nth) => texts.byteAt(position, nth)));
+    if (ofLayout !== undefined) return ofLayout;
+    const type = this.#codec.typeOf(texts.get(position, typeLengthUsual));
+    return type.length < typeLengthUsual / 2 ? type : this.#codec.typeOf(texts.get(position));
   }
 
   countOf(type: EntityType): number {
@@ -70,70 +72,30 @@ export class PackedEntities {
   }
 
   remove(position: number): void {
-    const type = this.typeAt(position);
-    this.#counts.set(type, this.countOf(type) - 1);
-    this.#texts.remove(position);
-    this.#recent.delete(position);
-    this.#frequent.delete(position);
+    this.#count(this.typeAt(position), -1);
+    this.#entities.remove(position);
+    if (this.#long.size > 0) this.#long.delete(position);
   }
 
   bytes(position: number): number {
-    return textBytes(this.#texts.get(position));
+    const long = this.#long.size === 0 ? undefined : this.#long.get(position);
+    return this.#entities.texts.bytes(position) + (long === undefined ? 0 : storedJsonBytes + long.byteLength);
   }
 
   clear(): void {
-    this.#texts.clear();
+    this.#entities.clear();
+    this.#long.clear();
     this.#counts.clear();
-    this.#recent.clear();
-    this.#frequent.clear();
   }
 
-  #addText(text: string, type: EntityType): number {
-    this.#counts.set(type, this.countOf(type) + 1);
-    return this.#texts.add(text);
+  #count(type: EntityType, change: 1 | -1): void {
+    this.#counts.set(type, this.countOf(type) + change);
   }
 
-  #parse(position: number): Entity {
-    const text = this.#texts.get(position);
-    const entity = this.#codec.entityOf(text);
-    const slot = position & (this.#parsed.length - 1);
-    if (text.length <= objectTextMax)
-      (this.#parsed[slot] === position ? this.#frequent : this.#recent).set(position, entity);
-    this.#parsed[slot] = position;
-    return entity;
-  }
-}
-
-/** Entities by the low bits of their positions. Each displaces the one that has its slot. */
-class EntityObjects {
-  readonly #entities: (Entity | null)[];
-  readonly #positions: Int32Array;
-  readonly #mask: number;
-
-  /** `length`: a power of two. */
-  constructor(length: number) {
-    this.#entities = Array.from({ length }, () => null);
-    this.#positions = new Int32Array(length).fill(-1);
-    this.#mask = length - 1;
-  }
-
-  get(position: number): Entity | null {
-    const slot = position & this.#mask;
-    return this.#positions[slot] === position ? (this.#entities[slot] ?? null) : null;
-  }
-
-  set(position: number, entity: Entity | null): void {
-    const slot = position & this.#mask;
-    this.#entities[slot] = entity;
-    this.#positions[slot] = position;
-  }
-
-  delete(position: number): void {
-    if (this.get(position) !== null) this.set(position, null);
-  }
-
-  clear(): void {
-    this.#entities.fill(null);
+  #addLong(entity: Entity): number {
+    const position = this.#entities.add(this.#codec.textOf(withoutProperties(entity)));
+    this.#long.set(position, new StoredJson(propertiesJson(entity)));
+    return position;
   }
 }
 
@@ -165,7 +127,7 @@ class EntityTexts {
   textOf(entity: Entity): string {
     const { id, type, createdAt, updatedAt, version, deletingKey } = entity;
     const fields = [id, createdAt, updatedAt - createdAt, version];
-    const isPlain = deletingKey === null && unparsedProperties(entity) === undefined;
+    const isPlain = deletingKey === null && unparsedLength(entity) === 0;
     const layout = isPlain ? this.#layoutOf(type, Object.keys(entity.properties)) : null;
     if (layout !== null) {
       const text = packValues([layout.number, ...fields, ...Object.values(entity.properties)]);
@@ -215,9 +177,13 @@ class EntityTexts {
     return withProperties(entity, values.nextString());
   }
 
+  typeOfLayout(number: number): EntityType | undefined {
+    return number === noLayout ? undefined : this.#layouts[number - 1]?.type;
+  }
+
   typeOf(text: string): EntityType {
     const values = new PackedValues(text);
-    return this.#layouts[values.nextNumber() - 1]?.type ?? values.nextString();
+    return this.typeOfLayout(values.nextNumber()) ?? values.nextString();
   }
 
   /** The layout that entities with these property names share. Null if the type has too many layouts, or the names are too long. */

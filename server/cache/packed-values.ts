@@ -21,6 +21,17 @@ export function packValues(values: readonly JsonValue[]): string {
   return parts.join('');
 }
 
+/** The first value, a whole number, of a text whose characters `byteAt` returns. */
+export function firstNumber(byteAt: (nth: number) => number): number {
+  let byte = byteAt(0);
+  let number = (byte % hasMore) >> 2;
+  for (let nth = 1, scale = hasMore / kindCount; byte >= hasMore; nth++, scale *= hasMore) {
+    byte = byteAt(nth);
+    number += (byte % hasMore) * scale;
+  }
+  return number;
+}
+
 /** The same values, with another whole number in place of the first. */
 export function withFirstNumber(text: string, number: number): string {
   let end = 1;

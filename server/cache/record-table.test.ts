@@ -38,6 +38,16 @@ test('it finds what a Map would find, through every growth, removal and reuse', 
   fc.assert(property, { numRuns: scaled(100) });
 });
 
+test.each([0, 300_000])('the index is split into parts and loses no record, when %i are expected', (expected) => {
+  const table = new RecordTable(() => '');
+  table.reserve(expected);
+  const ids = Array.from({ length: 200_000 }, (_, nth) => nth * 4_096 + (nth % 3));
+  for (const each of ids) table.add(0, each, 0);
+  for (let record = 0; record < ids.length; record += 2) table.hide(record);
+  expect(ids.filter((each, record) => table.find(0, each) !== (record % 2 === 0 ? -1 : record))).toEqual([]);
+  expect([...table.records()]).toHaveLength(ids.length / 2);
+});
+
 test('keys of different types and kinds with the same numbers are different records', () => {
   const table = new RecordTable(() => '');
   const codes = [codeOf(recordKinds.count, 0), codeOf(recordKinds.count, 1), codeOf(recordKinds.list, 0)];

@@ -1,12 +1,13 @@
+import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
 import { mix } from '#server/graph/mix.ts';
+import { noAddress, type Addresses } from './slabs.ts';
 
 /** The kind of a record, in the low bits of its code. The number of its type is in the high bits. */
 export const recordKinds = { entity: 0, unique: 1, association: 2, count: 3, list: 4 } as const;
 const kindMask = 7;
 
 const marksBits = 8;
-const marksMask = 255;
 /** The marks of a record, as bits. The lowest three bits count its uses, for eviction. */
 export const usesMask = 7;
 export const marks = {
@@ -21,56 +22,82 @@ export const marks = {
   tracked: 128,
 } as const;
 
+/** The highest bit of a state says that `second` is the address of a block. */
+const hasBlock = 1 << 31;
+
+/** A record has `first`, `second` and its state side by side, so that one cache line of the processor nearly always has all. In bytes. */
+const secondAt = 8;
+const stateAt = 16;
+const rowBytes = 20;
+/** The table grows by chunks of 2 to the power of this many records, so it never copies more than one. */
+const chunkBits = bound(15, { small: 7 });
+const recordsPerChunk = 1 << chunkBits;
+const chunkMask = recordsPerChunk - 1;
 const recordsAtFirst = 64;
-/** This table is there to save memory, so it grows by a fifth instead of doubling. */
-const growth = 1.2;
-/** A table that would grow by less reserves nothing, since that rebuilds all of its index at once. */
-const reservedGrowthMin = 8;
-/** The index has parts that grow one by one. Building all of it again would stop a node with millions of records for half a second. */
-const indexParts = 64;
+/** The first chunk begins small, and grows by this factor. */
+const growth = 1.25;
+const noChunk = new DataView(new ArrayBuffer(0));
+
+/** A part of the index that needs more slots is split. So building one again takes a few milliseconds, however many records there are. */
+const partSlotsMax = bound(32_768, { small: 16 });
+/** The low bits of a hash choose its part, and the high bits its slot. More than 2¹⁶ parts would leave too few for that. */
+const depthMax = 16;
 const slotsAtFirst = 8;
 const indexLoadMax = 0.75;
-const indexLoadAfterGrowth = 0.58;
-/** An entry of the index: the record in the high bits, a tag of its hash in the low bits. The tag is odd, so an entry is never 0. */
-const tagBits = 8;
-const tagMask = 255;
+/** It differs between the parts, so that they do not all grow at the same time. */
+const indexLoadAfterGrowth = { least: 0.54, spread: 0.08 };
+/** While records are expected, a part grows by up to this factor at once. */
+const reservedGrowthMax = 4;
 /** How many records an entry of the index can tell apart. The owner evicts before that many are in use. */
-export const recordNumbers = 2 ** (32 - tagBits);
+export const recordNumbers = 2 ** 31 - 1;
 const twoToMinus32 = 2 ** -32;
 
-/** The bytes of a record in the columns, with its share of the index, of a queue, and of what growth leaves unused on average. */
+/** The bytes of a record in its chunk, with its share of the index, of a queue, and of what growth leaves unused on average. */
 export const recordBytes = 32;
 
+/** A part of the index: a hash table with linear probing, in the order of the hashes. */
+interface IndexPart {
+  /** An entry has its record plus 1 in the bits of `recordMask`. The other bits are a tag of the hash, which rules out most records unread. 0: free. */
+  readonly slots: Int32Array;
+  readonly recordMask: number;
+  /** The part has the hashes whose `routeOf` ends in these `depth` bits. */
+  readonly route: number;
+  readonly depth: number;
+  size: number;
+}
+
+const noPart = newPart({ route: 0, depth: 0, slots: 1, records: 0 });
+
 /**
- * Small records in columns of typed arrays, found by an open-addressing index. An object and a Map entry for each would take six times the
- * memory, and the garbage collector would have to traverse them. A record is a number: its position in the columns.
+ * Small records in large buffers, found by an open-addressing index. An object and a Map entry for each would take six times the
+ * memory, and the garbage collector would have to traverse them. A record is a number: its position in the table.
  *
  * The meaning of `first` and `second` depends on the kind:
  * - entity: the id; the position of its value
  * - unique key: the id or 0; the position of its text
- * - association: from; to
+ * - association: from; to, or the address of the edge if it exists
  * - count: from; the count
- * - list: from; the position of its edges
+ * - list: from; the address of its edges
  * A position of -1 means that there is no value.
  */
-export class RecordTable {
-  /** `first` and `second` of each record side by side, so that both are in one cache line of the processor. */
-  #keys = new Float64Array(2 * recordsAtFirst);
-  /** The code in the high bits, the marks in the low bits. */
-  #states = new Uint32Array(recordsAtFirst);
+export class RecordTable implements Addresses {
+  #chunks: DataView[] = [];
+  /** By the low bits of `routeOf`. A part with a lower depth is there several times (extendible hashing). */
+  #directory = [newPart({ route: 0, depth: 0, slots: slotsAtFirst, records: 0 })];
   readonly #textOf: (position: number) => string;
-  /** Each slot has a record and a tag, or 0. Linear probing, in the order of the hashes. The tag rules out most other records unread. */
-  readonly #parts = Array.from({ length: indexParts }, () => new Uint32Array(slotsAtFirst));
-  /** The records in each part of the index. */
-  readonly #partSizes = new Uint32Array(indexParts);
+  readonly #endOf: (record: number) => number;
   #found = 0;
   /** How many record numbers have been given out. Higher ones were never used. */
   #used = 0;
   /** The first of a chain of free records, linked by `first`; -1: none. */
   #free = -1;
+  /** See `reserve`. */
+  #expected = 0;
 
-  constructor(textOf: (position: number) => string) {
+  /** `endOf`: the `to` of an association that has a block. */
+  constructor(textOf: (position: number) => string, endOf: (record: number) => number = () => 0) {
     this.#textOf = textOf;
+    this.#endOf = endOf;
   }
 
   get size(): number {
@@ -83,132 +110,160 @@ export class RecordTable {
   }
 
   codeOf(record: number): number {
-    return (this.#states[record] ?? 0) >>> marksBits;
+    return codeIn(this.#stateOf(record));
   }
 
   firstOf(record: number): number {
-    return this.#keys[2 * record] ?? 0;
+    return this.#chunkOf(record).getFloat64(startOf(record), true);
   }
 
   secondOf(record: number): number {
-    return this.#keys[2 * record + 1] ?? 0;
+    return this.#chunkOf(record).getFloat64(startOf(record) + secondAt, true);
+  }
+
+  /** The `to` of an association. */
+  toOf(record: number): number {
+    return this.#stateOf(record) < 0 ? this.#endOf(record) : this.secondOf(record);
   }
 
   marksOf(record: number): number {
-    return (this.#states[record] ?? 0) & marksMask;
+    return this.#chunks[record >> chunkBits]?.getUint8((record & chunkMask) * rowBytes + stateAt) ?? 0;
+  }
+
+  addressOf(record: number): number {
+    const chunk = this.#chunkOf(record);
+    const start = startOf(record);
+    return chunk.getInt32(start + stateAt, true) < 0 ? chunk.getFloat64(start + secondAt, true) : noAddress;
   }
 
   /** Only for a unique key, which is found by its text instead. */
   setFirst(record: number, first: number): void {
-    this.#keys[2 * record] = first;
+    this.#chunkOf(record).setFloat64(startOf(record), first, true);
   }
 
-  /** For every kind but an association, which is found by it. */
+  /** An association is found by it, so it may only get back its `to`. */
   setSecond(record: number, second: number): void {
-    this.#keys[2 * record + 1] = second;
+    this.#chunkOf(record).setFloat64(startOf(record) + secondAt, second, true);
+  }
+
+  setAddress(record: number, address: number): void {
+    const state = this.#stateOf(record);
+    this.#setState(record, address === noAddress ? state & ~hasBlock : state | hasBlock);
+    this.setSecond(record, address);
   }
 
   setMarks(record: number, marks: number): void {
-    this.#states[record] = ((this.#states[record] ?? 0) & ~marksMask) | marks;
+    this.#chunks[record >> chunkBits]?.setUint8((record & chunkMask) * rowBytes + stateAt, marks);
   }
 
   /** Finds an entity, a count or a list; with `second`, an association. -1: none. */
   find(code: number, first: number, second = 0): number {
     const hash = hashOf(code, first, second);
-    const index = this.#indexOf(hash);
-    const tag = hash & tagMask;
-    let slot = homeOf(hash, index.length);
-    for (;;) {
-      const entry = index[slot] ?? 0;
+    const { slots, recordMask } = this.#partOf(hash);
+    const tag = tagOf(hash);
+    for (let slot = homeOf(hash, slots.length); ; slot = slot + 1 === slots.length ? 0 : slot + 1) {
+      const entry = slots[slot] ?? 0;
       if (entry === 0) return -1;
-      if ((entry & tagMask) === tag) {
-        const record = entry >>> tagBits;
-        const isSame = this.#keys[2 * record] === first && (second === 0 || this.#keys[2 * record + 1] === second);
-        if (isSame && (this.#states[record] ?? 0) >>> marksBits === code) return record;
-      }
-      slot = slot + 1 === index.length ? 0 : slot + 1;
+      if (((entry ^ tag) & ~recordMask) !== 0) continue;
+      const record = (entry & recordMask) - 1;
+      const chunk = this.#chunkOf(record);
+      const start = startOf(record);
+      if (chunk.getFloat64(start, true) !== first) continue;
+      if (codeIn(chunk.getInt32(start + stateAt, true)) !== code) continue;
+      if (second === 0 || this.toOf(record) === second) return record;
     }
   }
 
   /** Finds a unique key; -1: none. */
   findText(code: number, text: string): number {
     const hash = hashOfText(code, text);
-    const index = this.#indexOf(hash);
-    let slot = homeOf(hash, index.length);
-    for (;;) {
-      const entry = index[slot] ?? 0;
+    const { slots, recordMask } = this.#partOf(hash);
+    const tag = tagOf(hash);
+    for (let slot = homeOf(hash, slots.length); ; slot = slot + 1 === slots.length ? 0 : slot + 1) {
+      const entry = slots[slot] ?? 0;
       if (entry === 0) return -1;
-      const record = entry >>> tagBits;
-      const isCandidate = (entry & tagMask) === (hash & tagMask) && this.codeOf(record) === code;
+      const record = (entry & recordMask) - 1;
+      const isCandidate = ((entry ^ tag) & ~recordMask) === 0 && this.codeOf(record) === code;
       if (isCandidate && this.#textOf(this.secondOf(record)) === text) return record;
-      slot = slot + 1 === index.length ? 0 : slot + 1;
     }
   }
 
   /** Adds a record, which can be found from now on. There must not be one with the same key. */
   add(code: number, first: number, second: number): number {
     const record = this.#take();
-    this.#states[record] = code << marksBits;
-    this.#keys[2 * record] = first;
-    this.#keys[2 * record + 1] = second;
+    this.#setState(record, code << marksBits);
+    this.setFirst(record, first);
+    this.setSecond(record, second);
     const hash = this.hash(record);
-    const size = this.#count(hash, 1);
-    if (size > this.#indexOf(hash).length * indexLoadMax) this.#rebuildIndex(partOf(hash), size);
-    this.#insert(record, hash);
+    const part = this.#partOf(hash);
+    if (part.size + 1 > part.slots.length * indexLoadMax || record >= part.recordMask) this.#rebuild(part);
+    insert(this.#partOf(hash), record, hash);
+    this.#found += 1;
     return record;
   }
 
-  /** Makes room for this many records at once, which takes a fraction of the time that growing does. */
+  /** Expects this many records. The index grows in larger steps until it has them, which takes a third of the time. */
   reserve(records: number): void {
-    if (records < reservedGrowthMin * this.#states.length) return;
-    this.#grow(records);
-    for (const [part, size] of this.#partSizes.entries())
-      this.#rebuildIndex(part, Math.max(size, records / indexParts));
+    this.#expected = records;
   }
 
   /** Removes a record from the index. Its number stays taken until it is freed. */
   hide(record: number): void {
     const hash = this.hash(record);
-    const index = this.#indexOf(hash);
-    let slot = homeOf(hash, index.length);
-    while ((index[slot] ?? 0) >>> tagBits !== record) {
-      assert(index[slot] !== 0, `record ${record} is not in the index`);
-      slot = slot + 1 === index.length ? 0 : slot + 1;
+    const part = this.#partOf(hash);
+    const { slots, recordMask } = part;
+    let slot = homeOf(hash, slots.length);
+    while (((slots[slot] ?? 0) & recordMask) !== record + 1) {
+      assert(slots[slot] !== 0, 'a record is hidden that is not in the index');
+      slot = slot + 1 === slots.length ? 0 : slot + 1;
     }
-    this.#closeGap(index, slot);
-    this.#count(hash, -1);
+    this.#closeGap(part, slot);
+    part.size -= 1;
+    this.#found -= 1;
   }
 
   free(record: number): void {
-    this.#keys[2 * record] = this.#free;
+    this.setFirst(record, this.#free);
     this.#free = record;
   }
 
   /** A signed hash of 32 bits that depends only on the key. */
   hash(record: number): number {
     const code = this.codeOf(record);
-    const first = this.firstOf(record);
-    const second = this.secondOf(record);
     switch (code & kindMask) {
       case recordKinds.unique:
-        return hashOfText(code, this.#textOf(second));
+        return hashOfText(code, this.#textOf(this.secondOf(record)));
       case recordKinds.association:
-        return hashOf(code, first, second);
+        return hashOf(code, this.firstOf(record), this.toOf(record));
       default:
-        return hashOf(code, first, 0);
+        return hashOf(code, this.firstOf(record), 0);
     }
   }
 
   *records(): Generator<number> {
-    for (const index of this.#parts) for (const entry of index) if (entry > 0) yield entry >>> tagBits;
+    for (const { slots, recordMask } of new Set(this.#directory))
+      for (const entry of slots) if (entry !== 0) yield (entry & recordMask) - 1;
   }
 
+  /** The chunks stay, since the cache is usually filled again. */
   clear(): void {
     this.#used = 0;
     this.#free = -1;
     this.#found = 0;
-    this.#partSizes.fill(0);
-    for (const index of this.#parts) index.fill(0);
+    this.#expected = 0;
+    this.#directory = [newPart({ route: 0, depth: 0, slots: slotsAtFirst, records: 0 })];
+  }
+
+  #chunkOf(record: number): DataView {
+    return this.#chunks[record >> chunkBits] ?? noChunk;
+  }
+
+  #stateOf(record: number): number {
+    return this.#chunkOf(record).getInt32(startOf(record) + stateAt, true);
+  }
+
+  #setState(record: number, state: number): void {
+    this.#chunkOf(record).setInt32(startOf(record) + stateAt, state, true);
   }
 
   #take(): number {
@@ -217,66 +272,95 @@ export class RecordTable {
       this.#free = this.firstOf(record);
       return record;
     }
-    assert(this.#used < recordNumbers, `${this.#used} records are in use`);
-    if (this.#used === this.#states.length) this.#grow(this.#used * growth);
+    const record = this.#used;
+    assert(record < recordNumbers, 'all record numbers are in use');
+    const chunk = this.#chunkOf(record);
+    if (startOf(record) === chunk.byteLength) {
+      const records = Math.min(recordsPerChunk, Math.max(recordsAtFirst, Math.ceil(record * growth)));
+      const bytes = new Uint8Array(records * rowBytes);
+      bytes.set(new Uint8Array(chunk.buffer));
+      this.#chunks[record >> chunkBits] = new DataView(bytes.buffer);
+    }
     this.#used += 1;
-    return this.#used - 1;
+    return record;
   }
 
-  #grow(records: number): void {
-    const length = Math.ceil(records);
-    const states = new Uint32Array(length);
-    states.set(this.#states);
-    this.#states = states;
-    const keys = new Float64Array(2 * length);
-    keys.set(this.#keys);
-    this.#keys = keys;
+  #partOf(hash: number): IndexPart {
+    return this.#directory[routeOf(hash) & (this.#directory.length - 1)] ?? noPart;
   }
 
-  /** The part of the index for this hash. */
-  #indexOf(hash: number): Uint32Array {
-    const index = this.#parts[partOf(hash)];
-    assert(index !== undefined, 'every hash has a part of the index');
-    return index;
-  }
-
-  /** Returns the new size of the part. */
-  #count(hash: number, change: 1 | -1): number {
-    const part = partOf(hash);
-    this.#found += change;
-    return (this.#partSizes[part] = (this.#partSizes[part] ?? 0) + change);
-  }
-
-  #rebuildIndex(part: number, size: number): void {
-    const before = this.#parts[part] ?? [];
-    this.#parts[part] = new Uint32Array(Math.ceil(size / indexLoadAfterGrowth) + 1);
-    for (const entry of before) if (entry > 0) this.#insert(entry >>> tagBits, this.hash(entry >>> tagBits));
-  }
-
-  #insert(record: number, hash: number): void {
-    const index = this.#indexOf(hash);
-    let slot = homeOf(hash, index.length);
-    while (index[slot] !== 0) slot = slot + 1 === index.length ? 0 : slot + 1;
-    index[slot] = ((record << tagBits) | (hash & tagMask)) >>> 0;
+  /** Replaces a part by a larger one, or by several. Each has room for one more record. */
+  #rebuild(part: IndexPart): void {
+    const records = recordsIn(part);
+    // The processor overlaps its waits for the records only if a loop does little else.
+    const hashes = records.map((record) => this.codeOf(record));
+    for (let nth = 0; nth < records.length; nth++) hashes[nth] = this.hash(records[nth] ?? 0);
+    const expected = Math.min(reservedGrowthMax * part.size, this.#expected / 2 ** part.depth);
+    const factor = Math.max(1, expected / Math.max(1, part.size));
+    const { least, spread } = indexLoadAfterGrowth;
+    const slotsFor = (size: number, route: number): number =>
+      Math.ceil(((size + 1) * factor) / (least + spread * (mix(route) >>> 0) * twoToMinus32)) + 1;
+    let { depth } = part;
+    while (depth < depthMax && slotsFor(part.size, part.route) > partSlotsMax * 2 ** (depth - part.depth)) depth += 1;
+    while (this.#directory.length < 2 ** depth) this.#directory = this.#directory.concat(this.#directory);
+    for (let route = part.route; route < 2 ** depth; route += 2 ** part.depth) {
+      let size = 0;
+      for (const hash of hashes) if ((routeOf(hash) & ((1 << depth) - 1)) === route) size += 1;
+      const next = newPart({ route, depth, slots: slotsFor(size, route), records: this.#used * factor });
+      for (let at = route; at < this.#directory.length; at += 2 ** depth) this.#directory[at] = next;
+    }
+    for (let nth = 0; nth < records.length; nth++)
+      insert(this.#partOf(hashes[nth] ?? 0), records[nth] ?? 0, hashes[nth] ?? 0);
   }
 
   /** Moves later entries of the run into the gap. So no search ends too early, and no tombstones accumulate. */
-  #closeGap(index: Uint32Array, start: number): void {
+  #closeGap({ slots, recordMask }: IndexPart, start: number): void {
     let gap = start;
     let slot = start;
     for (;;) {
-      slot = slot + 1 === index.length ? 0 : slot + 1;
-      const entry = index[slot] ?? 0;
+      slot = slot + 1 === slots.length ? 0 : slot + 1;
+      const entry = slots[slot] ?? 0;
       if (entry === 0) break;
-      const home = homeOf(this.hash(entry >>> tagBits), index.length);
+      const home = homeOf(this.hash((entry & recordMask) - 1), slots.length);
       // An entry may move only if its home is not between the gap (exclusive) and its present slot, counted in a circle.
       const stays = gap < slot ? home > gap && home <= slot : home > gap || home <= slot;
       if (stays) continue;
-      index[gap] = entry;
+      slots[gap] = entry;
       gap = slot;
     }
-    index[gap] = 0;
+    slots[gap] = 0;
   }
+}
+
+/** `records`: how many the whole table has. The entries can tell at least twice as many apart, and the bits that this leaves are for the tag. */
+function newPart(options: { route: number; depth: number; slots: number; records: number }): IndexPart {
+  const { route, depth, slots, records } = options;
+  const recordMask = Math.min(recordNumbers, 2 ** Math.ceil(Math.log2(2 * records + 2)) - 1) | 0;
+  return { slots: new Int32Array(slots), recordMask, route, depth, size: 0 };
+}
+
+function recordsIn({ slots, recordMask, size }: IndexPart): Int32Array {
+  const records = new Int32Array(size);
+  for (let slot = 0, nth = 0; slot < slots.length; slot++)
+    if (slots[slot] !== 0) records[nth++] = ((slots[slot] ?? 0) & recordMask) - 1;
+  return records;
+}
+
+function insert(part: IndexPart, record: number, hash: number): void {
+  const { slots, recordMask } = part;
+  let slot = homeOf(hash, slots.length);
+  while (slots[slot] !== 0) slot = slot + 1 === slots.length ? 0 : slot + 1;
+  slots[slot] = (tagOf(hash) & ~recordMask) | (record + 1);
+  part.size += 1;
+}
+
+/** Where a record begins in its chunk, in bytes. */
+function startOf(record: number): number {
+  return (record & chunkMask) * rowBytes;
+}
+
+function codeIn(state: number): number {
+  return (state & ~hasBlock) >> marksBits;
 }
 
 export function codeOf(kind: number, typeNumber: number): number {
@@ -291,13 +375,18 @@ export function typeNumberOf(code: number): number {
   return code >>> 3;
 }
 
-/** By the bits between those of the tag and those that choose the slot. */
-function partOf(hash: number): number {
-  return (hash >>> tagBits) & (indexParts - 1);
+/** The lowest bit of a hash is always set. */
+function routeOf(hash: number): number {
+  return hash >>> 1;
+}
+
+/** Its high bits depend on all bits of the hash, so they differ between the neighbours in a part. */
+function tagOf(hash: number): number {
+  return Math.imul(hash, 0x9e37_79b1);
 }
 
 function homeOf(hash: number, length: number): number {
-  return ((hash >>> 0) * twoToMinus32 * length) | 0;
+  return Math.imul(hash >>> 16, length) >>> 16;
 }
 
 /** Similar to MurmurHash. Ids are close to each other, and their hashes must be spread. */
@@ -311,7 +400,7 @@ function hashOf(code: number, first: number, second: number): number {
   return entryOf(hash);
 }
 
-/** The lowest bit is set, so that an entry of the index is never 0. The result is signed, so that V8 need not box it. */
+/** The lowest bit is set, so that a hash is never 0. The result is signed, so that V8 need not box it. */
 function entryOf(hash: number): number {
   return mix(hash) | 1;
 }

@@ -1,3 +1,4 @@
+import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
 import { marks, recordNumbers, usesMask, type RecordTable } from './record-table.ts';
 
@@ -14,8 +15,10 @@ const expendableShare = 1 / 16;
 const sweptPerDeath = 8;
 
 const lengthAtFirst = 64;
-const queueGrowth = 1.1;
+const recordsPerChunk = bound(4_096, { small: 4 });
 const ghostGrowth = 1.25;
+/** A ghost list that grows keeps the hashes of this many slots, so that growing takes a few milliseconds at most. */
+const keptGhostsMax = 2 ** 20;
 
 /** The owner of the records, which keeps their values. */
 export interface Evicted {
@@ -240,62 +243,66 @@ export class S3Fifo {
   }
 }
 
-/** A first-in, first-out queue of record numbers, in a ring buffer that grows by a tenth. */
+/** A first-in, first-out queue of record numbers. It is held in chunks, so that it never has to be copied. */
 class RecordQueue {
-  #ring = new Uint32Array(lengthAtFirst);
+  #chunks: Int32Array[] = [];
+  /** The chunk that was emptied last. */
+  #spare: Int32Array | undefined;
+  /** Where the first record is in the first chunk. */
   #head = 0;
   size = 0;
 
   push(record: number): void {
-    if (this.size === this.#ring.length) this.#grow();
-    const position = this.#head + this.size;
-    this.#ring[position < this.#ring.length ? position : position - this.#ring.length] = record;
-    this.size += 1;
+    if (this.#head + this.size === this.#chunks.length * recordsPerChunk) {
+      this.#chunks.push(this.#spare ?? new Int32Array(recordsPerChunk));
+      this.#spare = undefined;
+    }
+    this.#set(this.size++, record);
   }
 
   shift(): number {
     assert(this.size > 0, 'the queue is empty');
-    const record = this.#ring[this.#head] ?? 0;
-    this.#head = this.#head + 1 === this.#ring.length ? 0 : this.#head + 1;
+    const record = this.#at(0);
+    this.#head = (this.#head + 1) % recordsPerChunk;
+    if (this.#head === 0) this.#spare = this.#chunks.shift();
     this.size -= 1;
     return record;
   }
 
   /** A counting sort, which takes some milliseconds for a million records. */
   sort(ranks: number, rankOf: (record: number) => number): void {
-    const { length } = this.#ring;
-    const at = (nth: number): number => this.#ring[(this.#head + nth) % length] ?? 0;
-    const [sorted, ends] = [new Uint32Array(length), new Uint32Array(ranks)];
+    const [before, ends] = [new Int32Array(this.size), new Uint32Array(ranks)];
     const add = (rank: number, count: number): number => (ends[rank] = (ends[rank] ?? 0) + count);
-    for (let nth = 0; nth < this.size; nth++) add(rankOf(at(nth)), 1);
+    for (let nth = 0; nth < this.size; nth++) add(rankOf((before[nth] = this.#at(nth))), 1);
     for (let rank = 1; rank < ranks; rank++) add(rank, ends[rank - 1] ?? 0);
-    for (let nth = 0; nth < this.size; nth++) sorted[add(rankOf(at(nth)), -1)] = at(nth);
-    [this.#ring, this.#head] = [sorted, 0];
+    for (const record of before) this.#set(add(rankOf(record), -1), record);
   }
 
   /** The record after which this many others were pushed. */
   beforeLast(others: number): number {
-    return this.#ring[(this.#head + this.size - 1 - others) % this.#ring.length] ?? 0;
+    return this.#at(this.size - 1 - others);
   }
 
   *[Symbol.iterator](): Generator<number> {
-    for (let position = 0; position < this.size; position++) {
-      yield this.#ring[(this.#head + position) % this.#ring.length] ?? 0;
-    }
+    for (let nth = 0; nth < this.size; nth++) yield this.#at(nth);
   }
 
   clear(): void {
-    this.#ring = new Uint32Array(lengthAtFirst);
+    this.#chunks = [];
     this.#head = 0;
     this.size = 0;
   }
 
-  #grow(): void {
-    const ring = new Uint32Array(Math.ceil(this.#ring.length * queueGrowth));
-    ring.set(this.#ring.subarray(this.#head), 0);
-    ring.set(this.#ring.subarray(0, this.#head), this.#ring.length - this.#head);
-    this.#ring = ring;
-    this.#head = 0;
+  #at(nth: number): number {
+    const place = this.#head + nth;
+    return this.#chunks[(place / recordsPerChunk) | 0]?.[place % recordsPerChunk] ?? 0;
+  }
+
+  #set(nth: number, record: number): void {
+    const place = this.#head + nth;
+    const chunk = this.#chunks[(place / recordsPerChunk) | 0];
+    assert(chunk !== undefined, 'the queue has a chunk for each of its records');
+    chunk[place % recordsPerChunk] = record;
   }
 }
 
@@ -330,7 +337,7 @@ export class GhostList {
   }
 
   #resize(length: number): void {
-    const before = this.#hashes;
+    const before = this.#hashes.subarray(0, keptGhostsMax);
     this.#hashes = new Int32Array(length);
     for (const hash of before) if (hash !== 0) this.#hashes[slotOf(hash, length)] = hash;
   }

@@ -10,8 +10,9 @@ export const wordBytes = 4;
 /** An address is the number of a page and an offset in words. A full page has 1 MiB. */
 const pageWords = 2 ** 18;
 const firstPageWords = 256;
-/** A new page adds this share to its class, up to a full page. So a class with few blocks has little to spare. */
+/** A new page adds up to this share to its class. So a class with few blocks has little to spare. */
 const pageGrowth = 1 / 4;
+const fewBlocks = 8;
 /** Each doubling of the size has 16 classes, so rounding adds 3 % on average. */
 const classBits = 4;
 /** A loop is faster than a call of the runtime for up to this many words. */
@@ -163,8 +164,7 @@ export class Slabs {
 
   #addPage(sizeClass: SizeClass): void {
     const { blocks, blockWords } = sizeClass;
-    const wanted = Math.ceil(Math.max(blocks * pageGrowth, firstPageWords / blockWords)) * blockWords;
-    const words = takePage(Math.max(blockWords, Math.min(wanted, pageWords)));
+    const words = takePage(pageWordsFor(blockWords, blocks));
     const page = this.#freePages.pop() ?? this.#words.length;
     this.#words[page] = words;
     this.#bytes[page] = Buffer.from(words.buffer);
@@ -197,6 +197,14 @@ function lastAddressOf({ pages, end, blockWords }: SizeClass): number {
   return (pages.at(-1) ?? 0) * pageWords + end - blockWords + 1;
 }
 
+/** Most pages have a power of two, so that other classes can use them again. One for only a few blocks fits those exactly. */
+function pageWordsFor(blockWords: number, blocks: number): number {
+  const wanted = Math.min(pageWords, Math.max(firstPageWords, blocks * blockWords * pageGrowth));
+  const rounded = 2 ** Math.floor(Math.log2(wanted));
+  if (rounded >= blockWords * (rounded === pageWords ? 1 : fewBlocks)) return rounded;
+  return Math.ceil(rounded / blockWords) * blockWords;
+}
+
 /** A block also gets its share of what would be left over at the end of a full page. A block that is larger than that has a page of its own. */
 function blockWordsFor(words: number): number {
   const shift = Math.max(0, 31 - classBits - Math.clz32(words - 1));
@@ -226,11 +234,12 @@ function takePage(words: number): Int32Array {
   return new Int32Array(Buffer.allocUnsafeSlow(words * wordBytes).buffer);
 }
 
+export const handleBytes = 8;
 const handlesPerChunk = 1_024;
 
 /** Owners with their addresses, for blocks that have no number of their own. The numbers of removed handles are used again. */
 export class Handles implements Addresses {
-  /** A free handle holds the next free one instead of an address. */
+  /** A free handle holds the next free one, as -2 minus its number, so that it is never taken for an address. */
   #chunks: Float64Array[] = [];
   #end = 0;
   /** The first of the chain of free handles; -1: none. */
@@ -239,7 +248,7 @@ export class Handles implements Addresses {
   /** A handle without a block. */
   add(): number {
     const handle = this.#free < 0 ? this.#end++ : this.#free;
-    if (handle === this.#free) this.#free = this.addressOf(handle);
+    if (handle === this.#free) this.#free = -2 - this.addressOf(handle);
     if (handle === this.#chunks.length * handlesPerChunk) this.#chunks.push(new Float64Array(handlesPerChunk));
     this.setAddress(handle, noAddress);
     return handle;
@@ -247,7 +256,7 @@ export class Handles implements Addresses {
 
   /** Free its block first. */
   remove(handle: number): void {
-    this.setAddress(handle, this.#free);
+    this.setAddress(handle, -2 - this.#free);
     this.#free = handle;
   }
 

@@ -16,9 +16,13 @@ export function propertiesBytes(properties: Properties): number {
 /** V8 takes two bytes for each character of a string that has one of these. Of any other string it knows that at once. */
 const wideCharacter = /[\u0100-\uffff]/;
 
+export function isWide(text: string): boolean {
+  return wideCharacter.test(text);
+}
+
 export function textBytes(text: string | null): number {
   if (text === null) return 0;
-  const bytes = text.length > 8 && wideCharacter.test(text) ? 2 * text.length : text.length;
+  const bytes = text.length > 8 && isWide(text) ? 2 * text.length : text.length;
   return 16 + Math.ceil(bytes / 8) * 8;
 }
 

@@ -361,7 +361,7 @@ test('of a graph that is larger than the cache, the newest entities are loaded w
   const bench = new Bench();
   const people = range(500).map(() => bench.create());
   for (const id of people) bench.toggle(id, range(3));
-  const cache = await bench.start(40_000);
+  const cache = await bench.start(28_000);
   const isCached = (id: EntityId): boolean => cache.entity(id) !== undefined && cache.list(id, type, 3) !== undefined;
   expect(cache.coverage.isTracking).toBe(false);
   expect(people.slice(-150).every(isCached)).toBe(true);
@@ -395,7 +395,7 @@ test('of a graph that is larger than the cache, a small type is loaded as a whol
   const people = range(40).map(() => bench.create('User', '', true));
   for (const [nth, id] of people.entries()) bench.toggle(id, range(nth % 8 === 0 ? 50 : 2));
   const [photos = [], statuses = []] = ['Photo', 'Status'].map((each) => range(1_000).map(() => bench.create(each)));
-  const cache = await bench.start(100_000);
+  const cache = await bench.start(85_000);
   const keysOf = (id: EntityId): CacheKey[] => [
     { kind: 'entity', id },
     { kind: 'unique', type: 'User', key: `${id}` },

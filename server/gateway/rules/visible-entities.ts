@@ -1,7 +1,7 @@
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
+import { unparsedLength, withoutProperties } from '#server/graph/payload/large-properties.ts';
 import { isOpen } from '#server/graph/rules/access-rules.ts';
 import type { GuardedProperty, ReadRights } from '#server/graph/rules/read-rights.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
@@ -94,7 +94,7 @@ function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEnt
     for (const name of Object.keys(properties)) if (!names.has(name)) kept[name] = properties[name] ?? null;
     return kept;
   };
-  if (unparsedProperties(entity) === undefined) return { unreadable, ...entity, properties: shown() };
+  if (unparsedLength(entity) === 0) return { unreadable, ...entity, properties: shown() };
   // Large properties are parsed only when they are read, and are not kept.
   return Object.defineProperty({ ...withoutProperties(entity), unreadable }, 'properties', { get: shown });
 }

@@ -3,7 +3,7 @@
  * read: 16 KB of small nested objects take up to a millisecond to parse and 300 KB of heap, and one load may have a thousand of them.
  */
 import type { Association, Entity, Properties } from '../entity.ts';
-import { propertiesBytes, textBytes } from '../heap-bytes.ts';
+import { isWide, propertiesBytes, textBytes } from '../heap-bytes.ts';
 
 type Holder = Pick<Entity | Association, 'properties'>;
 
@@ -12,13 +12,34 @@ export const eagerCharactersMax = 1_000;
 
 export const noProperties: Properties = Object.freeze({});
 
-const texts = new WeakMap<Holder, string>();
+/** JSON outside the heap, in memory of its own that never changes. It becomes a string only while it is needed. */
+export class StoredJson {
+  readonly length: number;
+  readonly #bytes: Buffer;
+
+  constructor(text: string) {
+    this.length = text.length;
+    this.#bytes = Buffer.from(text, isWide(text) ? 'utf16le' : 'latin1');
+  }
+
+  get byteLength(): number {
+    return this.#bytes.length;
+  }
+
+  toString(): string {
+    return this.#bytes.toString(this.#bytes.length > this.length ? 'utf16le' : 'latin1');
+  }
+}
+
+type Json = string | StoredJson;
+
+const texts = new WeakMap<Holder, Json>();
 
 /**
  * Gives a new entity or association the properties that this JSON object has, and returns it. Copying it with `...` parses large ones, as
  * reading them does.
  */
-export function withProperties<Made extends Holder>(made: Made, text: string): Made {
+export function withProperties<Made extends Holder>(made: Made, text: Json): Made {
   if (text.length <= eagerCharactersMax) {
     const unfinished: { properties: Properties } = made;
     unfinished.properties = parse(text);
@@ -39,7 +60,12 @@ export function withoutProperties<Held extends Holder>(holder: Held): Held {
 
 /** The JSON of properties that were not parsed. Undefined: they are an object. */
 export function unparsedProperties(holder: Holder): string | undefined {
-  return texts.get(holder);
+  return texts.get(holder)?.toString();
+}
+
+/** The length of that JSON, or 0. */
+export function unparsedLength(holder: Holder): number {
+  return texts.get(holder)?.length ?? 0;
 }
 
 /** How many characters reading the properties would parse now. */
@@ -50,34 +76,35 @@ export function lengthToParse(holder: Holder): number {
 
 export function propertiesJson(holder: Holder): string {
   const text = texts.get(holder);
-  if (text !== undefined) return text;
+  if (text !== undefined) return text.toString();
   for (const _name in holder.properties) return JSON.stringify(holder.properties);
   return '{}';
 }
 
 /** The commas and opening brackets of properties that are not parsed, outside of their texts: one or two for each value. */
 export function unparsedSigns(holder: Holder): number {
-  return texts.get(holder)?.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[^",{[]+/g, '').length ?? 0;
+  return unparsedProperties(holder)?.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[^",{[]+/g, '').length ?? 0;
 }
 
 /** An estimate of the heap that the properties take in their present form. */
 export function heldPropertiesBytes(holder: Holder): number {
   const text = texts.get(holder);
-  return text === undefined ? propertiesBytes(holder.properties) : textBytes(text);
+  if (text === undefined) return propertiesBytes(holder.properties);
+  return typeof text === 'string' ? textBytes(text) : text.byteLength;
 }
 
 /** The last that were parsed, the latest first. An entity does not keep its own, or a page of them would fill the heap. */
-const recent: { readonly text: string; readonly properties: Properties }[] = [];
+const recent: { readonly text: Json; readonly properties: Properties }[] = [];
 const recentMax = 8;
 
-function parseLarge(text: string): Properties {
+function parseLarge(text: Json): Properties {
   for (const known of recent) if (known.text === text) return known.properties;
   const properties = parse(text);
   if (recent.unshift({ text, properties }) > recentMax) recent.pop();
   return properties;
 }
 
-function parse(text: string): Properties {
+function parse(text: Json): Properties {
   // Whoever passes the text has checked that it begins as an object.
-  return text === '{}' ? noProperties : (JSON.parse(text) as Properties);
+  return text === '{}' ? noProperties : (JSON.parse(text.toString()) as Properties);
 }

@@ -1,6 +1,6 @@
 /** Work on indexes and conditions is counted in steps of a microsecond or two. */
 import type { Association, Entity } from '../entity.ts';
-import { lengthToParse, unparsedProperties } from '../payload/large-properties.ts';
+import { lengthToParse, unparsedLength } from '../payload/large-properties.ts';
 
 /** Bounds the work that holds the thread. */
 export interface Meter {
@@ -26,7 +26,7 @@ export const comparisonsPerStep = 64;
 
 /** Reading an entity or an edge is one step, and more if its properties are large. */
 export function stepsFor(holder: Entity | Association | null | undefined): number {
-  return 1 + ((holder && unparsedProperties(holder)?.length) ?? 0) / parsedPerStep;
+  return 1 + (holder ? unparsedLength(holder) : 0) / parsedPerStep;
 }
 
 /** Folding the texts among these values, and splitting them into words. */
