@@ -3,11 +3,13 @@
 // client has the other core. Each row also says what the main thread of each server allocates for a request.
 // Both are measured warm, in alternating rounds. A row has the median, and its note the range.
 // Nothing is measured unless both give the same answers. BENCH_ONLY: `tracker`, `chat` or `friends` runs only that app.
+// `quarter` runs only the last row: the mix of the tracker, after a restart with a cache of a quarter of its graph.
 import { deepStrictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
 import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
 import { seededRandom } from '#consensus/core/testing/network.ts';
-import { startCluster, type Answer } from '#tests/support/cluster/cluster-process.ts';
+import { NodeProcess } from '#server/command-line/start/node-process.ts';
+import { startCluster, TestCluster, type Answer } from '#tests/support/cluster/cluster-process.ts';
 import { withPreload } from '#tests/support/cluster/preload.ts';
 import { metricOf, untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { pin, pinningMissing } from '#tests/support/load/cores.ts';
@@ -21,7 +23,7 @@ import { friends } from './friends/friends.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
 import { allocatedBytesOf } from './support/allocation.ts';
 import { headersOf } from './support/app-graph.ts';
-import { rowsOfApp, type Cost, type Round } from './support/app-rows.ts';
+import { rowOfSmallCache, rowsOfApp, type Cost, type Round } from './support/app-rows.ts';
 import type { ComparedApp, DrawRequest } from './support/compared-app.ts';
 import type { Random } from './support/draws.ts';
 import { leftOut } from './support/on-each-database.ts';
@@ -37,6 +39,9 @@ const settleMs = 500;
 const waitMsMax = 120_000;
 const cores = { servers: '0', client: '1' };
 const allocationServer = new URL('support/allocation-server.ts', import.meta.url).href;
+
+/** How much of its graph the node can hold. */
+type Cache = 'whole' | 'quarter';
 
 interface Server<Ids> {
   readonly app: ComparedApp<Ids>;
@@ -54,12 +59,18 @@ interface Server<Ids> {
 export async function run(): Promise<readonly BenchRow[]> {
   const noPinning = pinningMissing();
   if (noPinning !== null) return [leftOut(noPinning)];
-  const only = onlyOf(['tracker', 'chat', 'friends']);
-  const runIfChosen = async <Ids>(app: ComparedApp<Ids>) => (only === null || only === app.name ? runApp(app) : []);
-  return [...(await runIfChosen(tracker)), ...(await runIfChosen(chat)), ...(await runIfChosen(friends))];
+  const only = onlyOf(['tracker', 'chat', 'friends', 'quarter']);
+  const runIfChosen = async <Ids>(app: ComparedApp<Ids>, cache: Cache = 'whole') =>
+    only === null || only === (cache === 'whole' ? app.name : cache) ? runApp(app, cache) : [];
+  const ofWholeCaches = [
+    ...(await runIfChosen(tracker)),
+    ...(await runIfChosen(chat)),
+    ...(await runIfChosen(friends)),
+  ];
+  return [...ofWholeCaches, ...(await runIfChosen(tracker, 'quarter'))];
 }
 
-async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> {
+async function runApp<Ids>(app: ComparedApp<Ids>, cache: Cache): Promise<readonly BenchRow[]> {
   const database = await privateDatabase({ bufferPool: '1G' });
   if (isMissing(database)) return [leftOut(database.reason)];
   const cleanUps: (() => unknown)[] = [() => database.stop()];
@@ -68,7 +79,7 @@ async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> 
     if (databasePid === null) return [leftOut('the database is no process of ours, so its time is not known')];
     const schema = fileURLToPath(new URL(`${app.name}/${app.name}.graphql`, import.meta.url));
     const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0', ...app.env };
-    const cluster = await withPreload(allocationServer, () =>
+    let cluster = await withPreload(allocationServer, () =>
       startCluster({ nodes: 1, databaseUrl: database.freshUrl(), env }),
     );
     cleanUps.push(() => cluster.stop());
@@ -81,20 +92,21 @@ async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> 
       () => tables.end(),
       () => posts.close(),
     );
-    const node = await cluster.leader();
-    const isMaterialized = async (): Promise<boolean> => {
-      const health = await node.health(1_000);
-      return health !== null && health['materializedIndex'] === health['commitIndex'];
-    };
+    const ids = await app.writeToNode(cluster.urls[0] ?? '');
+    await untilMaterialized(await cluster.leader());
+    const graphBytes = await metricOf(cluster.urls[0] ?? '', 'instaface_cache_bytes');
+    const cacheBytes = Math.floor(graphBytes / 4);
+    if (cache === 'quarter') cluster = await restartedWith(cluster, cacheBytes);
+    const node = await cluster.leader(waitMsMax);
     const ours: Server<Ids> = {
       app,
       name: 'node',
       url: node.url,
       pids: [node.pid ?? 0, databasePid],
-      ids: await app.writeToNode(node.url),
+      ids,
       posts,
       random: seededRandom(2),
-      rest: () => waitFor('the database to have every commit', isMaterialized, waitMsMax),
+      rest: () => untilMaterialized(node),
     };
     const theirs: Server<Ids> = {
       app,
@@ -106,16 +118,36 @@ async function runApp<Ids>(app: ComparedApp<Ids>): Promise<readonly BenchRow[]> 
       random: seededRandom(2),
       rest: () => Promise.resolve(),
     };
-    await ours.rest();
     await untilPreloaded(node.url);
     await checkSame(ours, theirs);
     for (const pid of [...ours.pids, mercurius.pid]) pin(pid, cores.servers);
     const before = pin(process.pid, cores.client);
     cleanUps.push(() => pin(process.pid, before));
-    return await compare(ours, theirs, tables);
+    if (cache === 'whole') return await compare(ours, theirs, tables);
+    const { rounds } = await measureRounds({ ours, theirs, tables }, [[app.anyPage]]);
+    return [rowOfSmallCache(app.name, { cacheBytes, graphBytes, rounds: rounds.get(app.anyPage) ?? [] })];
   } finally {
     for (const cleanUp of cleanUps.toReversed()) await cleanUp();
   }
+}
+
+async function untilMaterialized(node: NodeProcess): Promise<void> {
+  const isMaterialized = async (): Promise<boolean> => {
+    const health = await node.health(1_000);
+    return health !== null && health['materializedIndex'] === health['commitIndex'];
+  };
+  await waitFor('the database to have every commit', isMaterialized, waitMsMax);
+}
+
+async function restartedWith(cluster: TestCluster, cacheBytes: number): Promise<TestCluster> {
+  await Promise.all(cluster.nodes.map((node) => node.stop(waitMsMax)));
+  const nodes = cluster.nodes.map(
+    ({ options }) =>
+      new NodeProcess({ ...options, env: { ...options.env, INSTAFACE_CACHE_BYTES_MAX: String(cacheBytes) } }),
+  );
+  const restarted = new TestCluster(cluster.folder, nodes);
+  await withPreload(allocationServer, async () => restarted.start());
+  return restarted;
 }
 
 /** Sends the next request of a server. Resolves to its data. */
@@ -144,6 +176,19 @@ async function checkSame<Ids>(ours: Server<Ids>, theirs: Server<Ids>): Promise<v
 
 async function compare<Ids>(ours: Server<Ids>, theirs: Server<Ids>, tables: Connection): Promise<readonly BenchRow[]> {
   const { app } = ours;
+  const draws = app.kinds.map(({ draw }) => draw);
+  const writesAt = draws.indexOf(app.anyPage) + 1;
+  return rowsOfApp(
+    app,
+    await measureRounds({ ours, theirs, tables }, [draws.slice(0, writesAt), draws.slice(writesAt)]),
+  );
+}
+
+/** `groups`: the kinds of requests. A group begins when the one before has had all its rounds. */
+async function measureRounds<Ids>(
+  { ours, tables, theirs }: Record<'ours' | 'theirs', Server<Ids>> & { readonly tables: Connection },
+  groups: readonly (readonly DrawRequest<Ids>[])[],
+) {
   const costsOf = async (draw: DrawRequest<Ids>, ms: number, isOursFirst = true): Promise<Round> => {
     const mercurius = isOursFirst ? null : await costOf(theirs, draw, ms, tables);
     return {
@@ -152,15 +197,13 @@ async function compare<Ids>(ours: Server<Ids>, theirs: Server<Ids>, tables: Conn
     };
   };
   // This also warms both up.
-  const cold = await costsOf(app.anyPage, minutesOf(1) * 60_000);
-  const rounds = new Map(app.kinds.map(({ draw }): [DrawRequest<Ids>, Round[]] => [draw, []]));
-  const writesAt = app.kinds.findIndex(({ draw }) => draw === app.anyPage) + 1;
+  const cold = await costsOf(ours.app.anyPage, minutesOf(1) * 60_000);
+  const rounds = new Map(groups.flat().map((draw): [DrawRequest<Ids>, Round[]] => [draw, []]));
   // Each round has every kind, so a slow minute of the machine spoils one round of many rows, and not all of one row.
-  for (const kinds of [app.kinds.slice(0, writesAt), app.kinds.slice(writesAt)])
+  for (const draws of groups)
     for (let round = 0; round < roundsOf(5); round++)
-      for (const { draw } of kinds)
-        rounds.get(draw)?.push(await costsOf(draw, secondsOf(1.5) * 1_000, round % 2 === 0));
-  return rowsOfApp(app, { cold, rounds });
+      for (const draw of draws) rounds.get(draw)?.push(await costsOf(draw, secondsOf(1.5) * 1_000, round % 2 === 0));
+  return { cold, rounds };
 }
 
 /** Resolves to the number of requests, when all their work is done. */

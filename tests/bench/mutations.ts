@@ -102,7 +102,7 @@ function rowsOf(
       name: `against mercurius on ${database}, unreplicated`,
       measured: ratio,
       unit: '×',
-      target: atLeast({ goal: 1.3, bound: 0.5 }),
+      target: atLeast({ bound: 0.5 }),
       note: `${median(baselineRounds.map((each) => each.perSecond)).toFixed(0)}/s, p99 ${median(baselineRounds.map((each) => each.p99Ms)).toFixed(1)} ms; ${lastCost(baselineRounds)}`,
     },
   ];

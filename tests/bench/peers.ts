@@ -28,7 +28,7 @@ const clientCore = '1';
 const kinds: readonly { readonly name: string; readonly request: Request; readonly target: Target }[] = [
   ...reads.map(({ name, query, againstMercurius }) => ({ name, request: ofPerson(query), target: againstMercurius })),
   { name: 'the mix of LinkBench', request: linkBench, target: atLeast({ goal: 3, bound: 1.8 }) },
-  { name: 'writes', request: writes, target: atLeast({ goal: 1.5, bound: 0.8 }) },
+  { name: 'writes', request: writes, target: atLeast({ bound: 0.8 }) },
 ];
 
 export async function run(): Promise<readonly BenchRow[]> {

@@ -54,6 +54,25 @@ export function rowsOfApp<Ids>(
   });
 }
 
+/** The mix of an app whose node has a cache of `cacheBytes`, for a graph of `graphBytes`. */
+export function rowOfSmallCache(
+  app: string,
+  {
+    cacheBytes,
+    graphBytes,
+    rounds,
+  }: Record<'cacheBytes' | 'graphBytes', number> & { readonly rounds: readonly Round[] },
+): BenchRow {
+  const mebibytes = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+  return {
+    name: `${app}: the mix with a cache of a quarter of the graph, against mercurius`,
+    measured: median(rounds.map(ratioOf)),
+    unit: '×',
+    target: atLeast({ goal: 0.6, bound: 0.3 }),
+    note: `${mebibytes(cacheBytes)} for ${mebibytes(graphBytes)}; ${noteOn(rounds)}`,
+  };
+}
+
 function ratioOf({ node, mercurius }: Round): number {
   return mercurius.micros / node.micros;
 }

@@ -18,11 +18,9 @@ export type DrawRequest<Ids> = (
 };
 
 /** A row of the results. Its goal and its bound are for the CPU time of mercurius, divided by that of a node. */
-interface Kind<Ids> {
+interface Kind<Ids> extends Limits {
   readonly name: string;
   readonly draw: DrawRequest<Ids>;
-  readonly goal: number;
-  readonly bound: number;
 }
 
 export interface ComparedApp<Ids> {

@@ -5,7 +5,10 @@ const shown = (figure: number, unit: string): string =>
 
 export function lineOf(bench: string, row: BenchRow): string {
   const { name, measured, unit, target, note } = row;
-  const goal = `goal ${target.direction} ${shown(target.goal, '')}: ${meets(row, 'goal') ? 'met' : 'MISSED'}`;
+  const goal =
+    target.goal === undefined
+      ? 'no goal'
+      : `goal ${target.direction} ${shown(target.goal, '')}: ${meets(row, 'goal') ? 'met' : 'MISSED'}`;
   const bound = `bound ${shown(target.bound, '')}: ${meets(row, 'bound') ? 'kept' : 'BROKEN'}`;
   return `${bench}: ${name}: ${shown(measured, unit)} (${goal}; ${bound})${note ? `; ${note}` : ''}`;
 }

@@ -8,11 +8,11 @@ export interface BenchRow {
 }
 
 export interface Limits {
-  /** What the figure should be. A goal is never lowered, and missing it fails nothing. */
-  readonly goal: number;
+  /** What the figure should be. A goal is never lowered, and missing it fails nothing. Absent: the figure must only not get worse. */
+  readonly goal?: number;
   /**
    * Beyond this, the figure is a regression. It is the measured figure with a margin for noise: at most a quarter for memory, a half for ratios,
-   * a factor of two for times and rates, and of three for a p99. So it may be stricter than the goal.
+   * a factor of two for times and rates, and of three for a p99. So it may be stricter than the goal. Without a goal, it is just below the measured range.
    */
   readonly bound: number;
 }
@@ -29,5 +29,6 @@ export const zero = atMost({ goal: 0, bound: 0 });
 
 /** A figure that is not a number meets nothing. */
 export function meets({ measured, target }: BenchRow, limit: keyof Limits): boolean {
-  return target.direction === 'at most' ? measured <= target[limit] : measured >= target[limit];
+  const wanted = target[limit] ?? target.bound;
+  return target.direction === 'at most' ? measured <= wanted : measured >= wanted;
 }

@@ -15,7 +15,7 @@ const kinds = [
   { name: 'search within a project', draw: pages.searchInProject, goal: 1, bound: 0.5 },
   { name: 'the members of a project by the beginning of a name', draw: pages.picker, goal: 1.2, bound: 0.6 },
   { name: 'the mix of all pages', draw: anyPage, goal: 2, bound: 1.2 },
-  { name: 'only writes', draw: anyWrite, goal: 1, bound: 0.5 },
+  { name: 'only writes', draw: anyWrite, bound: 1.1 },
 ];
 
 export const tracker: ComparedApp<Ids> = {
