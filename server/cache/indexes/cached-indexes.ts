@@ -156,14 +156,15 @@ export class CachedIndexes {
 
   /** A build has read the entity, and will `put` its rows. From now on the index of a list notices the entries that change it. */
   expect(index: OrderedIndex, id: EntityId): void {
-    if (this.holds(index) && !index.changed.has(id)) this.#setListed(index, id, true, false);
+    if (hasMembers(index.definition) && this.holds(index) && !index.changed.has(id))
+      this.#setListed(index, id, true, false);
   }
 
   /** Adds rows with one key to an index that is being built, except for the entities that an entry has changed since the build began. */
   put(index: OrderedIndex, key: string, ids: readonly EntityId[]): void {
     if (!this.holds(index)) return;
-    const unchanged = ids.filter((id) => !index.changed.has(id));
-    for (const id of unchanged) index.rowless.delete(id);
+    const unchanged = index.changed.size === 0 ? ids : ids.filter((id) => !index.changed.has(id));
+    if (index.rowless.size > 0) for (const id of unchanged) index.rowless.delete(id);
     this.resizing(index, () => index.addAll(key, unchanged));
   }
 

@@ -190,10 +190,7 @@ export class OrderedIndex {
     if (!isWithin(this.#known, { key, id: 0 })) return;
     if (this.publicTotal !== null) for (const id of ids) this.publicTotal.change(id, true);
     const { sign } = this.definition.shape;
-    this.#rows.addAll(
-      key,
-      ids.map((id) => sign * id).sort((left, right) => left - right),
-    );
+    this.#rows.addAll(key, ascending(ids.map((id) => sign * id)));
   }
 
   /** The range must lie within one group, unless the keys are words. */
@@ -248,4 +245,11 @@ export class OrderedIndex {
 
 export function idOf({ id }: Pick<Row, 'id'>): EntityId {
   return Math.abs(id) as EntityId;
+}
+
+/** A build mostly finds them in this order, or in the reverse. */
+function ascending(ids: number[]): readonly number[] {
+  if ((ids[0] ?? 0) > (ids.at(-1) ?? 0)) ids.reverse();
+  const isSorted = ids.every((id, nth) => nth === 0 || (ids[nth - 1] ?? 0) <= id);
+  return isSorted ? ids : ids.sort((left, right) => left - right);
 }
