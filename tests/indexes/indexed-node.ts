@@ -111,6 +111,13 @@ export class IndexedNode {
     }
   }
 
+  /** Drops all indexes, and builds them together, as a starting node does. */
+  async buildAgain(): Promise<void> {
+    const all = [...this.cache.indexes.all()];
+    for (const index of all) this.cache.indexes.drop(index);
+    await this.#builds.build(all.map(({ definition }) => definition));
+  }
+
   /** How many applied entries the database lacks. */
   get lag(): number {
     return this.#unwritten.length;

@@ -80,6 +80,7 @@ test.each(cases)('$name answers as the database does', { timeout: Math.max(runs,
       if (!options.isWhole && step % 5 === 0) node.evictValues();
       // Long texts must then be loaded.
       if (step % 20 === 1) cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+      if (step % 20 === 18) await node.buildAgain();
       if (options.isWhole && step === 50) cache.coverage.end();
       change();
     }

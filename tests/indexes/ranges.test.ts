@@ -147,6 +147,17 @@ test('queries that widen one table at the same time need no SQL', async () => {
   for (const count of await Promise.all(counts)) expect(count).toMatchObject({ reason: null, source: 'columns' });
 });
 
+test('indexes that are built together read each entity once', async () => {
+  const { node } = toolsIn({ isWhole: true });
+  const queries = [cheapest, { ...cheapest, order: { ...order, isDescending: true } }];
+  for (const query of queries) await node.ask(query);
+  using read = vi.spyOn(node.cache, 'entity');
+  await node.buildAgain();
+  expect([node.cache.indexes.size, read.mock.calls.length]).toEqual([2, 2_000]);
+  const firsts = await Promise.all(queries.map(async (query) => idsIn((await node.ask(query)).result)[0]));
+  expect(firsts).toEqual([0, 1_999].map(idOf));
+});
+
 test('an index is built in slices, and one that does not fit is not tried again at once', async () => {
   const node = new IndexedNode({ isWhole: true, bytesMax: 600_000 });
   // Rows with long keys take the most memory.

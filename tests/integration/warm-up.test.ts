@@ -73,6 +73,6 @@ test('a cluster that starts as a whole builds the indexes of its searches before
   using requested = vi.spyOn(IndexBuilds.prototype, 'build');
   const nodes = await Promise.all(cluster.ids.map((id) => cluster.startNode(id)));
   await waitFor('warm nodes', () => nodes.every((node) => node.report().isWarm), waitMsMax);
-  expect(requested.mock.calls.map(([{ shape }]) => shape.recipe)).toContainEqual({ kind: 'words', type: 'User' });
+  expect(requested.mock.calls.flat(2).map(({ shape }) => shape.recipe)).toContainEqual({ kind: 'words', type: 'User' });
   for (const node of nodes) expect(node.cacheStats()).toMatchObject({ loading: 0, whole: 1 });
 });

@@ -102,7 +102,8 @@ function sampleOf(read: IndexRead, scope: DocumentScope, all: readonly Matches[]
   scope.narrow();
   const { candidates } = scope;
   const index = scope.index.words;
-  let [entities, words, oldest] = [0, 0, Infinity];
+  let [entities, words] = [0, 0];
+  let last: Document | undefined;
   let some = candidates?.newestFirst ?? index.olderThan(undefined);
   for (let nth = 0; entities < sampleSize; nth++) {
     if (nth === some.length && nth > 0 && candidates === null) [some, nth] = [index.olderThan(some.at(-1)), 0];
@@ -111,9 +112,10 @@ function sampleOf(read: IndexRead, scope: DocumentScope, all: readonly Matches[]
     if (scope.meets(document)) {
       entities += 1;
       words += index.lengthOf(document);
-      oldest = index.idOf(document);
+      last = document;
     } else if (scope.candidates !== candidates) return sampleOf(read, scope, all);
   }
+  const oldest = last === undefined ? Infinity : index.idOf(last);
   const isSampled = (document: Document): boolean => index.idOf(document) >= oldest && scope.meets(document);
   return { entities, words, having: all.map(({ documents }) => documents.filter(isSampled).length) };
 }

@@ -22,7 +22,7 @@ export function leaderIndexes({ builds, isOff, storedSchema, ...graph }: Current
       if (result !== undefined || read.reason !== null) return result ?? null;
       if (read.missingIndexes.length === 0) throw new KeysMissing(read.missingKeys);
       if (isNeeded && waitsOf(progress).count++ < waitsMax)
-        progress.pause({ kind: 'indexes', built: Promise.all(read.missingIndexes.map((each) => builds.build(each))) });
+        progress.pause({ kind: 'indexes', built: builds.build(read.missingIndexes) });
       for (const definition of read.missingIndexes) void builds.request(definition, rows);
       return null;
     },

@@ -1,7 +1,7 @@
 import { edgesShape, keyOfTime, rowValues } from '#server/cache/indexes/index-shapes.ts';
 import type { LongText } from '#server/cache/indexes/indexed-texts.ts';
 import type { InvertedIndex } from '#server/cache/indexes/inverted-index.ts';
-import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
+import { listName, type IndexDefinition, type OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
 import { stepsFor, stepsForTexts } from '#server/graph/query/steps.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { bound } from '#server/graph/bound.ts';
@@ -23,8 +23,14 @@ export interface IndexBuildsOptions extends Pick<NodeCore, 'cache' | 'clock' | '
   readonly log: Pick<NodeCore['log'], 'warn'>;
 }
 
-/** What one build gathers before it adds the rows: a share of the cache's bytes, beside the cache, and this many keys. */
-const gathered = { share: 1 / 80, keysMax: bound(65_536, { small: 3 }), keyBytes: 200, rowBytes: 12 };
+/** What one build gathers before it adds the rows: a share of the cache's bytes, in the heap, and this many keys. */
+const gathered = {
+  share: 1 / 80,
+  bytesMax: 16 * 2 ** 20,
+  keysMax: bound(65_536, { small: 3 }),
+  keyBytes: 200,
+  rowBytes: 12,
+};
 /** The most rows that are added together. */
 const runLengthMax = bound(1_024, { small: 2 });
 /** Adding this many rows together is one step. */
@@ -70,43 +76,55 @@ export class IndexBuilds {
     return waited;
   }
 
+  /** Builds indexes that no query has missed yet. Those with one `sourceOf` read each entity once. Resolves when they are built, or cannot be. */
+  async build(definitions: readonly IndexDefinition[]): Promise<void> {
+    const distinct = definitions.filter(({ name }, nth) => definitions.findIndex((each) => each.name === name) === nth);
+    for (const some of Map.groupBy(distinct, sourceOf).values()) {
+      const indexes = some.flatMap((definition) => this.#admitted(definition, Infinity) ?? []);
+      if (indexes.length > 0) void this.#start(indexes);
+    }
+    for (const { name } of definitions) await this.#builds.get(name)?.ended;
+  }
+
   #begin(definition: IndexDefinition, missRows?: number): Promise<void> | null {
-    const { cache, clock, log } = this.#options;
-    const { name } = definition;
-    const known = this.#builds.get(name);
+    const known = this.#builds.get(definition.name);
     if (known !== undefined) return known.waited;
-    const built = cache.indexes.find(definition);
-    if (built?.lacksTexts === false) return Promise.resolve();
+    if (this.#options.cache.indexes.find(definition)?.lacksTexts === false) return Promise.resolve();
+    const index = this.#admitted(definition, missRows);
+    return index && this.#start([index]);
+  }
+
+  /** The index, if it is to be built now or lacks texts. */
+  #admitted(definition: IndexDefinition, missRows?: number): OrderedIndex | null {
+    const { indexes } = this.#options.cache;
+    const built = indexes.find(definition);
+    if (this.#builds.has(definition.name) || built?.lacksTexts === false || this.#builds.size >= buildsMax) return null;
     const loadedRows = this.#loadedRows(definition);
-    if (
-      loadedRows === null ||
-      this.#builds.size >= buildsMax ||
-      !cache.indexes.admits(definition, loadedRows, missRows)
-    )
-      return null;
+    if (loadedRows === null || !indexes.admits(definition, loadedRows, missRows)) return null;
+    return built ?? indexes.begin(definition);
+  }
+
+  /** Returns `Build.waited`. */
+  #start(indexes: readonly OrderedIndex[]): Promise<void> {
+    const { cache, clock, log } = this.#options;
     const { promise, resolve } = Promise.withResolvers<void>();
     const cancel = clock.after(waitMsMax, resolve);
-    const index = built ?? cache.indexes.begin(definition);
-    const ended = (built === undefined ? this.#build(index) : this.#readTexts(index))
+    const names = indexes.map(({ definition }) => definition.name);
+    const loadedRows = Math.max(...indexes.map(({ definition }) => this.#loadedRows(definition) ?? 0));
+    const ended = this.#build(indexes)
       .catch((error: unknown) => {
         if (!(error instanceof GraphError)) log.warn({ err: error }, 'an index could not be built in memory');
-        cache.indexes.drop(index, Math.max(index.size, loadedRows));
+        for (const index of indexes)
+          if (index.trueSince === null || index.lacksTexts) cache.indexes.drop(index, Math.max(index.size, loadedRows));
       })
       .finally(() => {
-        this.#builds.delete(name);
-        this.#missed.delete(name);
+        for (const name of names) for (const held of [this.#builds, this.#missed]) held.delete(name);
         cancel();
         resolve();
         this.#turns.passOn();
       });
-    this.#builds.set(name, { waited: promise, ended });
+    for (const name of names) this.#builds.set(name, { waited: promise, ended });
     return promise;
-  }
-
-  /** Builds an index that no query has missed yet. Resolves when it is built, or cannot be. */
-  async build(definition: IndexDefinition): Promise<void> {
-    void this.#begin(definition, Infinity);
-    await this.#builds.get(definition.name)?.ended;
   }
 
   /** How many entities may have to be loaded. Null: the index cannot be built. */
@@ -120,25 +138,28 @@ export class IndexBuilds {
     return isWhole && scope.count <= thresholds.listRows && coverage.coversEdges(from, association) ? 0 : null;
   }
 
-  async #build(index: OrderedIndex): Promise<void> {
+  async #build(indexes: readonly OrderedIndex[]): Promise<void> {
     const { cache } = this.#options;
-    const { scope, shape } = index.definition;
-    const rows = new RowsByKey(index, cache.bytesMax * gathered.share);
-    let last: EntityId | undefined;
-    await this.#nextSlice(index);
-    if (scope.kind === 'head') last = await this.#gatherHead(rows, scope.query);
-    else if (scope.kind === 'type') await this.#gatherType(rows);
-    else if (scope.count > edgesHeldMax || shape === edgesShape) await this.#gatherLongList(rows, scope.list);
-    else await this.#gatherList(rows, scope.list, scope.count);
-    await this.#putGathered(rows);
-    cache.indexes.finish(index, cache.appliedIndex, last);
-    await this.#readTexts(index);
+    const [first, ...others] = indexes.filter(({ trueSince }) => trueSince === null);
+    if (first !== undefined) {
+      const { scope, shape } = first.definition;
+      const rows = new GatheredRows([first, ...others], Math.min(gathered.bytesMax, cache.bytesMax * gathered.share));
+      let last: EntityId | undefined;
+      await this.#nextSlice(rows.indexes);
+      if (scope.kind === 'head') last = await this.#gatherHead(rows, scope.query);
+      else if (scope.kind === 'type') await this.#gatherType(rows);
+      else if (scope.count > edgesHeldMax || shape === edgesShape) await this.#gatherLongList(rows, scope.list);
+      else await this.#gatherList(rows, scope.list, scope.count);
+      await this.#putGathered(rows);
+      for (const index of rows.indexes) cache.indexes.finish(index, cache.appliedIndex, last);
+    }
+    for (const index of indexes) await this.#readTexts(index);
   }
 
   /** Adds the words of the unread long texts. It loads a few at a time, and the cache evicts them first. */
   async #readTexts(index: OrderedIndex): Promise<void> {
     const { cache } = this.#options;
-    while (index.words !== null && index.lacksTexts) {
+    while (index.words !== null && index.lacksTexts && cache.indexes.holds(index)) {
       const { words } = index;
       const [pinned, texts] = [new PinnedValues(cache), nextTexts(words)];
       const missing = texts.map(({ reference }) => reference.id).filter((id) => pinned.entity(id) === undefined);
@@ -170,14 +191,14 @@ export class IndexBuilds {
         }
       });
       if (slice.isLast) return;
-      await this.#nextSlice(index);
+      await this.#nextSlice([index]);
     }
   }
 
   /** All entities of the type, from a whole cache. */
-  async #gatherType(rows: RowsByKey): Promise<void> {
+  async #gatherType(rows: GatheredRows): Promise<void> {
     const { cache } = this.#options;
-    const { type } = rows.index.definition.shape;
+    const { type } = rows.indexes[0].definition.shape;
     for (const id of cache.idsOfType(type)) {
       if (id === null) this.#turns.steps += 1;
       else this.#gather(rows, id, cache.entity(id), null);
@@ -187,30 +208,30 @@ export class IndexBuilds {
   }
 
   /** A list whose edges all have records of their own, from a whole cache. */
-  async #gatherLongList(rows: RowsByKey, { from, association }: IndexedList): Promise<void> {
+  async #gatherLongList(rows: GatheredRows, { from, association }: IndexedList): Promise<void> {
     const { cache } = this.#options;
     for (const id of cache.endsOfEdges(from, association)) {
       const edge = id === null ? null : cache.association(from, association, id);
       if (id === null || edge === null) this.#turns.steps += 1;
-      else if (rows.index.definition.shape === edgesShape) this.#gatherEdge(rows, edge);
+      else if (rows.indexes[0].definition.shape === edgesShape) this.#gatherEdge(rows, edge);
       else this.#gather(rows, id, cache.entity(id), edge);
       if (this.#mustPause(rows)) await this.#pause(rows);
     }
     if (!cache.coverage.coversEdges(from, association)) throw interrupted();
   }
 
-  #gatherEdge(rows: RowsByKey, edge: Association | undefined): void {
+  #gatherEdge(rows: GatheredRows, edge: Association | undefined): void {
     if (edge === undefined) throw interrupted();
-    rows.add(keyOfTime(edge.time), edge.to);
+    rows.add(0, keyOfTime(edge.time), edge.to);
     this.#turns.steps += 1;
   }
 
-  async #gatherList(rows: RowsByKey, { from, association: type }: IndexedList, count: number): Promise<void> {
+  async #gatherList(rows: GatheredRows, { from, association: type }: IndexedList, count: number): Promise<void> {
     const pinned = new PinnedValues(this.#options.cache);
     // The list may have grown meanwhile.
     const length = Math.min(2 * count, edgesHeldMax) + 1;
     // An index that holds values of the edges needs these again when an entity changes.
-    const isScan = !rows.index.definition.shape.needsEdge;
+    const isScan = !rows.indexes.some(({ definition }) => definition.shape.needsEdge);
     if (pinned.list(from, type, length) === undefined)
       await loadAndWait(this.#options, pinned, [{ kind: 'list', from, type, length }], { isScan });
     const prefix = pinned.list(from, type, length);
@@ -223,7 +244,7 @@ export class IndexBuilds {
    * The database answers at a log index since the build began. So every entity up to the last unchanged one of its answer is in that answer, or was
    * changed by an entry. Resolves to that last one; undefined: no more entities follow.
    */
-  async #gatherHead(rows: RowsByKey, query: IndexedQuery): Promise<EntityId | undefined> {
+  async #gatherHead(rows: GatheredRows, query: IndexedQuery): Promise<EntityId | undefined> {
     const { cache, clock, fills, progress } = this.#options;
     const [min, deadline] = [cache.appliedIndex, clock.monotonicMs() + fetchMsMax];
     const { asOfIndex, results } = await fills.query([query], { min, deadline });
@@ -235,12 +256,12 @@ export class IndexBuilds {
     if (members.length < query.length) return undefined;
     // The last entity is chosen after the rows are added, because entries may change entities while that pauses.
     await this.#putGathered(rows);
-    const last = result.ids.findLast((id) => !rows.index.changed.has(id));
+    const last = result.ids.findLast((id) => !rows.indexes[0].changed.has(id));
     if (last === undefined) throw interrupted();
     return last;
   }
 
-  async #gatherMembers(rows: RowsByKey, members: readonly Member[]): Promise<void> {
+  async #gatherMembers(rows: GatheredRows, members: readonly Member[]): Promise<void> {
     const { cache } = this.#options;
     const missing = await this.#gatherKnown(rows, members, new PinnedValues(cache));
     for (let start = 0; start < missing.length; start += entitiesPerFill) {
@@ -252,7 +273,7 @@ export class IndexBuilds {
   }
 
   /** Resolves to the members whose entities are not in memory. */
-  async #gatherKnown(rows: RowsByKey, members: readonly Member[], pinned: PinnedValues): Promise<readonly Member[]> {
+  async #gatherKnown(rows: GatheredRows, members: readonly Member[], pinned: PinnedValues): Promise<readonly Member[]> {
     const missing: Member[] = [];
     for (const member of members) {
       const entity = pinned.entity(member.id);
@@ -267,22 +288,27 @@ export class IndexBuilds {
 
   /** Adds an entity to the rows of a build. A value is undefined if it was evicted. */
   #gather(
-    rows: RowsByKey,
+    rows: GatheredRows,
     id: EntityId,
     entity: Entity | null | undefined,
     edge: Association | null | undefined,
   ): void {
     if (entity === undefined || edge === undefined) throw interrupted();
-    const { shape } = rows.index.definition;
-    const values = rowValues(shape, entity, edge);
-    const keys = values === null ? [] : shape.keysOf(values);
-    this.#options.cache.indexes.expect(rows.index, id);
-    for (const key of keys) rows.add(key, id);
-    this.#turns.steps += stepsFor(entity) + stepsForTexts(values ?? []) + keys.length;
-    this.#gatherCells(rows.index, entity, edge);
-    const { words } = rows.index;
-    if (words !== null && entity !== null)
-      this.#options.cache.indexes.resizing(rows.index, () => (this.#turns.steps += words.put(entity).steps));
+    const { indexes } = this.#options.cache;
+    this.#turns.steps += stepsFor(entity);
+    for (const [nth, index] of rows.indexes.entries()) {
+      if (!indexes.holds(index)) continue;
+      const { shape } = index.definition;
+      const values = rowValues(shape, entity, edge);
+      const keys = values === null ? [] : shape.keysOf(values);
+      indexes.expect(index, id);
+      for (const key of keys) rows.add(nth, key, id);
+      this.#turns.steps += stepsForTexts(values ?? []) + keys.length;
+      this.#gatherCells(index, entity, edge);
+      const { words } = index;
+      if (words !== null && entity !== null)
+        indexes.resizing(index, () => (this.#turns.steps += words.put(entity).steps));
+    }
   }
 
   #gatherCells(index: OrderedIndex, entity: Entity | null, edge: Association | null): void {
@@ -295,60 +321,74 @@ export class IndexBuilds {
     this.#turns.steps += cells.length / 2;
   }
 
-  #mustPause(rows: RowsByKey): boolean {
+  #mustPause(rows: GatheredRows): boolean {
     return this.#turns.isSliceOver || rows.isFull;
   }
 
-  #pause(rows: RowsByKey): Promise<void> {
-    return rows.isFull ? this.#putGathered(rows) : this.#nextSlice(rows.index);
+  #pause(rows: GatheredRows): Promise<void> {
+    return rows.isFull ? this.#putGathered(rows) : this.#nextSlice(rows.indexes);
   }
 
-  async #putGathered(rows: RowsByKey): Promise<void> {
-    for (const [key, ids] of rows.take())
-      for (let start = 0; start < ids.length; start += runLengthMax) {
-        const run = ids.slice(start, start + runLengthMax);
-        this.#options.cache.indexes.put(rows.index, key, run);
-        this.#turns.steps += 1 + run.length / rowsPerStep;
-        if (this.#turns.isSliceOver) await this.#nextSlice(rows.index);
-      }
+  async #putGathered(rows: GatheredRows): Promise<void> {
+    for (const { index, idsByKey } of rows.take())
+      for (const [key, ids] of idsByKey)
+        for (let start = 0; start < ids.length; start += runLengthMax) {
+          const run = ids.slice(start, start + runLengthMax);
+          this.#options.cache.indexes.put(index, key, run);
+          this.#turns.steps += 1 + run.length / rowsPerStep;
+          if (this.#turns.isSliceOver) await this.#nextSlice(rows.indexes);
+        }
   }
 
-  /** Builds take turns. Rejects if the index was evicted meanwhile. */
-  async #nextSlice(index: OrderedIndex): Promise<void> {
+  /** Builds take turns. Rejects if all of its indexes were evicted meanwhile. */
+  async #nextSlice(indexes: readonly OrderedIndex[]): Promise<void> {
     const { cache } = this.#options;
     cache.makeSpace();
     await this.#turns.next();
-    if (!cache.indexes.holds(index)) throw interrupted();
+    if (!indexes.some((index) => cache.indexes.holds(index))) throw interrupted();
   }
 }
 
-/** The rows that a build has gathered for its index. Rows with one key are added several times faster together. */
-class RowsByKey {
-  readonly index: OrderedIndex;
+/** Equal for the indexes that can be built together, since they are made from the same entities. */
+export function sourceOf({ name, scope, shape }: IndexDefinition): string {
+  if (scope.kind === 'head' || shape === edgesShape) return name;
+  return scope.kind === 'type' ? shape.type : listName(scope.list);
+}
+
+/** The rows that a build has gathered for its indexes. Rows with one key are added several times faster together. */
+class GatheredRows {
+  readonly indexes: readonly [OrderedIndex, ...OrderedIndex[]];
   readonly #bytesMax: number;
-  #ids = new Map<string, EntityId[]>();
+  #gathered: readonly { readonly index: OrderedIndex; readonly idsByKey: Map<string, EntityId[]> }[] = [];
+  #keys = 0;
   #rows = 0;
 
-  constructor(index: OrderedIndex, bytesMax: number) {
-    this.index = index;
+  constructor(indexes: GatheredRows['indexes'], bytesMax: number) {
+    this.indexes = indexes;
     this.#bytesMax = bytesMax;
+    this.take();
   }
 
   get isFull(): boolean {
-    const keys = this.#ids.size;
+    const keys = this.#keys;
     return keys >= gathered.keysMax || keys * gathered.keyBytes + this.#rows * gathered.rowBytes >= this.#bytesMax;
   }
 
-  add(key: string, id: EntityId): void {
-    const others = this.#ids.get(key);
-    if (others === undefined) this.#ids.set(key, [id]);
-    else others.push(id);
+  /** `nth`: of `indexes`. */
+  add(nth: number, key: string, id: EntityId): void {
+    const idsByKey = this.#gathered[nth]?.idsByKey;
+    const others = idsByKey?.get(key);
+    if (others === undefined) {
+      idsByKey?.set(key, [id]);
+      this.#keys += 1;
+    } else others.push(id);
     this.#rows += 1;
   }
 
-  take(): ReadonlyMap<string, readonly EntityId[]> {
-    const taken = this.#ids;
-    [this.#ids, this.#rows] = [new Map(), 0];
+  take() {
+    const taken = this.#gathered;
+    this.#gathered = this.indexes.map((index) => ({ index, idsByKey: new Map() }));
+    this.#keys = this.#rows = 0;
     return taken;
   }
 }

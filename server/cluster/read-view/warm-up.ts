@@ -1,7 +1,7 @@
 import { defineIndex, type IndexDefinition, type IndexScope } from '#server/cache/indexes/ordered-index.ts';
 import { shapeOf, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { NodeCore } from '../node-core.ts';
-import type { IndexBuilds } from './index-builds.ts';
+import { sourceOf, type IndexBuilds } from './index-builds.ts';
 import type { Preloader } from './preloader.ts';
 
 export interface WarmUpOptions extends Pick<NodeCore, 'cache' | 'declarations' | 'log'> {
@@ -66,10 +66,10 @@ export class WarmUp {
     const { indexes } = cache;
     const wanted = this.#definitionsOf(await wantedIndexes());
     this.#indexes = { built: 0, wanted: wanted.length };
-    for (const definition of wanted) {
+    for (const definitions of Map.groupBy(wanted, sourceOf).values()) {
       if (this.#isStopped || indexes.filledShare > filledShare) return;
-      await builds.build(definition);
-      this.#indexes.built += 1;
+      await builds.build(definitions);
+      this.#indexes.built += definitions.length;
     }
   }
 
