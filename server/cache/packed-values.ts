@@ -13,12 +13,12 @@ const kindCount = 4;
 const hasMore = 128;
 /** Longer arrays are faster as JSON. */
 const itemsMax = 4;
+const headsMax = 1_000;
 
 export function packValues(values: readonly JsonValue[]): string {
-  const parts: string[] = [];
-  for (const value of values) pack(value, parts);
-  // `join` makes one flat text, where `+` would keep its parts.
-  return parts.join('');
+  const packer = new Packer();
+  for (const value of values) packer.add(value);
+  return packer.finish();
 }
 
 /** The first value, a whole number, of a text whose characters `byteAt` returns. */
@@ -36,31 +36,45 @@ export function firstNumber(byteAt: (nth: number) => number): number {
 export function withFirstNumber(text: string, number: number): string {
   let end = 1;
   while (text.charCodeAt(end - 1) >= hasMore) end++;
-  return [headOf(kinds.wholeNumber, number), text.slice(end)].join('');
+  return packValues([number]) + text.slice(end);
 }
 
-function pack(value: JsonValue, parts: string[]): void {
-  if (typeof value === 'string') parts.push(headOf(kinds.string, value.length), value);
-  else if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0)
-    parts.push(headOf(kinds.wholeNumber, value));
-  else if (Array.isArray(value) && value.length <= itemsMax) {
-    parts.push(headOf(kinds.array, value.length));
-    for (const item of value) pack(item, parts);
-  } else {
-    const json = JSON.stringify(value);
-    parts.push(headOf(kinds.json, json.length), json);
-  }
-}
+class Packer {
+  #text = '';
+  /** The heads since the last string. One call turns them into characters much faster than one for each. */
+  #heads: number[] = [];
 
-function headOf(kind: number, number: number): string {
-  const firstRange = hasMore / kindCount;
-  let head = '';
-  let byte = kind + (number % firstRange) * kindCount;
-  for (let rest = Math.floor(number / firstRange); rest > 0; rest = Math.floor(rest / hasMore)) {
-    head += String.fromCharCode(byte + hasMore);
-    byte = rest % hasMore;
+  add(value: JsonValue): void {
+    if (typeof value === 'string') this.#addText(kinds.string, value);
+    else if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0)
+      this.#addHead(kinds.wholeNumber, value);
+    else if (Array.isArray(value) && value.length <= itemsMax) {
+      this.#addHead(kinds.array, value.length);
+      for (const item of value) this.add(item);
+    } else this.#addText(kinds.json, JSON.stringify(value));
   }
-  return head + String.fromCharCode(byte);
+
+  finish(): string {
+    return this.#text + String.fromCharCode(...this.#heads);
+  }
+
+  #addText(kind: number, text: string): void {
+    this.#addHead(kind, text.length);
+    this.#text = this.finish() + text;
+    this.#heads = [];
+  }
+
+  #addHead(kind: number, number: number): void {
+    const firstRange = hasMore / kindCount;
+    let byte = kind + (number & (firstRange - 1)) * kindCount;
+    for (let rest = Math.floor(number / firstRange); rest > 0; rest = Math.floor(rest / hasMore)) {
+      this.#heads.push(byte + hasMore);
+      byte = rest & (hasMore - 1);
+    }
+    this.#heads.push(byte);
+    // Each is an argument of a call, and the stack bounds those.
+    if (this.#heads.length > headsMax) [this.#text, this.#heads] = [this.finish(), []];
+  }
 }
 
 /** Reads the values of a text from `packValues`, one after the other. Its strings keep the whole text in memory. */
@@ -76,11 +90,11 @@ export class PackedValues {
     const text = this.#text;
     let at = this.#at;
     let byte = text.charCodeAt(at++);
-    const kind = byte % kindCount;
-    let number = (byte % hasMore) >> 2;
+    const kind = byte & (kindCount - 1);
+    let number = (byte & (hasMore - 1)) >> 2;
     for (let scale = hasMore / kindCount; byte >= hasMore; scale *= hasMore) {
       byte = text.charCodeAt(at++);
-      number += (byte % hasMore) * scale;
+      number += (byte & (hasMore - 1)) * scale;
     }
     this.#at = at;
     if (kind === kinds.wholeNumber) return number;

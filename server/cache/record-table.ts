@@ -1,11 +1,13 @@
 import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
 import { mix } from '#server/graph/mix.ts';
-import { noAddress, type Addresses } from './slabs.ts';
+import { takeFromRegion } from './regions.ts';
+import { noAddress, wordBytes, type Addresses } from './slabs.ts';
 
 /** The kind of a record, in the low bits of its code. The number of its type is in the high bits. */
 export const recordKinds = { entity: 0, unique: 1, association: 2, count: 3, list: 4 } as const;
 const kindMask = 7;
+const { unique: uniqueKind, association: associationKind, count: countKind } = recordKinds;
 
 const marksBits = 8;
 /** The marks of a record, as bits. The lowest three bits count its uses, for eviction. */
@@ -47,7 +49,7 @@ const indexLoadMax = 0.75;
 /** It differs between the parts, so that they do not all grow at the same time. */
 const indexLoadAfterGrowth = { least: 0.54, spread: 0.08 };
 /** While records are expected, a part grows by up to this factor at once. */
-const reservedGrowthMax = 4;
+const reservedGrowthMax = 16;
 /** How many records an entry of the index can tell apart. The owner evicts before that many are in use. */
 export const recordNumbers = 2 ** 31 - 1;
 const twoToMinus32 = 2 ** -32;
@@ -194,7 +196,7 @@ export class RecordTable implements Addresses {
     this.#setState(record, code << marksBits);
     this.setFirst(record, first);
     this.setSecond(record, second);
-    const hash = this.hash(record);
+    const hash = this.#indexHash(record);
     const part = this.#partOf(hash);
     if (part.size + 1 > part.slots.length * indexLoadMax || record >= part.recordMask) this.#rebuild(part);
     insert(this.#partOf(hash), record, hash);
@@ -202,14 +204,14 @@ export class RecordTable implements Addresses {
     return record;
   }
 
-  /** Expects this many records. The index grows in larger steps until it has them, which takes a third of the time. */
+  /** Expects this many records. The index grows in larger steps until it has them, which takes a fraction of the time. */
   reserve(records: number): void {
     this.#expected = records;
   }
 
   /** Removes a record from the index. Its number stays taken until it is freed. */
   hide(record: number): void {
-    const hash = this.hash(record);
+    const hash = this.#indexHash(record);
     const part = this.#partOf(hash);
     const { slots, recordMask } = part;
     let slot = homeOf(hash, slots.length);
@@ -229,15 +231,7 @@ export class RecordTable implements Addresses {
 
   /** A signed hash of 32 bits that depends only on the key. */
   hash(record: number): number {
-    const code = this.codeOf(record);
-    switch (code & kindMask) {
-      case recordKinds.unique:
-        return hashOfText(code, this.#textOf(this.secondOf(record)));
-      case recordKinds.association:
-        return hashOf(code, this.firstOf(record), this.toOf(record));
-      default:
-        return hashOf(code, this.firstOf(record), 0);
-    }
+    return entryOf(this.#indexHash(record));
   }
 
   *records(): Generator<number> {
@@ -252,6 +246,15 @@ export class RecordTable implements Addresses {
     this.#found = 0;
     this.#expected = 0;
     this.#directory = [newPart({ route: 0, depth: 0, slots: slotsAtFirst, records: 0 })];
+  }
+
+  #indexHash(record: number): number {
+    const chunk = this.#chunkOf(record);
+    const start = startOf(record);
+    const code = codeIn(chunk.getInt32(start + stateAt, true));
+    const kind = code & kindMask;
+    if (kind === uniqueKind) return hashOfText(code, this.#textOf(this.secondOf(record)));
+    return hashOf(code, chunk.getFloat64(start, true), kind === associationKind ? this.toOf(record) : 0);
   }
 
   #chunkOf(record: number): DataView {
@@ -277,9 +280,10 @@ export class RecordTable implements Addresses {
     const chunk = this.#chunkOf(record);
     if (startOf(record) === chunk.byteLength) {
       const records = Math.min(recordsPerChunk, Math.max(recordsAtFirst, Math.ceil(record * growth)));
-      const bytes = new Uint8Array(records * rowBytes);
-      bytes.set(new Uint8Array(chunk.buffer));
-      this.#chunks[record >> chunkBits] = new DataView(bytes.buffer);
+      const length = (records * rowBytes) / wordBytes;
+      const words = record < recordsPerChunk ? new Int32Array(length) : takeFromRegion(length);
+      words.set(new Int32Array(chunk.buffer));
+      this.#chunks[record >> chunkBits] = new DataView(words.buffer, words.byteOffset, words.byteLength);
     }
     this.#used += 1;
     return record;
@@ -294,9 +298,11 @@ export class RecordTable implements Addresses {
     const records = recordsIn(part);
     // The processor overlaps its waits for the records only if a loop does little else.
     const hashes = records.map((record) => this.codeOf(record));
-    for (let nth = 0; nth < records.length; nth++) hashes[nth] = this.hash(records[nth] ?? 0);
-    const expected = Math.min(reservedGrowthMax * part.size, this.#expected / 2 ** part.depth);
-    const factor = Math.max(1, expected / Math.max(1, part.size));
+    for (let nth = 0; nth < records.length; nth++) hashes[nth] = this.#indexHash(records[nth] ?? 0);
+    // The last step is a full one, so only a small share of the expected records is ever moved.
+    let expected = this.#expected / 2 ** part.depth;
+    while (expected > reservedGrowthMax * (part.size + 1)) expected /= reservedGrowthMax;
+    const factor = Math.max(1, expected / (part.size + 1));
     const { least, spread } = indexLoadAfterGrowth;
     const slotsFor = (size: number, route: number): number =>
       Math.ceil(((size + 1) * factor) / (least + spread * (mix(route) >>> 0) * twoToMinus32)) + 1;
@@ -321,7 +327,7 @@ export class RecordTable implements Addresses {
       slot = slot + 1 === slots.length ? 0 : slot + 1;
       const entry = slots[slot] ?? 0;
       if (entry === 0) break;
-      const home = homeOf(this.hash((entry & recordMask) - 1), slots.length);
+      const home = homeOf(this.#indexHash((entry & recordMask) - 1), slots.length);
       // An entry may move only if its home is not between the gap (exclusive) and its present slot, counted in a circle.
       const stays = gap < slot ? home > gap && home <= slot : home > gap || home <= slot;
       if (stays) continue;
@@ -390,14 +396,17 @@ function homeOf(hash: number, length: number): number {
 }
 
 /** Similar to MurmurHash. Ids are close to each other, and their hashes must be spread. */
-function hashOf(code: number, first: number, second: number): number {
+function hashOf(ownCode: number, first: number, second: number): number {
+  // A count and its list are often looked up together. Their hashes differ only in a bit that seldom moves an entry, so they share a cache line.
+  const isCount = (ownCode & kindMask) === countKind ? 1 : 0;
+  const code = ownCode + isCount;
   let hash = Math.imul(
     first ^ Math.imul((first * twoToMinus32) ^ Math.imul(code, 0x9e37_79b1), 0x85eb_ca77),
     0xc2b2_ae3d,
   );
   hash ^= hash >>> 15;
   if (second !== 0) hash = Math.imul(hash ^ second ^ Math.imul(second * twoToMinus32, 0x85eb_ca77), 0x27d4_eb2f);
-  return entryOf(hash);
+  return entryOf(hash) ^ (isCount << 15);
 }
 
 /** The lowest bit is set, so that a hash is never 0. The result is signed, so that V8 need not box it. */

@@ -59,6 +59,21 @@ test('the pages take little more than the blocks, also when sizes shift and most
   expect(slabs.reservedBytes).toBeLessThan(1.25 * counted());
 });
 
+test('blocks on full pages, which share a region, stay apart as words and as bytes', () => {
+  const { handles, slabs, owners } = slabsWith(600);
+  for (const owner of owners) {
+    const address = slabs.resize(owner, 10_000);
+    slabs.wordsAt(address).fill(owner, offsetOf(address), offsetOf(address) + 10_000);
+  }
+  for (const owner of owners) if (owner % 3 === 0) slabs.free(owner);
+  const kept = owners.filter((owner) => owner % 3 > 0);
+  const lastWords = kept
+    .map((owner) => handles.addressOf(owner))
+    .map((address) => slabs.bytesAt(address).readInt32LE((offsetOf(address) + 9_999) * wordBytes));
+  expect(lastWords).toEqual(kept);
+  expect(slabs.wordsAt(handles.addressOf(350)).buffer).toBeInstanceOf(SharedArrayBuffer);
+});
+
 test('the place that a block has left is overwritten', () => {
   const { slabs, blockOf, owners } = slabsWith(3);
   for (const owner of owners) slabs.resize(owner, 2);

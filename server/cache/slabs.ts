@@ -5,6 +5,7 @@
  * moves into the place of one that is freed. So each free compacts by one step, and a page that becomes empty can serve any other class.
  */
 import { assert } from '#server/graph/errors.ts';
+import { takeFromRegion } from './regions.ts';
 
 export const wordBytes = 4;
 /** An address is the number of a page and an offset in words. A full page has 1 MiB. */
@@ -167,7 +168,7 @@ export class Slabs {
     const words = takePage(pageWordsFor(blockWords, blocks));
     const page = this.#freePages.pop() ?? this.#words.length;
     this.#words[page] = words;
-    this.#bytes[page] = Buffer.from(words.buffer);
+    this.#bytes[page] = Buffer.from(words.buffer, words.byteOffset, words.byteLength);
     this.#classOfPage[page] = sizeClass;
     sizeClass.pages.push(page);
     sizeClass.end = 0;
@@ -230,6 +231,7 @@ function takePage(words: number): Int32Array {
     const page = candidates.pop()?.deref();
     if (page !== undefined) return page;
   }
+  if (words === pageWords) return takeFromRegion(words);
   // It is not zeroed, so its end takes no memory until it is used.
   return new Int32Array(Buffer.allocUnsafeSlow(words * wordBytes).buffer);
 }

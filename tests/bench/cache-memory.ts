@@ -6,6 +6,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { GraphCache } from '#server/cache/graph-cache.ts';
+import { bytesTakenFromRegions } from '#server/cache/regions.ts';
 import { Tail } from '#server/cache/tail.ts';
 import type { Effect, CommandRecord } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
@@ -27,7 +28,7 @@ export async function run(): Promise<BenchRow[]> {
     collect();
     collect();
     const { heapUsed, external } = process.memoryUsage();
-    return heapUsed + external;
+    return heapUsed + external + bytesTakenFromRegions();
   };
   return [
     ...rows('an edge, both ends', atMost({ goal: 64, bound: 60 }), memory, fillEdges),

@@ -2,6 +2,7 @@
  * One cache with 8 GiB of graph: the memory of the process, and the pauses. Then each value is rewritten ten times with other sizes. `BENCH_GIB` chooses
  * another size. The graph is that of a microblog: people with a handle, follows and posts, and posts with an author and likes.
  */
+import { spawnSync } from 'node:child_process';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
 import type { CacheRecords } from '#server/cache/cache-records.ts';
@@ -16,6 +17,7 @@ const graphBytes = Number(process.env['BENCH_GIB'] ?? 8) * gibibyte;
 const rewrites = 10;
 const postsPerPerson = 10;
 const peoplePerStep = 10;
+const pause = atMost({ goal: 50, bound: 50 });
 const now = Date.UTC(2027, 0);
 const version = (2 ** 24) as LogIndex;
 const idOf = (number: number): EntityId => (2 ** 30 + number * 513) as EntityId;
@@ -62,7 +64,10 @@ export async function run(): Promise<BenchRow[]> {
   worst = { ratio: 0, collectionMs: 0, stepMs: 0 };
   for (let round = 1; round <= rewrites; round++) await write(round, (written) => written === people);
   observer.disconnect();
-  return [...filled, ...rowsOf('rewritten ten times', worst, records)];
+  const beganMs = cpuMs();
+  spawnSync(process.execPath, ['--version']);
+  const forked = { name: 'starting a child process, in CPU time', measured: cpuMs() - beganMs, unit: 'ms' };
+  return [...filled, ...rowsOf('rewritten ten times', worst, records), { ...forked, target: pause }];
 }
 
 function cpuMs(): number {
@@ -111,7 +116,7 @@ function rowsOf(when: string, { ratio, collectionMs, stepMs }: Worst, { eviction
   const { rss, heapUsed } = process.memoryUsage();
   const peak = process.resourceUsage().maxRSS * 1_024;
   const note = `${table.size} records in ${gib(eviction.bytes)}; process ${gib(rss)}, at most ${gib(peak)}; heap ${gib(heapUsed)}`;
-  const [memory, pause] = [atMost({ goal: 1.3, bound: 1.3 }), atMost({ goal: 50, bound: 50 })];
+  const memory = atMost({ goal: 1.3, bound: 1.3 });
   return [
     { name: `${when}: memory of the process ÷ counted bytes`, measured: ratio, unit: '', target: memory, note },
     { name: `${when}: longest garbage collection`, measured: collectionMs, unit: 'ms', target: pause },
