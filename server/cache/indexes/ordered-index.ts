@@ -23,8 +23,8 @@ export interface IndexDefinition {
   readonly scope: IndexScope;
 }
 
-/** Its shape, its name, and the entries by which it is found. */
-const indexBytes = 1_200;
+/** Its objects while it is empty, its shape, its name, and the entries by which it is found. */
+const indexBytes = 1_700;
 /** An entry of `rowless`. */
 const rowlessBytes = 40;
 const anyChunk = -1;
