@@ -90,7 +90,7 @@ const anyId = fc.oneof(fc.nat(12), fc.maxSafeNat());
 const anyChange = fc.record({
   kind: fc.constantFrom('add', 'add', 'addAll', 'delete', 'delete'),
   key: anyKey,
-  ids: fc.array(anyId, { minLength: 1, maxLength: 70 }),
+  ids: fc.array(anyId, { minLength: 1, maxLength: 70, size: 'max' }),
   nth: fc.nat(),
   read: fc.record({ from: fc.record({ key: anyKey, id: anyId }), to: fc.record({ key: anyKey, id: anyId }) }),
 });
