@@ -35,7 +35,10 @@ const event: fc.Arbitrary<Event> = fc.record({
 const scenario = fc.record({
   sketches: fc.array(commandSketch, { minLength: 10, maxLength: 60, size: 'max' }),
   events: fc.array(event, { minLength: 20, maxLength: 150, size: 'max' }),
-  bytesMax: fc.constantFrom(600, 2_000, 1_000_000),
+  bytesMax: fc.oneof(
+    { weight: 3, arbitrary: fc.constantFrom(600, 2_000, 1_000_000) },
+    fc.integer({ min: 300, max: 8_000 }),
+  ),
   /** Entries up to this index are only noted, before anything else happens. */
   notedTo: fc.constantFrom(0, 0, 20),
 });

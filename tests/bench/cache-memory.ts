@@ -31,8 +31,8 @@ export async function run(): Promise<BenchRow[]> {
     return heapUsed + external + bytesTakenFromRegions();
   };
   return [
-    ...rows('an edge, both ends', atMost({ goal: 64, bound: 60 }), memory, fillEdges),
-    ...rows('an edge, both ends, written by the log', atMost({ goal: 64, bound: 60 }), memory, applyEdges),
+    ...rows('an edge, both ends', atMost({ goal: 64, bound: 45 }), memory, fillEdges),
+    ...rows('an edge, both ends, written by the log', atMost({ goal: 64, bound: 45 }), memory, applyEdges),
     ...rows('a count', atMost({ goal: 40, bound: 35 }), memory, (cache) => {
       for (let number = 0; number < million; number++) {
         cache.fill({ kind: 'count', from: id(number), type: 'friend' }, { kind: 'count', count: number % 50 }, horizon);
