@@ -37,6 +37,9 @@ interface CacheRecordsOptions {
   readonly onFull: () => void;
   /** See `Evicted`. */
   readonly spareBytes: () => number;
+  readonly keeps: (record: number) => boolean;
+  /** Called for a record that is evicted, while it still has its value. */
+  readonly onEvicted: (record: number) => void;
 }
 
 /**
@@ -70,7 +73,11 @@ export class CacheRecords {
       bytesMax: options.bytesMax,
       owner: {
         bytesOf: (record) => this.bytesOf(record),
-        evict: (record) => this.#forget(record),
+        evict: (record) => {
+          options.onEvicted(record);
+          this.#forget(record);
+        },
+        keeps: options.keeps,
         onFull: options.onFull,
         spareBytes: options.spareBytes,
       },
@@ -115,6 +122,12 @@ export class CacheRecords {
   entityAt(record: number): Entity | null {
     const position = this.#second(record);
     return position === nowhere ? null : this.#entities.get(position);
+  }
+
+  /** Undefined if the record holds no entity. */
+  entityTypeAt(record: number): EntityType | undefined {
+    const isEntity = this.table.codeOf(record) === recordKinds.entity && this.#second(record) !== nowhere;
+    return isEntity ? this.#entities.typeAt(this.#second(record)) : undefined;
   }
 
   countOfType(type: EntityType): number {

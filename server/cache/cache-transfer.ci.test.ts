@@ -40,7 +40,7 @@ test('a copy that was made under writes is true and whole, and stays so', () => 
     };
     const sender = new GraphCache({ bytesMax, horizon: start });
     sender.coverage.track(start);
-    sender.coverage.setWhole();
+    sender.coverage.coverAll();
     const receiver = new GraphCache({ bytesMax, horizon: (15 + pick(last - 25)) as LogIndex });
     receiver.coverage.track(receiver.appliedIndex);
     applyUpTo(sender, receiver.appliedIndex + pick(2));
@@ -58,7 +58,7 @@ test('a copy that was made under writes is true and whole, and stays so', () => 
       checkTruth(receiver, truth);
       ({ cursor } = page);
     }
-    receiver.coverage.setWhole();
+    receiver.coverage.coverAll();
     for (const index of [receiver.appliedIndex, last]) {
       applyUpTo(receiver, index);
       receiver.tail.trim({ keepAfter: receiver.appliedIndex, bytesMax: 0, entriesMax: 0 });

@@ -1,16 +1,22 @@
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import { idsPerEntryMax } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import type { CacheRecords } from './cache-records.ts';
+import { hashOfEntity, hashOfList, hashOfUniqueKey, KeyFilter } from './key-filter.ts';
 import { marks } from './record-table.ts';
 import { ValuePool } from './value-pool.ts';
+import { WholeTypes } from './whole-types.ts';
 
 /**
  * A complete list of up to this many edges gets no record for its count. Most lists are that short, so this saves two fifths of the records. A longer one
  * needs its count in case it outgrows its prefix.
  */
 export const uncountedEdgesMax = bound(16, { small: 2 });
+
+/** The share of a full cache for the keys that it lacks. That is enough for a graph of about ten times its size. */
+const filterShare = 1 / 32;
 
 /** A list that has edges, and is not cached as a whole. */
 export interface UnloadedList {
@@ -20,18 +26,24 @@ export interface UnloadedList {
 }
 
 /**
- * Knows for which keys the lack of a record means that the value is absent. The cache first _tracks_ the log: it records every entity, unique
- * key and count that an entry changes. What existed before is preloaded meanwhile. After that the cache is _whole_. Both end when the cache is
- * full, before it evicts a value of the graph.
+ * Knows for which keys the lack of a record means that the value is absent. The cache _tracks_ the log: it records every entity, unique key
+ * and count that an entry changes. What existed before is preloaded meanwhile. If all of it fits, the cache is _whole_. Otherwise a Bloom
+ * filter has the keys of the values that were evicted or not loaded, so only those are misses.
  *
- * Invariant of a whole cache: every entity and unique key that exists at P has a record, except for entities that are not preloaded, whose ids are
- * known. Every list with edges is cached completely, or its count is. In the second case the list may be loaded later, like any other miss.
+ * Invariant, for the ids that are covered: every entity and unique key that exists at P has a record, or is in the filter, or is among the
+ * ids that are not preloaded. Every list with edges is cached completely, or its count is, or it is in the filter.
  */
 export class Coverage {
   readonly #records: CacheRecords;
-  /** The invariant holds for the entities from this id on, and for their counts. 0: the cache is whole. Infinity: it does not track the log. */
+  readonly #cacheBytes: () => number;
+  /** The invariant holds for the entities from this id on, and for their lists. Infinity: the cache does not track the log. */
   #firstId = Infinity;
+  /** It holds for unique keys. */
+  #hasKeys = false;
   #since = 0 as LogIndex;
+  /** Null while everything fits. */
+  #uncached: KeyFilter | null = null;
+  readonly #wholeTypes: WholeTypes;
   /** The ids of the entities that are not preloaded, each with its position in the pool. A transfer pages through these positions. */
   readonly #notPreloaded = new Map<EntityId, number>();
   readonly #notPreloadedIds = new ValuePool<EntityId>();
@@ -40,8 +52,10 @@ export class Coverage {
   /** The records of the counts whose lists are still to be loaded. */
   readonly #unloaded = new Set<number>();
 
-  constructor(records: CacheRecords) {
+  constructor(records: CacheRecords, cacheBytes: () => number) {
     this.#records = records;
+    this.#cacheBytes = cacheBytes;
+    this.#wholeTypes = new WholeTypes((type) => records.countOfType(type));
   }
 
   get isTracking(): boolean {
@@ -49,7 +63,21 @@ export class Coverage {
   }
 
   get isWhole(): boolean {
-    return this.#firstId === 0;
+    return this.#firstId === 0 && this.#uncached === null;
+  }
+
+  /** Whether the graph has turned out not to fit. */
+  get isPartial(): boolean {
+    return this.#uncached !== null;
+  }
+
+  /** Whether it is worth noting more keys that are not cached. */
+  get takesUncached(): boolean {
+    return this.#uncached?.isFull === false;
+  }
+
+  get bytes(): number {
+    return this.#uncached?.bytes ?? 0;
   }
 
   /** The index after which the tracking began. */
@@ -61,23 +89,72 @@ export class Coverage {
     return this.#unloaded.size > 0;
   }
 
-  /** Tracks the entries after P, unless the cache has been full. */
+  /** Tracks the entries after P. */
   track(applied: LogIndex): void {
     this.#since = applied;
-    if (!this.#records.eviction.hasBeenFull) this.#firstId = (applied + 1) * idsPerEntryMax;
+    this.#firstId = (applied + 1) * idsPerEntryMax;
+    if (this.#records.eviction.hasBeenFull) this.setPartial();
   }
 
-  /** Call it when everything is cached that the database held, at indexes between the beginning of the tracking and P. */
-  setWhole(): void {
-    if (this.isTracking) this.#firstId = 0;
+  /** Call it when everything that the database held is cached or noted as uncached, at indexes between the beginning of the tracking and P. */
+  coverAll(): void {
+    this.coverFrom(0);
+    this.#hasKeys = this.isTracking;
+  }
+
+  /** Call it when that holds for the entities from this id on, and for their lists. */
+  coverFrom(id: number): void {
+    if (this.isTracking) this.#firstId = Math.min(this.#firstId, id);
+  }
+
+  /** The graph does not fit. From now on, lists are loaded only when they are read. */
+  setPartial(): void {
+    if (!this.isTracking) return;
+    this.#uncached ??= new KeyFilter(this.#cacheBytes() * filterShare);
+    this.#unloaded.clear();
   }
 
   end(): void {
     this.#firstId = Infinity;
+    this.#hasKeys = false;
+    this.#uncached = null;
+    this.#wholeTypes.clear();
     this.#notPreloaded.clear();
     this.#notPreloadedIds.clear();
     this.#longLists.clear();
     this.#unloaded.clear();
+  }
+
+  /** In a partial cache: the value of this key may exist without a record. `type`: that of an entity. */
+  noteUncached(key: CacheKey, type?: EntityType): void {
+    if (type !== undefined) this.#wholeTypes.delete(type);
+    if (key.kind === 'association') this.#forgetEdges(key.from, key.type);
+    else this.#uncached?.add(hashOf(key));
+  }
+
+  /** Whether the key was noted, or cannot be told from one that was. */
+  mayBeUncached(key: Exclude<CacheKey, { kind: 'association' }>): boolean {
+    return this.#uncached?.mayHold(hashOf(key)) === true;
+  }
+
+  /** Call it while the record still has its value. */
+  onEvicted(record: number): void {
+    const records = this.#records;
+    if (this.#uncached !== null && (records.holdsGraph(record) || records.has(record, marks.ahead)))
+      this.noteUncached(records.keyOf(record), records.entityTypeAt(record));
+  }
+
+  /** Whether a record should not be evicted, so that its type stays whole. */
+  keeps(record: number): boolean {
+    const records = this.#records;
+    const type = this.#uncached === null ? undefined : records.entityTypeAt(record);
+    if (type === undefined || !isPreloaded(type)) return false;
+    return this.#wholeTypes.keeps(type, records.bytesOf(record), records.eviction.recordBytes);
+  }
+
+  /** Whether no entity of the type has been evicted or left out so far. */
+  keepsType(type: EntityType): boolean {
+    return this.#wholeTypes.has(type);
   }
 
   /** Whether a key without a record has a known value. A count is then the length of its cached list, or 0. Any other value is absent. */
@@ -86,9 +163,9 @@ export class Coverage {
       case 'entity':
         return this.coversEntity(key.id);
       case 'unique':
-        return this.isWhole;
+        return this.coversUnique(key.type, key.key);
       case 'count':
-        return this.coversCounts(key.from);
+        return this.coversCount(key.from, key.type);
       case 'list':
         return this.isEmpty(key.from, key.type);
       case 'association':
@@ -97,16 +174,20 @@ export class Coverage {
   }
 
   coversEntity(id: EntityId): boolean {
-    return id >= this.#firstId && !this.#notPreloaded.has(id);
+    return id >= this.#firstId && !this.#notPreloaded.has(id) && this.#uncached?.mayHold(hashOfEntity(id)) !== true;
   }
 
-  /** Whether all entities of the type have a record. */
+  coversUnique(type: EntityType, key: string): boolean {
+    return this.#hasKeys && this.#uncached?.mayHold(hashOfUniqueKey(type, key)) !== true;
+  }
+
+  /** Whether all entities of the type have a record. Their lists may have none. */
   coversType(type: string): boolean {
-    return this.isWhole && isPreloaded(type);
+    return this.#firstId === 0 && isPreloaded(type) && this.#wholeTypes.has(type);
   }
 
-  coversCounts(from: EntityId): boolean {
-    return from >= this.#firstId;
+  coversCount(from: EntityId, type: AssociationType): boolean {
+    return from >= this.#firstId && this.#uncached?.mayHold(hashOfList(from, type)) !== true;
   }
 
   coversEdges(from: EntityId, type: AssociationType): boolean {
@@ -119,7 +200,7 @@ export class Coverage {
   }
 
   isEmpty(from: EntityId, type: AssociationType): boolean {
-    if (!this.coversCounts(from)) return false;
+    if (!this.coversCount(from, type)) return false;
     const count = this.#records.countRecord(from, type);
     if (count < 0) return this.#records.listRecord(from, type) < 0;
     return this.#records.countAt(count) === 0 && !this.#records.has(count, marks.ahead);
@@ -127,6 +208,7 @@ export class Coverage {
 
   setNotPreloaded(id: EntityId, exists: boolean): void {
     const position = this.#notPreloaded.get(id);
+    if (exists && this.#uncached !== null) return this.#uncached.add(hashOfEntity(id));
     if (exists && position === undefined) this.#notPreloaded.set(id, this.#notPreloadedIds.add(id));
     if (exists || position === undefined) return;
     this.#notPreloaded.delete(id);
@@ -144,7 +226,8 @@ export class Coverage {
 
   /** Notes the list of a cached count, if that list is still to be loaded. */
   noteList(from: EntityId, type: AssociationType): void {
-    if (!this.#isLoaded(from, type)) this.#unloaded.add(this.#records.countRecord(from, type));
+    if (this.#uncached === null && !this.#isLoaded(from, type))
+      this.#unloaded.add(this.#records.countRecord(from, type));
   }
 
   /** The lists that were noted first. Each is forgotten when it is yielded. */
@@ -172,7 +255,7 @@ export class Coverage {
     return this.#hasMark(from, type, marks.tracked);
   }
 
-  /** As `setWhole`, for the edges of such a list. */
+  /** As `coverAll`, for the edges of such a list. */
   setEdgesWhole(from: EntityId, type: AssociationType): void {
     if (!this.tracksEdges(from, type)) return;
     const count = this.#records.countRecord(from, type);
@@ -188,6 +271,14 @@ export class Coverage {
     });
   }
 
+  /** A long list has lost the record of an edge. */
+  #forgetEdges(from: EntityId, type: AssociationType): void {
+    const count = this.#records.countRecord(from, type);
+    if (count < 0) return;
+    this.#records.mark(count, marks.yes | marks.tracked, false);
+    this.#longLists.delete(count);
+  }
+
   #hasMark(from: EntityId, type: AssociationType, mark: number): boolean {
     const count = this.isTracking ? this.#records.countRecord(from, type) : -1;
     return count >= 0 && this.#records.has(count, mark);
@@ -200,4 +291,10 @@ export class Coverage {
     const count = records.countRecord(from, type);
     return count < 0 || records.countAt(count) === 0 || records.has(count, marks.tracked);
   }
+}
+
+/** A list and its count have the same hash. */
+function hashOf(key: Exclude<CacheKey, { kind: 'association' }>): number {
+  if (key.kind === 'entity') return hashOfEntity(key.id);
+  return key.kind === 'unique' ? hashOfUniqueKey(key.type, key.key) : hashOfList(key.from, key.type);
 }

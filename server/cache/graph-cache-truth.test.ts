@@ -3,11 +3,11 @@
  * look-up answers what the log says at P.
  * Method: a log of random real commands, and random events: the next entry is applied, a fill comes from a source that is behind or ahead,
  * a snapshot arrives, the tail is trimmed, the graph is preloaded. In some runs memory is so small that values are evicted all the time. After each event a checker
- * reads the whole cache. The same checker must then find four deliberate faults.
+ * reads the whole cache. The same checker must then find five deliberate faults.
  */
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
-import { endsOfPrefix, isAbsent, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
+import { expect, test, vi } from 'vitest';
+import { cacheKeyText, endsOfPrefix, isAbsent, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changedKey } from '#server/graph/payload/log-payload.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
@@ -48,6 +48,7 @@ const faults = [
   'accept before the horizon',
   'accept over a newer effect',
   'P before rolling',
+  'evicted values count as absent',
 ] as const;
 type Fault = (typeof faults)[number] | null;
 
@@ -62,6 +63,8 @@ interface Seen {
   noted: number;
   past: number;
   whole: number;
+  /** Absent values that a partial cache has answered without a record. */
+  covered: number;
 }
 
 const nothingSeen: Seen = {
@@ -74,6 +77,7 @@ const nothingSeen: Seen = {
   noted: 0,
   past: 0,
   whole: 0,
+  covered: 0,
 };
 
 test('every cached value is what the log says, after every event', () => {
@@ -88,7 +92,8 @@ test('every cached value is what the log says, after every event', () => {
 test.each(faults)('the checker notices: %s', (fault) => {
   const seen = { ...nothingSeen };
   const property = fc.property(scenario, ({ sketches, events }) => {
-    new Run(historyOf(sketches), { bytesMax: 1_000_000, notedTo: 0, fault }, seen).all(events);
+    const bytesMax = fault === 'evicted values count as absent' ? 600 : 1_000_000;
+    new Run(historyOf(sketches), { bytesMax, notedTo: 0, fault }, seen).all(events);
   });
   const result = fc.check(property, { numRuns: 50, endOnFailure: true });
   expect(result.failed).toBe(true);
@@ -113,6 +118,7 @@ class Run {
     this.#fault = fault;
     this.#seen = seen;
     this.#cache.expectPastReads();
+    if (fault === 'evicted values count as absent') vi.spyOn(this.#cache.coverage, 'onEvicted').mockReturnValue();
   }
 
   all(events: readonly Event[]): void {
@@ -148,18 +154,25 @@ class Run {
     }
   }
 
-  /** Some lists are left out, and some come as prefixes or from ahead. */
+  /** Some lists are left out, and some come as prefixes or from ahead. Sometimes the graph does not fit: values are only noted, from some id on. */
   #preload(pick: number): void {
     const { appliedIndex, coverage } = this.#cache;
     const next = Math.min(appliedIndex + 1, this.#history.entries.length) as LogIndex;
+    const { ids } = this.#history;
+    const [fits, firstId] = [pick % 3 > 0, pick % 6 === 0 ? (ids[(pick >>> 3) % ids.length] ?? 0) : 0];
+    if (!fits) coverage.setPartial();
     for (const [nth, key] of this.#changedKeys().entries()) {
-      if (key.kind === 'association' || isAbsent(this.#truth(key, appliedIndex))) continue;
+      const truth = this.#truth(key, appliedIndex);
+      if (key.kind === 'association' || isAbsent(truth)) continue;
+      if ((key.kind === 'entity' ? key.id : key.kind === 'unique' ? 0 : key.from) < firstId) continue;
       const length = (pick + nth) % 4;
       if (key.kind === 'count' && length > 0)
         this.#fillAt({ ...key, kind: 'list', length }, nth % 3 === 0 ? next : appliedIndex);
-      this.#fillAt(key, appliedIndex);
+      if (fits || nth % 2 === 0) this.#fillAt(key, appliedIndex);
+      else coverage.noteUncached(key, truth.kind === 'entity' ? truth.entity?.type : undefined);
     }
-    coverage.setWhole();
+    if (firstId === 0) coverage.coverAll();
+    else coverage.coverFrom(firstId);
   }
 
   /** The keys that the entries after an index have changed, up to P. */
@@ -201,6 +214,7 @@ class Run {
     if (cache.coverage.isWhole) this.#seen.whole += 1;
     // A value that lacks its record would count as absent.
     const tracked = cache.coverage.isTracking ? this.#changedKeys(cache.appliedIndex - 1) : [];
+    if (cache.coverage.isPartial) this.#checkCovered();
     for (const key of [...this.#keys(event), ...tracked]) {
       this.#checkPast(key, event.pick);
       const answered = cache.valueAt(key);
@@ -208,6 +222,22 @@ class Run {
       expect(answered.asOfIndex).toBeGreaterThanOrEqual(cache.appliedIndex);
       assertTrue(key, answered.value, this.#truth(key, answered.asOfIndex), answered.asOfIndex);
       this.#checkLookUp(key);
+    }
+  }
+
+  /** No value that was evicted or left out counts as absent, and a type counts as whole only if all of its entities are cached. */
+  #checkCovered(): void {
+    const cache = this.#cache;
+    const records = new Set(cache.cachedValues().map(({ key }) => cacheKeyText(key)));
+    for (const key of this.#changedKeys()) {
+      if (records.has(cacheKeyText(key))) continue;
+      const truth = this.#truth(key, cache.appliedIndex);
+      if (truth.kind === 'entity' && truth.entity !== null)
+        expect(cache.coverage.coversType(truth.entity.type), 'was answered').toBe(false);
+      const answered = cache.coverage.covers(key) ? cache.valueAt(key) : undefined;
+      if (answered === undefined) continue;
+      assertTrue(key, answered.value, this.#truth(key, answered.asOfIndex), answered.asOfIndex);
+      if (isAbsent(truth)) this.#seen.covered += 1;
     }
   }
 

@@ -258,7 +258,7 @@ test('a cache that has been full uses the memory of indexes, until they need it'
   cache.coverage.track(at(5));
   let filled = 0;
   const fill = () => cache.fill({ kind: 'entity', id: id(++filled) }, { kind: 'entity', entity: user(filled) }, at(5));
-  while (cache.coverage.isTracking) fill();
+  while (!cache.hasBeenFull) fill();
   expect(cache.stats().bytes, 'a whole cache could not give that memory back').toBeLessThan(cache.bytesMax + 200);
   for (let nth = 0; nth < 3_000; nth++) fill();
   expect(cache.stats().bytes).toBeGreaterThan(allBytes - 200);

@@ -82,7 +82,7 @@ export class GraphCache implements GraphView {
   /** The indexes of records marked as ahead. Invariant: each is greater than P. */
   readonly #asOfIndexes = new Map<number, LogIndex>();
   #appliedIndex: LogIndex;
-  /** Lists that are not cached, of entities that got an edge in the entry that is being applied. */
+  /** The entities and lists that are not cached, and got an edge in the entry that is being applied. */
   #grown: CacheKey[] = [];
   /** The last list that the tail did not hold. For a long list it takes milliseconds to find that out. */
   #lastUnrecalled: { readonly from: EntityId; readonly type: AssociationType; readonly index: LogIndex } | null = null;
@@ -103,10 +103,12 @@ export class GraphCache implements GraphView {
         this.#asOfIndexes.delete(record);
         this.coverage.onForgotten(record);
       },
-      onFull: () => this.coverage.end(),
-      spareBytes: () => this.bytesMax * indexShare - this.indexes.bytes,
+      onFull: () => this.coverage.setPartial(),
+      onEvicted: (record) => this.coverage.onEvicted(record),
+      keeps: (record) => this.coverage.keeps(record),
+      spareBytes: () => this.bytesMax * indexShare - this.indexes.bytes - this.coverage.bytes,
     });
-    this.coverage = new Coverage(this.#records);
+    this.coverage = new Coverage(this.#records, () => this.bytesMax);
     this.transfer = new CacheTransfer({ records: this.#records, coverage: this.coverage, tail: this.tail });
   }
 
@@ -164,7 +166,7 @@ export class GraphCache implements GraphView {
 
   stats(): CacheStats {
     const { table, eviction } = this.#records;
-    return { entries: table.size, bytes: eviction.bytes, hits: this.#hits, misses: this.#misses };
+    return { entries: table.size, bytes: eviction.bytes + this.coverage.bytes, hits: this.#hits, misses: this.#misses };
   }
 
   entity(id: EntityId): Entity | null | undefined {
@@ -268,7 +270,7 @@ export class GraphCache implements GraphView {
     this.#reachAsOfIndexes();
     changes?.apply((key) => this.#valueAtApplied(key) ?? valueInTail(key, this.tail), touch);
     this.indexes.touchDropped(touch);
-    for (const list of this.#grown) if (this.#records.recordOf(list) < 0) this.#recall(list);
+    for (const key of this.#grown) if (this.#records.recordOf(key) < 0) this.#recall(key);
     this.#grown = [];
     this.#makeSpaceForValues();
     return scanned;
@@ -321,6 +323,12 @@ export class GraphCache implements GraphView {
   /** Whether the value is cached, perhaps from ahead or as a shorter prefix, or is known to be absent. Eviction does not count this as a use. */
   holds(key: CacheKey): boolean {
     return this.#records.recordOf(key) >= 0 || this.coverage.covers(key);
+  }
+
+  /** Whether the cache goes on keeping all entities of this one's type, given its size. See `WholeTypes`. */
+  keepsTypeOf(id: EntityId): boolean {
+    const record = this.#records.entityRecord(id);
+    return record >= 0 && this.coverage.keeps(record);
   }
 
   /** A value that was true at `from`, as it is at `to` or P. One from ahead of that stays. Undefined: the tail does not reach back to `from`. */
@@ -459,7 +467,7 @@ export class GraphCache implements GraphView {
 
   #unique(type: EntityType, key: string): EntityId | null | undefined {
     const record = this.#records.uniqueRecord(type, key);
-    if (record < 0 && this.coverage.isWhole) return null;
+    if (record < 0 && this.coverage.coversUnique(type, key)) return null;
     return this.#reached(record) ? this.#records.uniqueAt(record) : undefined;
   }
 
@@ -477,7 +485,7 @@ export class GraphCache implements GraphView {
     const record = this.#records.countRecord(from, type);
     if (this.#reached(record)) return this.#records.countAt(record);
     const list = this.#records.listRecord(from, type);
-    if (record < 0 && list < 0 && this.coverage.coversCounts(from)) return 0;
+    if (record < 0 && list < 0 && this.coverage.coversCount(from, type)) return 0;
     return list >= 0 && this.#records.isComplete(list) && this.#reached(list)
       ? this.#records.lengthAt(list)
       : undefined;
@@ -544,7 +552,7 @@ export class GraphCache implements GraphView {
     const { isTracking } = this.coverage;
     if (key.kind === 'association') this.#heads.forget(key.from, key.type);
     if (key.kind === 'association') this.#rollEdge(key, decode, head.kind === 'association-put');
-    else if (key.kind === 'count' && isTracking) this.#trackCount(key, decode);
+    else if (key.kind === 'count' && isTracking) this.#trackCount(key, index, decode);
     else if (key.kind === 'count') this.#rollCount(key, index, decode);
     else this.#rollValue(key, decode, isTracking && !this.#trackNotPreloaded(head));
   }
@@ -568,13 +576,14 @@ export class GraphCache implements GraphView {
   }
 
   /** A count is the last one of its command, and may come before or after the edges that it counts. */
-  #trackCount(key: Extract<CacheKey, { kind: 'count' }>, decode: () => Effect): void {
+  #trackCount(key: Extract<CacheKey, { kind: 'count' }>, index: LogIndex, decode: () => Effect): void {
     const { from, type } = key;
     const list = this.#listToChange(from, type);
     const count = valueOf(decode());
     this.#rollValue(key, decode, !this.#tellsCount(list, count));
     if (this.#records.countRecord(from, type) >= 0) this.coverage.noteList(from, type);
-    else if (list >= 0 && isAbsent(count) && this.coverage.coversCounts(from)) this.#records.drop(list);
+    else if (list >= 0 && isAbsent(count) && this.coverage.coversCount(from, type)) this.#records.drop(list);
+    if (this.coverage.isPartial && createdIn(from) < index) this.#useList(from, type);
   }
 
   /** Whether the record of a list makes one for this count needless. */
@@ -588,10 +597,7 @@ export class GraphCache implements GraphView {
     return record >= 0 && !this.#records.has(record, marks.ahead);
   }
 
-  /**
-   * A new edge is a use of its count, its list and the entity where it begins, also on followers. So the next leader has the data that people
-   * write to in its cache, and need not wait for the database. An entity that is as new as the edge does not count as used.
-   */
+  /** An entity that is as new as its edge does not count as used. */
   #rollCount(
     { from, type }: { readonly from: EntityId; readonly type: AssociationType },
     index: LogIndex,
@@ -600,12 +606,22 @@ export class GraphCache implements GraphView {
     const records = this.#records;
     const record = records.countRecord(from, type);
     if (record < 0 ? createdIn(from) === index : records.has(record, marks.ahead)) return;
+    this.#useList(from, type);
     records.put({ kind: 'count', from, type }, valueOf(decode()));
-    if (record >= 0) records.eviction.used(record);
+  }
+
+  /**
+   * A new edge is a use of its count, its list and the entity where it begins, also on followers. So the next leader has the data that people
+   * write to in its cache, and need not wait for the database.
+   */
+  #useList(from: EntityId, type: AssociationType): void {
+    const records = this.#records;
     const isInTail = createdIn(from) > this.horizon;
+    const count = records.countRecord(from, type);
+    if (count >= 0) records.eviction.used(count);
     const entity = records.entityRecord(from);
     if (entity >= 0) records.eviction.used(entity);
-    else if (isInTail) this.#recall({ kind: 'entity', id: from });
+    else if (isInTail) this.#grown.push({ kind: 'entity', id: from });
     const list = records.listRecord(from, type);
     if (list >= 0) records.eviction.used(list);
     else if (isInTail) this.#grown.push({ kind: 'list', from, type, length: 1 });

@@ -26,6 +26,8 @@ export interface Evicted {
   bytesOf(record: number): number;
   /** The record leaves the cache, so its value must be released. It can no longer be found. */
   evict(record: number): void;
+  /** Whether an unused record stays all the same. Such records must take only a part of `recordBytes`. */
+  keeps?(record: number): boolean;
   /** Called once, before the first record is evicted that is not expendable. */
   onFull?(): void;
   /** Memory beyond `bytesMax` that is free for now. The records use it only after `onFull`, since they must give it back. Negative: they must yield some. */
@@ -74,6 +76,11 @@ export class S3Fifo {
   /** What the records cannot give up without ending a whole cache. */
   get neededBytes(): number {
     return this.#smallBytes + Math.min(this.#mainBytes, this.#bytesMax * expendableShare);
+  }
+
+  /** The bytes of all records. */
+  get recordBytes(): number {
+    return this.#smallBytes + this.#mainBytes;
   }
 
   /** Until the cache is full: the bytes of the records that are not expendable. */
@@ -212,7 +219,7 @@ export class S3Fifo {
       return;
     }
     // One use is enough. A query reads an entity several times and its lists once, so with more, entities would stay without their lists.
-    if ((mark & usesMask) > 0) {
+    if ((mark & usesMask) > 0 || this.#owner.keeps?.(record) === true) {
       this.#table.setMarks(record, (mark & ~usesMask) | marks.main);
       this.#mainBytes += bytes;
       this.#main.push(record);
@@ -230,6 +237,11 @@ export class S3Fifo {
       this.#table.setMarks(record, mark - 1);
       this.#main.push(record);
       return;
+    }
+    if (!isDead && this.#owner.keeps?.(record) === true) {
+      // It is asked about seldom, like a record that is used often.
+      this.#table.setMarks(record, mark | usesMask);
+      return this.#main.push(record);
     }
     this.#mainBytes -= this.#owner.bytesOf(record);
     if (isDead) this.#table.free(record);

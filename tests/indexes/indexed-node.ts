@@ -76,7 +76,7 @@ export class IndexedNode {
     this.#isOff = isOff;
     const cache = (this.cache = new GraphCache({ bytesMax, horizon: zero }));
     if (isWhole) cache.coverage.track(zero);
-    cache.coverage.setWhole();
+    cache.coverage.coverAll();
     this.#builds = new IndexBuilds({ cache, clock: this.#clock, progress: this.#progress, fills: this.#fills, log });
     onTestFinished(() => this.#lastRead.then(() => this.#store.close()));
   }

@@ -351,7 +351,7 @@ test('what is deleted makes space, and a cache stops being whole only when the g
   }
   cache.assertInvariants();
   expect([cache.coverage.isWhole, cache.stats().entries]).toEqual([true, 0]);
-  for (const _ of range(200)) bench.create();
+  for (const _ of range(300)) bench.create();
   cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
   expect(cache.coverage.isWhole).toBe(false);
   expect(bench.misses(cache).length).toBeGreaterThan(100);
@@ -363,7 +363,7 @@ test('of a graph that is larger than the cache, the newest entities are loaded w
   for (const id of people) bench.toggle(id, range(3));
   const cache = await bench.start(28_000);
   const isCached = (id: EntityId): boolean => cache.entity(id) !== undefined && cache.list(id, type, 3) !== undefined;
-  expect(cache.coverage.isTracking).toBe(false);
+  expect([cache.coverage.isWhole, cache.coverage.isPartial]).toEqual([false, true]);
   expect(people.slice(-150).every(isCached)).toBe(true);
   expect(people.slice(0, 330).some(isCached)).toBe(false);
 });
@@ -410,6 +410,74 @@ test('of a graph that is larger than the cache, a small type is loaded as a whol
   expect(held(photos).length).toBeGreaterThan(150);
   expect(Math.abs(held(photos).length - held(statuses).length)).toBeLessThan(60);
   bench.misses(cache);
+});
+
+/** The share of 1,000 absent values of each kind that the cache answers. */
+function knownAbsent(cache: GraphCache, ids: readonly EntityId[]): number {
+  const answers = range(1_000).flatMap((nth) => {
+    const id = ids[nth % ids.length] ?? (0 as EntityId);
+    return [
+      cache.entity((id + nth) as EntityId) === null,
+      cache.unique('User', `nobody ${nth}`) === null,
+      cache.count(id, `unused ${nth}`) === 0,
+    ];
+  });
+  return answers.filter(Boolean).length / answers.length;
+}
+
+test.each([
+  ['is larger than the cache', true],
+  ['outgrows the cache', false],
+])('of a graph that %s, absent values stay known, and a small type stays whole', async (_, isLoaded) => {
+  const bench = new Bench();
+  const people = range(40).map(() => bench.create('User', '', true));
+  const grow = (length: number): EntityId[] =>
+    range(length).map((nth) => {
+      const id = bench.create('Status', 'x'.repeat(100));
+      bench.toggle(nth % 2 === 0 ? id : (people[nth % people.length] ?? id), [nth % 7]);
+      return id;
+    });
+  const older = isLoaded ? grow(1_500) : [];
+  bench.meanwhile = () =>
+    void (isLoaded && bench.toggle(older[(bench.keys.size * 7) % older.length] ?? bench.create(), [1]));
+  const cache = await bench.start(100_000);
+  const all = [...people, ...older, ...grow(isLoaded ? 300 : 1_800)];
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(bench.misses(cache).length).toBeGreaterThan(3_000);
+  expect(knownAbsent(cache, all)).toBeGreaterThan(0.85);
+  expect(['User', 'Status', 'Status|User'].map((each) => cache.coverage.coversType(each))).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect(people.filter((id) => !cache.entity(id))).toEqual([]);
+  cache.assertInvariants();
+});
+
+test('of a graph that is far larger than the cache, absent values are known for the newest entities', async () => {
+  const bench = new Bench();
+  const people = range(3_000).map(() => bench.create());
+  for (const id of people) bench.toggle(id, [1]);
+  const cache = await bench.start(30_000);
+  const isKnown = (id: EntityId): boolean => cache.count(id, 'likes') === 0;
+  expect(people.slice(-500).filter(isKnown).length).toBeGreaterThan(400);
+  expect(people.slice(0, 1_000).filter(isKnown)).toEqual([]);
+  expect(cache.coverage.coversType('User')).toBe(false);
+  expect(bench.misses(cache).length).toBeGreaterThan(5_000);
+});
+
+test('a long list that loses the record of an edge no longer tells which edges are absent', async () => {
+  const bench = new Bench();
+  const long = bench.create();
+  bench.toggle(long, range(edgesHeldMax + 500));
+  const cache = await bench.start(5_000_000);
+  expect(cache.association(long, type, 99_999 as EntityId)).toBeNull();
+  while (cache.coverage.hasEdgeRecords(long, type)) {
+    bench.create('Status', 'x'.repeat(10_000));
+    expect(cache.count(long, type)).toBe(edgesHeldMax + 500);
+  }
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(bench.misses(cache).some(({ kind }) => kind === 'association')).toBe(true);
 });
 
 /** A graph with a node that holds it. Each answer is followed by a write. */
@@ -509,6 +577,6 @@ test('a cache that fills up during a transfer is not whole', async () => {
   });
   const cache = await bench.start(160_000);
   cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
-  expect(cache.coverage.isTracking).toBe(false);
+  expect([cache.coverage.isWhole, cache.coverage.isPartial]).toEqual([false, true]);
   expect(bench.misses(cache).length).toBeGreaterThan(0);
 });

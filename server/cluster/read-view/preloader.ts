@@ -7,7 +7,7 @@ import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
-import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
+import type { EntityId, EntityType, LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
@@ -15,6 +15,7 @@ import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
+import { noteUncached, type Pages, type TakePage, type Unread } from './note-uncached.ts';
 import { preloadTypes } from './preload-types.ts';
 import { TransferReceiver, type ReceiverOptions } from './transfers.ts';
 
@@ -26,14 +27,6 @@ export interface PreloaderOptions
   readonly percent: number;
   /** Gets the idempotency keys that the database has. Null: this read view never checks keys. */
   readonly recentKeys: Pick<RecentKeys, 'isWhole' | 'addOlder' | 'setOlderWhole'> | null;
-}
-
-/** A cursor over a table, which begins with the newest entities. */
-interface Pages {
-  readonly isDone: boolean;
-  /** The entity at which the last page has ended. */
-  readonly lastId: number;
-  next(): Promise<void>;
 }
 
 interface LoadedPage<Position> {
@@ -64,7 +57,7 @@ const restMsMin = 4;
 /**
  * Loads the graph into the cache in the background. It copies a whole cache if there is one (`transfers.ts`). Otherwise it reads the database page
  * by page, the newest entities first, until the cache is whole or nearly full. `server/cache/coverage.ts` has the invariant. If the graph does
- * not fit, `preload-types.ts` goes on.
+ * not fit, `preload-types.ts` goes on, and `note-uncached.ts` reads the keys of the rest.
  *
  * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
  * a tracked entry.
@@ -94,7 +87,7 @@ export class Preloader {
     });
   }
 
-  /** False once the cache is whole or as full as it gets, and the idempotency keys are loaded. */
+  /** False once the cache is whole or as full as it gets, the idempotency keys are loaded, and what does not fit is noted. */
   get isLoading(): boolean {
     return this.#isLoading;
   }
@@ -134,7 +127,7 @@ export class Preloader {
     const beganMs = clock.monotonicMs();
     this.#since = cache.appliedIndex;
     cache.coverage.track(this.#since);
-    const from = await this.#loadGraph();
+    const { from, unread } = await this.#loadGraph();
     this.#mayBecomeWhole = false;
     const { isWhole } = cache.coverage;
     log.info(
@@ -151,6 +144,7 @@ export class Preloader {
     for (let round = 0; round < lastListRoundsMax && cache.coverage.hasUnloaded; round++) await this.#loadLists();
     this.#loaded.resolve();
     await this.#loadIdempotencyKeys();
+    if (unread !== null) await this.#noteUncached(unread);
     this.#isLoading = false;
     // Lists that outgrow a prefix.
     while (cache.coverage.isWhole && this.#hasSpace()) {
@@ -160,8 +154,8 @@ export class Preloader {
     }
   }
 
-  /** Resolves to the node that has sent the graph, if one has. */
-  async #loadGraph(): Promise<NodeId | null> {
+  /** Resolves to the node that has sent the graph, if one has, and to what has not fitted. */
+  async #loadGraph(): Promise<{ readonly from: NodeId | null; readonly unread: Unread | null }> {
     const { cache } = this.#options;
     const from = await new TransferReceiver({
       ...this.#options,
@@ -169,16 +163,21 @@ export class Preloader {
       space: () => this.#space(),
       rest: (beganMs) => this.#rest(beganMs),
     }).run();
-    if (from !== null || (await this.#readDatabase())) cache.coverage.setWhole();
-    else cache.coverage.end();
+    const unread = from === null ? await this.#readDatabase() : null;
+    if (unread === null) cache.coverage.coverAll();
+    else cache.coverage.setPartial();
     // The newest entities are the most likely to be read.
     cache.evictOldestFirst();
-    return from;
+    return { from, unread };
   }
 
-  /** Resolves to whether all of it has fitted. */
-  async #readDatabase(): Promise<boolean> {
-    const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
+  /** Resolves to null if all of it has fitted. */
+  async #readDatabase(): Promise<Unread | null> {
+    const examples = new Map<EntityType, EntityId>();
+    const entities = this.#pages('entities', (rows, _, deadline) => {
+      for (const { id, type } of rows) if (!examples.has(type)) examples.set(type, id);
+      return this.#loadEntities(rows, deadline);
+    });
     const lists = this.#cursor<ListRow>((after, deadline) => this.#scanLists(after, deadline));
     const keys = this.#pages('keys', (rows, asOfIndex) => {
       for (const { type, key, id } of rows)
@@ -186,12 +185,22 @@ export class Preloader {
     });
     while (!(entities.isDone && lists.isDone) && this.#hasSpace()) {
       // Entities and their lists keep pace, in case only the newest fit.
-      if (!entities.isDone && (lists.isDone || entities.lastId >= lists.lastId)) await entities.next();
+      if (!entities.isDone && (lists.isDone || entities.unreadId >= lists.unreadId)) await entities.next();
       else await lists.next();
       await this.#loadLists();
     }
     while (entities.isDone && lists.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
-    return keys.isDone;
+    return keys.isDone
+      ? null
+      : { entitiesUpTo: entities.unreadId, listsUpTo: lists.unreadId, examples: examples.values() };
+  }
+
+  #noteUncached(unread: Unread): Promise<void> {
+    return noteUncached(unread, {
+      cache: this.#options.cache,
+      pages: (table, take, after) => this.#pages(table, take, after),
+      loadEntities: (rows, deadline) => this.#loadEntities(rows, deadline),
+    });
   }
 
   #loadTypes(): Promise<void> {
@@ -225,31 +234,28 @@ export class Preloader {
     if (filter.hasSpace) recentKeys.setOlderWhole();
   }
 
-  /** `take` is called again with the same page, or a newer one, if it fails. */
-  #pages(
-    table: PagedTable,
-    take: (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void,
-  ): Pages {
+  #pages(table: PagedTable, take: TakePage, first: TableRow | null = null): Pages {
     return this.#cursor<TableRow>(async (after, deadline) => {
       const query = { kind: 'table-page', table, after, length: this.#length } as const;
       const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
       assert(result?.kind === 'rows', 'a page of a table has rows');
       await take(result.rows, asOfIndex, deadline);
       return { last: result.rows.at(-1), isDone: result.rows.length < this.#length };
-    });
+    }, first);
   }
 
   #cursor<Position extends Pick<TableRow, 'id'>>(
     loadPage: (after: Position | null, deadline: number) => Promise<LoadedPage<Position>>,
+    first: Position | null = null,
   ): Pages {
-    let after: Position | null = null;
+    let after = first;
     const pages = {
       isDone: false,
-      lastId: Infinity,
+      unreadId: first?.id ?? Infinity,
       next: async () => {
         const { last, isDone } = await this.#step((deadline) => loadPage(after, deadline));
         after = last ?? after;
-        pages.lastId = after?.id ?? 0;
+        pages.unreadId = isDone ? -1 : (after?.id ?? 0);
         pages.isDone = isDone;
       },
     };
@@ -297,7 +303,7 @@ export class Preloader {
     const { cache } = this.#options;
     const key = { kind: 'count', from, type } as const;
     await this.#load([key], deadline);
-    if (!cache.coverage.isTracking) return;
+    if (!cache.coverage.isTracking || cache.coverage.mayBeUncached(key)) return;
     if (cache.valueAt(key) === undefined) throw behind();
     cache.coverage.noteList(from, type);
   }
@@ -365,7 +371,9 @@ export class Preloader {
     await progress.whenApplied(asOfIndex, deadline);
     this.#over.signal.throwIfAborted();
     // The cache refuses values that have become older than its tail on their way.
-    if (cache.coverage.isTracking && keys.some((key) => key.kind === 'entity' && !cache.holds(key))) throw behind();
+    const isLost = (key: CacheKey): boolean =>
+      key.kind === 'entity' && !cache.holds(key) && !cache.coverage.mayBeUncached(key);
+    if (cache.coverage.isTracking && keys.some(isLost)) throw behind();
   }
 
   #fill(key: CacheKey, value: CacheValue, asOfIndex: LogIndex): void {
@@ -378,7 +386,8 @@ export class Preloader {
   }
 
   #hasSpace(): boolean {
-    return this.#options.cache.coverage.isTracking && this.#space() > 0;
+    const { coverage } = this.#options.cache;
+    return coverage.isTracking && !coverage.isPartial && this.#space() > 0;
   }
 
   /**

@@ -182,7 +182,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   get cacheFill(): number | null {
     const { cache } = this.#options;
     if (cache.coverage.isWhole) return cache.filledShare;
-    return this.#preloader?.isLoading === false ? 1 : null;
+    return cache.coverage.isPartial ? 1 : null;
   }
 
   /** The state of the cache, for metrics. */

@@ -104,7 +104,7 @@ export class TransferReceiver {
     const { cache, clock, rest, signal, space } = this.#options;
     const { coverage, transfer } = cache;
     const canTake = ({ asOfIndex }: typeof offer | Extract<TransferAnswer, { kind: 'page' }>): boolean =>
-      !signal.aborted && coverage.isTracking && asOfIndex >= cache.horizon && space() > 0;
+      !signal.aborted && coverage.isTracking && !coverage.isPartial && asOfIndex >= cache.horizon && space() > 0;
     cache.expectGraph(offer.bytes);
     // What this cache holds already is a part of the offer.
     if (!canTake(offer) || offer.bytes > space() + cache.stats().bytes) return false;

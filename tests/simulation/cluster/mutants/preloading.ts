@@ -11,7 +11,7 @@ export const preloadingMutants: readonly Mutant[] = [
     checker,
     source,
     file: 'server/cache/graph-cache.ts',
-    find: 'onFull: () => this.coverage.end(),',
+    find: 'onFull: () => this.coverage.setPartial(),',
     replace: 'onFull: () => undefined,',
   }),
   mutant({
