@@ -5,7 +5,7 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/gr
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import type { CacheRecords } from './cache-records.ts';
 import { hashOfEntity, hashOfList, hashOfUniqueKey, KeyFilter } from './key-filter.ts';
-import { marks } from './record-table.ts';
+import { kindOf, marks, recordKinds } from './record-table.ts';
 import { ValuePool } from './value-pool.ts';
 import { WholeTypes } from './whole-types.ts';
 
@@ -147,7 +147,9 @@ export class Coverage {
   /** Whether a record should not be evicted, so that its type stays whole. */
   keeps(record: number): boolean {
     const records = this.#records;
-    const type = this.#uncached === null ? undefined : records.entityTypeAt(record);
+    if (this.#uncached === null) return false;
+    if (kindOf(records.table.codeOf(record)) === recordKinds.unique) return this.#keepsKey(record);
+    const type = records.entityTypeAt(record);
     if (type === undefined || !isPreloaded(type)) return false;
     return this.#wholeTypes.keeps(type, records.bytesOf(record), records.eviction.recordBytes);
   }
@@ -269,6 +271,12 @@ export class Coverage {
       const key = this.#records.keyOf(record);
       return key.kind === 'count' ? { from: key.from, type: key.type, count: this.#records.countAt(record) } : [];
     });
+  }
+
+  /** An entity has one key in the space of its type, which takes less than it does. Clients are found by these keys. */
+  #keepsKey(record: number): boolean {
+    const key = this.#records.keyOf(record);
+    return key.kind === 'unique' && this.#wholeTypes.isKept(key.type) && this.#records.holdsGraph(record);
   }
 
   /** A long list has lost the record of an edge. */

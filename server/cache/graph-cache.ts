@@ -78,7 +78,7 @@ export class GraphCache implements GraphView {
   readonly #onNearlyFull: GraphCacheOptions['onNearlyFull'];
   readonly #records: CacheRecords;
   readonly #past: PastValues;
-  readonly #heads: HeadTimes;
+  #heads: HeadTimes;
   /** The indexes of records marked as ahead. Invariant: each is greater than P. */
   readonly #asOfIndexes = new Map<number, LogIndex>();
   #appliedIndex: LogIndex;
@@ -86,6 +86,9 @@ export class GraphCache implements GraphView {
   #grown: CacheKey[] = [];
   /** The last list that the tail did not hold. For a long list it takes milliseconds to find that out. */
   #lastUnrecalled: { readonly from: EntityId; readonly type: AssociationType; readonly index: LogIndex } | null = null;
+  /** The evictions since the cache has last turned over, that is, evicted as many values as it holds. */
+  #evicted = 0;
+  #hasTurnedOver = false;
   #hits = 0;
   #misses = 0;
 
@@ -103,10 +106,10 @@ export class GraphCache implements GraphView {
         this.#asOfIndexes.delete(record);
         this.coverage.onForgotten(record);
       },
-      onFull: () => this.coverage.setPartial(),
-      onEvicted: (record) => this.coverage.onEvicted(record),
+      onFull: () => this.#onFull(),
+      onEvicted: (record) => this.#onEvicted(record),
       keeps: (record) => this.coverage.keeps(record),
-      spareBytes: () => this.bytesMax * indexShare - this.indexes.bytes - this.coverage.bytes,
+      spareBytes: () => this.bytesMax * indexShare - this.indexes.bytes - this.#bytesBeside,
     });
     this.coverage = new Coverage(this.#records, () => this.bytesMax);
     this.transfer = new CacheTransfer({ records: this.#records, coverage: this.coverage, tail: this.tail });
@@ -151,7 +154,7 @@ export class GraphCache implements GraphView {
 
   get freeBytes(): number {
     const displaced = Math.max(0, this.indexes.bytes - this.bytesMax * indexShare);
-    return Math.max(0, this.bytesMax - displaced - this.#records.eviction.bytes);
+    return Math.max(0, this.bytesMax - displaced - this.#records.eviction.bytes - this.#bytesBeside);
   }
 
   /** See `S3Fifo.filledShare`. */
@@ -166,7 +169,7 @@ export class GraphCache implements GraphView {
 
   stats(): CacheStats {
     const { table, eviction } = this.#records;
-    return { entries: table.size, bytes: eviction.bytes + this.coverage.bytes, hits: this.#hits, misses: this.#misses };
+    return { entries: table.size, bytes: eviction.bytes + this.#bytesBeside, hits: this.#hits, misses: this.#misses };
   }
 
   entity(id: EntityId): Entity | null | undefined {
@@ -220,8 +223,7 @@ export class GraphCache implements GraphView {
     name: keyof ListPosition,
     after?: ListPosition,
   ): number | null | undefined {
-    // Once values are evicted, each use of a list must count for its record.
-    if (name === 'to' || this.hasBeenFull) return this.#newest(from, type, name, after);
+    if (name === 'to') return this.#newest(from, type, name, after);
     let time = this.#heads.get(from, type);
     if (time === undefined) {
       const found = this.#newest(from, type, name);
@@ -269,6 +271,8 @@ export class GraphCache implements GraphView {
     this.#appliedIndex = index;
     this.#reachAsOfIndexes();
     changes?.apply((key) => this.#valueAtApplied(key) ?? valueInTail(key, this.tail), touch);
+    if (this.#hasTurnedOver) this.indexes.dropUnread();
+    this.#hasTurnedOver = false;
     this.indexes.touchDropped(touch);
     for (const key of this.#grown) if (this.#records.recordOf(key) < 0) this.#recall(key);
     this.#grown = [];
@@ -413,6 +417,24 @@ export class GraphCache implements GraphView {
   #makeSpaceForValues(): void {
     this.expectGraph(this.filledShare * this.bytesMax);
     this.#records.eviction.makeSpace();
+  }
+
+  /** What a full cache needs beside its records. */
+  get #bytesBeside(): number {
+    return this.coverage.bytes + (this.hasBeenFull ? this.#heads.bytes : 0);
+  }
+
+  #onFull(): void {
+    this.coverage.setPartial();
+    this.#heads = new HeadTimes(this.bytesMax, 'full');
+  }
+
+  /** An index of a list that nobody reads would otherwise keep its memory, while values that are read get evicted. */
+  #onEvicted(record: number): void {
+    this.coverage.onEvicted(record);
+    if (++this.#evicted < this.#records.table.size) return;
+    this.#evicted = 0;
+    this.#hasTurnedOver = true;
   }
 
   /** Looks for the value in the tail, and caches it if it is found there. Returns whether it was. */

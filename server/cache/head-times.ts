@@ -3,9 +3,11 @@ import { mix } from '#server/graph/mix.ts';
 
 /** The owner of a list, the number of its type, and its time. */
 const numbersPerSlot = 3;
-const slotsMax = 65_536;
-/** The table takes at most 1/170 of the size of its cache, beside it. */
-const cacheBytesPerSlot = 4_096;
+/** Beside a cache that has space, the table takes at most 1/170 of its size. A full one gives it 1/21, since a time then saves loading the list. */
+const sizes = {
+  withSpace: { cacheBytesPerSlot: 4_096, slotsMax: 65_536 },
+  full: { cacheBytesPerSlot: 512, slotsMax: 2 ** 22 },
+};
 
 /** The time of an empty list. */
 export const noHead = Number.NEGATIVE_INFINITY;
@@ -20,10 +22,15 @@ export class HeadTimes {
   /** From 1, since 0 marks a free slot. */
   readonly #typeNumbers = new Map<AssociationType, number>();
 
-  constructor(cacheBytes: number) {
+  constructor(cacheBytes: number, cache: keyof typeof sizes = 'withSpace') {
+    const { cacheBytesPerSlot, slotsMax } = sizes[cache];
     const slots = 2 ** Math.floor(Math.log2(Math.min(Math.max(1, cacheBytes / cacheBytesPerSlot), slotsMax)));
     this.#numbers = new Float64Array(slots * numbersPerSlot);
     this.#mask = slots - 1;
+  }
+
+  get bytes(): number {
+    return this.#numbers.byteLength;
   }
 
   get(from: EntityId, type: AssociationType): number | undefined {

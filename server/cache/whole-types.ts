@@ -29,6 +29,11 @@ export class WholeTypes {
     return this.#partial.size === 0 || !typesIn(types).some((type) => this.#partial.has(type));
   }
 
+  /** Whether entities of the type have been spared, and still are. */
+  isKept(type: EntityType): boolean {
+    return this.#samples.has(type);
+  }
+
   /** An entity of the type is not cached. */
   delete(type: EntityType): void {
     this.#partial.add(type);

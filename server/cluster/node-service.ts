@@ -104,6 +104,10 @@ export interface ReadSession extends CachedEnds {
   queryIfIndexed(query: StoreQuery, missRows: number, note?: OnDependencies): StoreResult | undefined;
   /** Whether the cache has all entities of the type. This may only decide how something is found. */
   holdsAll(type: EntityType): boolean;
+  /** Whether the cache is too small for the graph. */
+  readonly evicts?: boolean;
+  /** False or absent: `cachedCount` never answers. */
+  readonly hasCachedCounts?: boolean;
   /** The length of a list if it is cached, and lists may be answered from memory. It is no look-up, and the same caution applies. */
   cachedCount(from: EntityId, type: AssociationType): number | undefined;
   /** Which source in memory has given the result of the last query, as operators read it, and in how many steps. Null: the database has. */

@@ -15,6 +15,7 @@ const caches = [
   { name: 'a whole cache', bytesMax: 10_000_000, isWhole: true },
   { name: 'a whole cache that evicts indexes', bytesMax: 40_000, isWhole: true },
   { name: 'a cache that evicts values', bytesMax: 60_000, isWhole: false },
+  { name: 'a whole cache that begins to evict values', bytesMax: 60_000, isWhole: true },
   { name: 'a cache without indexes', bytesMax: 10_000_000, isWhole: true, isOff: true },
 ];
 
@@ -77,7 +78,7 @@ test.each(cases)('$name answers as the database does', { timeout: Math.max(runs,
       if (step % 4 === 0) queries[(step / 4) % queries.length] = tools.query();
       if (query.kind === 'find' && after !== undefined) queries[0] = { ...query, after };
       if (query.kind === 'rank' && result.kind === 'ranked') queries[0] = { ...query, after: result.places[0] ?? null };
-      if (!options.isWhole && step % 5 === 0) node.evictValues();
+      if (options.name.endsWith(' values') && step % 5 === 0) node.evictValues();
       // Long texts must then be loaded.
       if (step % 20 === 1) cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
       if (step % 20 === 18) await node.buildAgain();

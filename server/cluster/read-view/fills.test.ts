@@ -258,9 +258,10 @@ test('a long list takes a second read, unless its count is known', async () => {
 });
 
 test.each([
-  { count: 200, misses: 5 },
-  { count: 2_000, misses: 100 },
-])('of 100 edges of a list of $count, $misses are loaded one by one', async ({ count, misses }) => {
+  { count: 10, misses: 1 },
+  { count: 200, misses: 15 },
+  { count: 2_000, misses: 89 },
+])('up to 100 edges of a list of $count take $misses reads', async ({ count, misses }) => {
   const { cache, friends, reads, load } = withFriends(count);
   for (const edge of friends.slice(0, 100)) {
     const { from, type, to } = edge;
@@ -268,6 +269,16 @@ test.each([
     expect(cache.association(from, type, to)).toEqual(edge);
   }
   expect(reads).toHaveLength(misses);
+});
+
+test.each([
+  { count: 5, kinds: ['list'] },
+  { count: 50, kinds: ['list', 'association'] },
+])('an absent edge of a list of $count is loaded as $kinds', async ({ count, kinds }) => {
+  const { reads, load } = withFriends(count);
+  const pinned = await load({ kind: 'association', from: ada, type: 'friend', to: ada });
+  expect(pinned.association(ada, 'friend', ada)).toBeNull();
+  expect(reads.flat().map(({ kind }) => kind)).toEqual(kinds);
 });
 
 test('a scan is cached only while it displaces nothing, or if an operation wants the same value', async () => {

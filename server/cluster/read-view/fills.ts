@@ -111,24 +111,33 @@ export class Fills {
   async load(pinned: PinnedValues, keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
     if (keys.length === 0) return 0 as LogIndex;
     const { cache, raftStatus } = this.#options;
-    const first = raftStatus.now.role === 'leader' ? keys.map((key) => firstTry(key, cache)) : keys;
+    const tried = this.#edgeMisses.withShortLists(keys);
+    const first = raftStatus.now.role === 'leader' ? tried.map((key) => firstTry(key, cache)) : tried;
     let latest = 0;
     let wanted = keys;
-    // A second round loads the lists for which the first try was too short.
+    // A second round loads the values for which the first try was too short.
     for (let asked = first; wanted.length > 0; asked = wanted) {
       const loading = this.#joinFlights(asked, options);
       this.#prefetch(this.#edgeMisses.note(asked), options);
       const { values, asOfIndexes } = await loading;
       wanted = wanted.filter((key, position) => {
-        const [value, asOfIndex] = [values[position], asOfIndexes[position]];
-        assert(value !== undefined && asOfIndex !== undefined, 'a flight brought less than it was sent for');
-        if (asked[position] !== key && value.kind === 'list' && !value.prefix.complete) return true;
+        const [loaded, asOfIndex] = [values[position], asOfIndexes[position]];
+        assert(loaded !== undefined && asOfIndex !== undefined, 'a flight brought less than it was sent for');
+        const value = asked[position] === key ? loaded : this.#afterTry(key, loaded);
+        if (value === undefined) return true;
         pinned.pin(key, value, asOfIndex);
         latest = Math.max(latest, asOfIndex);
         return false;
       });
     }
     return latest as LogIndex;
+  }
+
+  /** The value of a key from the short prefix that was loaded in its place. Undefined: that was too short. */
+  #afterTry(key: CacheKey, tried: CacheValue): CacheValue | undefined {
+    assert(tried.kind === 'list', 'only lists are tried');
+    if (key.kind === 'association') return this.#edgeMisses.edgeIn(key, tried.prefix);
+    return tried.prefix.complete ? tried : undefined;
   }
 
   /** As `load`, only into the cache. Operations seldom miss these keys meanwhile, so they are not noted one by one for others to join. */

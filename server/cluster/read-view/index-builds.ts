@@ -9,6 +9,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
@@ -134,7 +135,7 @@ export class IndexBuilds {
     const { from, association } = scope.list;
     if (shape === edgesShape) return coverage.hasEdgeRecords(from, association) ? 0 : null;
     const isWhole = coverage.coversType(shape.type);
-    if (scope.count <= edgesHeldMax) return isWhole ? 0 : scope.count;
+    if (scope.count <= edgesHeldMax) return isWhole && !coverage.isPartial ? 0 : scope.count;
     return isWhole && scope.count <= thresholds.listRows && coverage.coversEdges(from, association) ? 0 : null;
   }
 
@@ -304,21 +305,44 @@ export class IndexBuilds {
       indexes.expect(index, id);
       for (const key of keys) rows.add(nth, key, id);
       this.#turns.steps += stepsForTexts(values ?? []) + keys.length;
-      this.#gatherCells(index, entity, edge);
+      if (!this.#gatherCells(index, entity, edge, this.#options.cache)) rows.withoutCells.push({ index, id, edge });
       const { words } = index;
       if (words !== null && entity !== null)
         indexes.resizing(index, () => (this.#turns.steps += words.put(entity).steps));
     }
   }
 
-  #gatherCells(index: OrderedIndex, entity: Entity | null, edge: Association | null): void {
-    const { cache } = this.#options;
+  /** Returns false if a single association is missing. */
+  #gatherCells(index: OrderedIndex, entity: Entity | null, edge: Association | null, graph: GraphView): boolean {
     const { table, type } = index.definition.shape;
-    if (table === undefined || entity === null || !isOneOf(type, entity.type) || index.changed.has(entity.id)) return;
-    const cells = table.cellsOf(entity, edge, cache);
-    if (cells === undefined) throw interrupted();
-    cache.indexes.setCells(index, entity.id, { cells, isListed: true });
+    if (table === undefined || entity === null || !isOneOf(type, entity.type) || index.changed.has(entity.id))
+      return true;
+    const cells = table.cellsOf(entity, edge, graph);
+    if (cells === undefined) return false;
+    this.#options.cache.indexes.setCells(index, entity.id, { cells, isListed: true });
     this.#turns.steps += cells.length / 2;
+    return true;
+  }
+
+  /** A cache that is too small for the graph may have the entities of a table without their associations. */
+  async #loadCells({ withoutCells }: GatheredRows): Promise<void> {
+    const [members, pinned] = [withoutCells.splice(0), new PinnedValues(this.#options.cache)];
+    const keys = members.flatMap(({ id, index }): CacheKey[] => [
+      { kind: 'entity', id },
+      ...(index.definition.shape.followed ?? []).map((type) => ({ kind: 'list' as const, from: id, type, length: 1 })),
+    ]);
+    const { appliedIndex } = this.#options.cache;
+    const missing = keys.filter((key) => {
+      const value = pinned.valueOf(key);
+      // The load may evict it.
+      if (value !== undefined) pinned.pin(key, value, appliedIndex);
+      return value === undefined;
+    });
+    await loadAndWait(this.#options, pinned, missing, { isBackground: true, isScan: true });
+    for (const { id, edge, index } of members) {
+      const entity = pinned.entity(id);
+      if (entity === undefined || !this.#gatherCells(index, entity, edge, pinned)) throw interrupted();
+    }
   }
 
   #mustPause(rows: GatheredRows): boolean {
@@ -330,6 +354,7 @@ export class IndexBuilds {
   }
 
   async #putGathered(rows: GatheredRows): Promise<void> {
+    if (rows.withoutCells.length > 0) await this.#loadCells(rows);
     for (const { index, idsByKey } of rows.take())
       for (const [key, ids] of idsByKey)
         for (let start = 0; start < ids.length; start += runLengthMax) {
@@ -358,6 +383,8 @@ export function sourceOf({ name, scope, shape }: IndexDefinition): string {
 /** The rows that a build has gathered for its indexes. Rows with one key are added several times faster together. */
 class GatheredRows {
   readonly indexes: readonly [OrderedIndex, ...OrderedIndex[]];
+  /** The entities whose cells need associations that are not cached. */
+  readonly withoutCells: (Member & { readonly index: OrderedIndex })[] = [];
   readonly #bytesMax: number;
   #gathered: readonly { readonly index: OrderedIndex; readonly idsByKey: Map<string, EntityId[]> }[] = [];
   #keys = 0;
@@ -371,6 +398,7 @@ class GatheredRows {
 
   get isFull(): boolean {
     const keys = this.#keys;
+    if (this.withoutCells.length >= entitiesPerFill) return true;
     return keys >= gathered.keysMax || keys * gathered.keyBytes + this.#rows * gathered.rowBytes >= this.#bytesMax;
   }
 

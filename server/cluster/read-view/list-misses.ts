@@ -2,14 +2,22 @@
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { bound } from '#server/graph/bound.ts';
 import { cacheKeyText, fillWeightMax, type CacheKey } from '#server/graph/cache-key.ts';
+import type { CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
+import type { AssociationType } from '#server/graph/identifiers.ts';
 
 type ListKey = Extract<CacheKey, { kind: 'list' }>;
+type EdgeKey = Extract<CacheKey, { kind: 'association' }>;
 
 /** More edges than a page has. */
 const longPrefix = bound(128, { small: 4 });
 const firstTryLength = bound(32, { small: 2 });
 /** A miss costs about as much as loading this many edges more. */
-const edgesPerMiss = 64;
+const edgesPerMiss = 16;
+/** A missed edge loads its list instead, if that probably has at most this many edges. */
+const shortListLength = bound(12, { small: 2 });
+const listsTriedMax = 256;
+/** The record of a type in such tries. Each one that is left out adds a little, so that a type is tried again. */
+const trust = { max: 32, ofShort: 1, ofLong: -3, ofSkipped: 1 / 32 };
 const listsMax = 10_000;
 
 /**
@@ -31,8 +39,40 @@ export class EdgeMisses {
   /** By their lists. */
   readonly #misses = new Map<string, number>();
 
+  /** By their types, how short the lists have been that were tried. From 0 on, they are tried. */
+  readonly #trust = new Map<AssociationType, number>();
+
   constructor(cache: GraphCache) {
     this.#cache = cache;
+  }
+
+  /** Replaces edges by their lists, where these are probably short. The database reads such lists in one select, and edges in one each. */
+  withShortLists(keys: readonly CacheKey[]): readonly CacheKey[] {
+    let left = listsTriedMax;
+    return keys.map((key) => {
+      if (key.kind !== 'association' || left === 0) return key;
+      const { from, type } = key;
+      const list = { kind: 'list', from, type, length: shortListLength } as const;
+      if (this.#cache.holds(list) || (cachedCount(key, this.#cache) ?? 0) > shortListLength) return key;
+      if ((this.#trust.get(type) ?? 0) < 0) {
+        this.#addTrust(type, trust.ofSkipped);
+        return key;
+      }
+      left -= 1;
+      return list;
+    });
+  }
+
+  /** The edge from the list that was loaded in its place. Undefined: the list is too long to tell. */
+  edgeIn({ type, to }: EdgeKey, { edges, complete }: ListPrefix): CacheValue | undefined {
+    this.#addTrust(type, complete ? trust.ofShort : trust.ofLong);
+    const association = edges.find((edge) => edge.to === to) ?? null;
+    return association !== null || complete ? { kind: 'association', association } : undefined;
+  }
+
+  #addTrust(type: AssociationType, more: number): void {
+    if (this.#trust.size >= listsMax) this.#trust.clear();
+    this.#trust.set(type, Math.max(-trust.max, Math.min(trust.max, (this.#trust.get(type) ?? 0) + more)));
   }
 
   /** Counts the missed edges among these keys. Returns the keys that are worth loading as well. */

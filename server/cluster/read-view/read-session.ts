@@ -307,8 +307,16 @@ export class NodeReadSession implements ReadSession {
     return this.#options.indexes.isWhole(type);
   }
 
+  get evicts(): boolean {
+    return this.#options.cache.hasBeenFull;
+  }
+
+  get hasCachedCounts(): boolean {
+    return this.#options.indexes.isOff !== true;
+  }
+
   cachedCount(from: EntityId, type: AssociationType): number | undefined {
-    return this.#options.indexes.isOff === true ? undefined : this.#pinned.count(from, type);
+    return this.hasCachedCounts ? this.#pinned.count(from, type) : undefined;
   }
 
   /** Where the result of the last query came from. Null: from the database. */

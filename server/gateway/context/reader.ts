@@ -73,6 +73,7 @@ export class Reader {
   #ahead: CacheKey[] | null = null;
   /** The last look-up of this run that went to a fill. */
   #loading: Promise<unknown> | null = null;
+  #hasMissedQuery = false;
   #lookups = 0;
   /** The look-ups of loops, which have a bound of their own. */
   #looped = 0;
@@ -99,6 +100,7 @@ export class Reader {
 
   beginRun({ isFindingMore, onMiss }: RunOptions = {}): void {
     this.#onMiss = onMiss;
+    this.#hasMissedQuery = false;
     this.#loading = null;
     if (this.#isExcused) this.#failure = null;
     this.#isExcused = false;
@@ -280,6 +282,13 @@ export class Reader {
     return cached;
   }
 
+  /** As `ends`, for a caller that can do without. It loads nothing. */
+  endsIfCached(from: EntityId, type: AssociationType, length: number): ListEnds | undefined {
+    const cached = this.#cachedEnds?.ends(from, type, length);
+    if (cached !== undefined) this.#noteList(from, type);
+    return cached;
+  }
+
   /** One member of the first of these edges. Null if there is none. */
   newest<Name extends keyof ListPosition>(
     from: EntityId,
@@ -416,6 +425,11 @@ export class Reader {
     return this.#isPlain ? this.#session?.cachedCount(from, type) : undefined;
   }
 
+  /** Whether `cachedCount` has the length of a list once that is loaded. */
+  get hasCachedCounts(): boolean {
+    return this.#isPlain && this.#session?.hasCachedCounts === true;
+  }
+
   /** Whether the run may begin a loop over a list, given whether the cache has all entities of its type. */
   mayLoop(isWhole: boolean): boolean {
     const { triesLoops, skipsChecks } = policyOf(this.#run);
@@ -472,6 +486,7 @@ export class Reader {
     need: Need,
   ): MaybePromise<Value> {
     this.memory?.add(estimatedBytes.miss);
+    this.#hasMissedQuery ||= 'query' in need;
     for (const key of this.#onMiss?.(need) ?? []) (this.#ahead ??= []).push(key);
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
       cacheKeyFn: needText,
@@ -525,6 +540,10 @@ export class Reader {
 
   get hasMissed(): boolean {
     return this.#loading !== null;
+  }
+
+  get hasMissedQuery(): boolean {
+    return this.#hasMissedQuery;
   }
 
   /** Null also if the next run may succeed. */

@@ -550,9 +550,13 @@ function decodedText(answer: CachedResponse): JsonText {
   return text;
 }
 
-/** For a run that has waited. Its errors depend on the order in which values arrived, and it could not cache the parts that had to wait. */
-function needsWarmRun({ parts, runs }: Execution, { errors }: ProgramResult): boolean {
-  return errors.length > 0 || (policyOf(runs).repeatsForParts && parts?.hasUnfinished === true);
+/**
+ * For a run that has waited. Its errors depend on the order in which values arrived, and it could not cache the parts that had to wait. Where values
+ * are evicted, most runs wait. The next request caches these parts then, unless it has to ask the database again.
+ */
+function needsWarmRun({ parts, reader, runs, session }: Execution, { errors }: ProgramResult): boolean {
+  const isWorthIt = reader.hasMissedQuery || session?.evicts !== true;
+  return errors.length > 0 || (policyOf(runs).repeatsForParts && parts?.hasUnfinished === true && isWorthIt);
 }
 
 function noteMiss(execution: Execution, need: Need): readonly CacheKey[] {

@@ -77,7 +77,7 @@ export class Aggregation implements Summary {
     if (within?.isIntact === true && isPlain) return this.#context.reader.count(within.from, within.association);
     const queryOf = (where: Conditions): StoreQuery =>
       isPlain && within === null ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
-    return this.#row?.field.count(this.#row) ?? andThen(this.#ask(queryOf), numberIn);
+    return andThen(this.#row?.field.count(this.#row), (count) => count ?? andThen(this.#ask(queryOf), numberIn));
   }
 
   about(property: string): MaybePromise<Group | null> {
@@ -116,7 +116,10 @@ export class Aggregation implements Summary {
   #readGroups(plan: GroupsPlan): MaybePromise<readonly Group[]> {
     const row = plan.isForLoop ? this.#row : null;
     const looped = row?.field.withMatches(row, null, (edges) => groupsOf(edges, row.field, plan));
-    if (looped !== undefined) return looped;
+    return andThen(looped, (groups) => groups ?? this.#groupsByQuery(plan));
+  }
+
+  #groupsByQuery(plan: GroupsPlan): MaybePromise<readonly Group[]> {
     const list = { type: this.#plan.type, within: this.#within };
     const found = this.#ask((where) => ({ kind: 'groups', ...list, where, ...plan.grouping }));
     return andThen(found, (result) => (result.kind === 'groups' ? result.groups : noGroups));

@@ -9,12 +9,23 @@ import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 
 /** Thrown to end a loop that lacks a value or takes too long. It is made once, since a new error costs more than the loop. */
-export const loopEnded = new Error('the planner must answer this list');
+export const loopEnded = new Error('the loop cannot go on');
+
+/** The value for which `loopEnded` was thrown last. */
+let missed: Promise<unknown> | null = null;
 
 const emptyList: ListPrefix = { edges: [], complete: true };
 
 export function inMemory<Value>(value: MaybePromise<Value>): Value {
-  if (isPromise(value)) throw loopEnded;
+  if (!isPromise(value)) return value;
+  missed = value;
+  throw loopEnded;
+}
+
+/** Call it when you catch `loopEnded`. Null: the loop has not ended for lack of a value. */
+export function takeMissed(): Promise<unknown> | null {
+  const value = missed;
+  missed = null;
   return value;
 }
 

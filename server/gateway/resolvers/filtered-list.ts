@@ -111,11 +111,11 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   }
 
   forwards(length: number, after: IndexCursor | null, end?: IndexCursor): MaybePromise<Page<Edge>> {
-    return this.#pageByLoop(length, after, false, end) ?? this.#pageByQuery(length, after, false);
+    return this.#page(this.#pageByLoop(length, after, false, end), length, after, false);
   }
 
   backwards(length: number, before: IndexCursor | null): MaybePromise<Page<Edge>> {
-    return this.#pageByLoop(length, before, true) ?? this.#pageByQuery(length, before, true);
+    return this.#page(this.#pageByLoop(length, before, true), length, before, true);
   }
 
   count(): MaybePromise<number | null> {
@@ -125,7 +125,22 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     const whole = where.length === 0 && !isGuarded ? this.#within : null;
     if (whole?.isIntact === true && this.#context.unfiltered.isDeleting() === false)
       return this.#context.reader.count(whole.from, whole.association);
-    return row.field.count(row) ?? this.#countByQuery();
+    const looped = row.field.count(row);
+    return typeof looped === 'number' ? looped : this.#countAfter(looped);
+  }
+
+  #countAfter(looped: MaybePromise<number | undefined>): MaybePromise<number | null> {
+    return andThen(looped, (count) => count ?? this.#countByQuery());
+  }
+
+  /** The page of the loop, or else that of a query. */
+  #page(
+    looped: MaybePromise<Page<Edge> | undefined>,
+    length: number,
+    start: IndexCursor | null,
+    isBackwards: boolean,
+  ): MaybePromise<Page<Edge>> {
+    return andThen(looped, (page) => page ?? this.#pageByQuery(length, start, isBackwards));
   }
 
   #pageByLoop(
@@ -133,7 +148,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
     start: IndexCursor | null,
     isBackwards: boolean,
     end?: IndexCursor,
-  ): Page<Edge> | undefined {
+  ): MaybePromise<Page<Edge> | undefined> {
     if (this.#row === null || this.#isByValue(start)) return undefined;
     const { field } = this.#row;
     const isInOwnOrder = this.#plan.orders.length === 0;

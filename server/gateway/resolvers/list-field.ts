@@ -7,7 +7,8 @@
  * - those of a long list that a condition names, or that lead to the client, or
  * - the head of a long list, if most entries match.
  *
- * A method returns undefined if there is no such way or a value is not cached. The planner then answers a query.
+ * A loop that misses a value waits for it, and begins again. A method returns undefined if there is no such way, or the
+ * loop goes on missing values. The planner then answers a query.
  */
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
@@ -26,7 +27,7 @@ import type { OperationContext } from '../context/operation-context.ts';
 import { isIntact } from '../rules/schema-history.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import { declaredAssociation } from './arguments.ts';
-import { CachedGraph, inMemory, loopEnded } from './cached-graph.ts';
+import { CachedGraph, inMemory, loopEnded, takeMissed } from './cached-graph.ts';
 import { conditionsForReader, personOfClient } from './caller-in-where.ts';
 import type { Connection } from './connections.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
@@ -126,7 +127,11 @@ export class ListField {
    * Passes the visible edges that meet the conditions to `use`, newest first, and returns its result. With a head,
    * edges outside of it may be left out. `use` may call `entityOf` and `endOf`.
    */
-  withMatches<Result>(row: Row, head: Head | null, use: (edges: readonly Association[]) => Result): Result | undefined {
+  withMatches<Result>(
+    row: Row,
+    head: Head | null,
+    use: (edges: readonly Association[]) => Result,
+  ): MaybePromise<Result | undefined> {
     return this.#inLoop(row.from, (count) => {
       const edges = this.#isIntersected(count)
         ? this.#edgesTo(this.#matchingEnds(row, count), row.from, head)
@@ -136,30 +141,53 @@ export class ListField {
   }
 
   /** The number of these edges. */
-  count(row: Row): number | undefined {
+  count(row: Row): MaybePromise<number | undefined> {
     return this.#inLoop(row.from, (count) => {
       const takesIds = this.#isIntersected(count) || this.#isCounted(row.from, count);
       return (takesIds ? this.#matchingEnds(row, count) : this.#matches(row.from, count, null))?.length;
     });
   }
 
-  /** `loop` gets the stored length of the list. Undefined: the planner must answer. */
-  #inLoop<Result>(from: EntityId, loop: (count: number) => Result | undefined): Result | undefined {
+  /** `loop` gets the stored length of the list, or Infinity if it needs none. Undefined: the planner must answer. */
+  #inLoop<Result>(
+    from: EntityId,
+    loop: (count: number) => Result | undefined,
+    waits = 0,
+  ): MaybePromise<Result | undefined> {
     const reader = this.#context.unfiltered;
-    const count = this.#isIntact && this.plan.isForLoop ? reader.cachedCount(from, this.#association.type) : undefined;
-    if (count === undefined || !reader.mayLoop(this.#isWhole)) return undefined;
+    if (!this.#isIntact || !this.plan.isForLoop || !reader.mayLoop(this.#isWhole)) return undefined;
     const before = reader.lookups;
     this.#graph.lookupsMax = before + loopThresholds.lookups;
     try {
-      return loop(count);
+      const count = reader.cachedCount(from, this.#association.type) ?? this.#missedCount(from);
+      return count === undefined ? undefined : loop(count);
     } catch (error) {
-      if (error === loopEnded) return undefined;
-      throw error;
+      if (error !== loopEnded) throw error;
+      const missed = takeMissed();
+      return missed === null || waits === loopThresholds.waits ? undefined : this.#again(missed, from, loop, waits + 1);
     } finally {
       const noted = this.#context.plans?.current;
       if (noted !== undefined) noted.steps += reader.lookups - before;
       reader.endLoop(before);
     }
+  }
+
+  /** Apart from `#inLoop`, where its closure would take memory for each row. */
+  #again<Result>(
+    missed: Promise<unknown>,
+    from: EntityId,
+    loop: (count: number) => Result | undefined,
+    waits: number,
+  ): MaybePromise<Result | undefined> {
+    return andThen(missed, () => this.#context.unfiltered.work.step(() => this.#inLoop(from, loop, waits)));
+  }
+
+  /** Loads a length that is not cached, unless the conditions name the entries. Undefined: the reader gives no lengths. */
+  #missedCount(from: EntityId): number | undefined {
+    const reader = this.#context.unfiltered;
+    if (!reader.hasCachedCounts) return undefined;
+    const isNamed = this.#key !== undefined || this.#loop.start?.[0]?.kind === 'ids';
+    return isNamed ? Infinity : inMemory(reader.count(from, this.#association.type));
   }
 
   /** Counts the work of `use`. */
@@ -187,7 +215,8 @@ export class ListField {
     if (!this.#bindClient(from, count)) return noEdges;
     const key = this.#key?.at(from, this.#parameters);
     if (this.#key && key !== undefined) return this.#among(from, this.#graph.holdersOf(this.#key.combination, key));
-    const named = start && this.#isWhole ? this.#unplanned(() => this.#namedBy(start, count)) : null;
+    const named =
+      start && (this.#isWhole || start[0]?.kind === 'ids') ? this.#unplanned(() => this.#namedBy(start, count)) : null;
     if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
     if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
     if (namesEnds || count > thresholds.shortList) return undefined;
@@ -250,7 +279,7 @@ export class ListField {
     if (to !== this.#parameters.get(clientParameter)?.[0]) return undefined;
     const context = this.#context;
     this.#sets ??= ClientSets.of(to, { reader: context.unfiltered, declarations: context.inForce, history: context });
-    return this.#sets.leadingTo(type)?.has(from);
+    return inMemory(this.#sets.loadLeadingTo(type))?.has(from);
   }
 
   /** The same for a visible one. Conditions only reach visible entities, so it begins at one. */

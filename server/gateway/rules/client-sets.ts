@@ -1,7 +1,8 @@
 import { bound } from '#server/graph/bound.ts';
-import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
+import type { ListEnds } from '#server/graph/cache-key.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { isPromise } from '../context/maybe-promise.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { RuleReader } from './scanned-reader.ts';
 import type { SchemaHistory } from './schema-history.ts';
 
@@ -44,18 +45,28 @@ export class ClientSets {
     this.#options = options;
   }
 
-  /** Null: the client's list is not worth reading, or not yet. */
+  /** Null: the client's list is not cached, is not worth reading, or not yet. */
   leadingTo(type: AssociationType): ReadonlySet<EntityId> | null {
     const known = this.#sets.get(type) ?? 0;
     if (typeof known !== 'number') return known;
     this.#sets.set(type, known + 1);
     const length = ownListLengths.get(known);
-    if (length === undefined) return null;
-    const { reader, declarations } = this.#options;
-    const inverse = inverseOf(type, this.#options);
-    if (inverse === null || !reader.holdsAll(declaredAssociation(declarations, type).toType)) return null;
-    const ends = reader.ends(this.#client, inverse, length);
-    if (isPromise(ends) || !ends.complete) return null;
+    const inverse = length === undefined ? null : inverseOf(type, this.#options);
+    if (length === undefined || inverse === null) return null;
+    return this.#keep(type, this.#options.reader.endsIfCached?.(this.#client, inverse, length));
+  }
+
+  /** As `leadingTo`, for a caller that can wait and has many entities to check. It loads the client's list. */
+  loadLeadingTo(type: AssociationType): MaybePromise<ReadonlySet<EntityId> | null> {
+    const known = this.#sets.get(type);
+    const length = typeof known === 'number' ? ownListLengths.get(known) : undefined;
+    const [set, inverse] = [this.leadingTo(type), length === undefined ? null : inverseOf(type, this.#options)];
+    if (set !== null || length === undefined || inverse === null) return set;
+    return andThen(this.#options.reader.ends(this.#client, inverse, length), (ends) => this.#keep(type, ends));
+  }
+
+  #keep(type: AssociationType, ends: ListEnds | undefined): ReadonlySet<EntityId> | null {
+    if (ends?.complete !== true) return null;
     const all = new Set(ends.ids);
     this.#sets.set(type, all);
     return all;

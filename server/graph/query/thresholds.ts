@@ -46,6 +46,8 @@ export const loopThresholds = {
   /** The most look-ups for one list, and for all lists of a run. */
   lookups: bound(4_000, { small: 60 }),
   lookupsOfRun: 400_000,
+  /** How often the loop of one list waits for values that it has missed. */
+  waits: bound(6, { small: 2 }),
   /** The most entries of a long list that are found from the client, and then checked one by one. */
   named: bound(256, { small: 3 }),
   /** The longest list whose ids are checked against a set of the client, or counted under rules. */

@@ -7,12 +7,12 @@ const checker = 'caches are true';
 /** Bugs that make a cache take for absent what it only lacks. */
 export const preloadingMutants: readonly Mutant[] = [
   mutant({
-    name: 'cache stays whole when it evicts',
+    name: 'evicted value counts as absent',
     checker,
     source,
     file: 'server/cache/graph-cache.ts',
-    find: 'onFull: () => this.coverage.setPartial(),',
-    replace: 'onFull: () => undefined,',
+    find: 'this.coverage.onEvicted(record);',
+    replace: '',
   }),
   mutant({
     name: 'cache stays whole after a snapshot',
