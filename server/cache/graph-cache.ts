@@ -257,7 +257,7 @@ export class GraphCache implements GraphView {
     const { index } = entry;
     assert(index === this.#appliedIndex + 1, `entry ${index} applied after ${this.#appliedIndex}`);
     const scanned = this.tail.append(entry);
-    const changes = this.indexes.size === 0 ? null : new IndexChanges(this.indexes);
+    const changes = this.indexes.size === 0 ? null : new IndexChanges(this.indexes, index);
     if (scanned?.kind === 'mutations') {
       const before = (key: CacheKey): CacheValue | undefined => this.#valueAtApplied(key);
       if (changes !== null)

@@ -97,6 +97,9 @@ export class IndexedNode {
       const [id, version] = [nth as EntityId, cache.appliedIndex];
       const properties = { text: ' '.repeat(cache.bytesMax / 12) };
       const entity = { id, type: 'Other', properties, createdAt: 0, updatedAt: 0, version, deletingKey: null };
+      // A cache that tracks the log takes no entity that it knows to be absent.
+      cache.coverage.setPartial();
+      cache.coverage.noteUncached({ kind: 'entity', id }, entity.type);
       cache.fill({ kind: 'entity', id }, { kind: 'entity', entity }, version);
       for (let use = 0; use < 3; use++) cache.entity(id);
     }

@@ -22,7 +22,7 @@ const cheapest: IndexedQuery = {
   length: 3,
 };
 
-function put(nth: number, properties: object, version: LogIndex): Effect {
+function put(nth: number, properties: object, version: LogIndex): Extract<Effect, { kind: 'entity-put' }> {
   const all = { price: nth, state: nth < 2 ? 'NEW' : 'USED', ...properties };
   const entity = {
     id: idOf(nth),
@@ -263,4 +263,20 @@ test('an index follows the time of an association, alone and together with its e
   node.commit((index) => [put(99, { price: 1, name: 'Saw' }, index), link(99, 0, index)]);
   node.commit((index) => [link(98, 300, index), put(98, { price: 2 }, index)]);
   expect([node.cache.indexes.size, await page()]).toEqual([1, [50, 97, 96].map(idOf)]);
+});
+
+test('a large index stays when its entities are evicted, until one of these is edited', async () => {
+  const node = new IndexedNode({ bytesMax: 2_500_000, isWhole: true });
+  node.commit((index) => Array.from({ length: 21_000 }, (_, nth) => put(nth, {}, index)));
+  await node.ask(cheapest);
+  const changeEvicted = (nth: number, versionAt: (index: LogIndex) => LogIndex): void => {
+    node.evictValues();
+    expect(node.cache.holds({ kind: 'entity', id: idOf(nth) })).toBe(false);
+    node.commit((index) => [{ ...put(nth, { likes: 1 }, versionAt(index)), created: false }]);
+  };
+  changeEvicted(5_000, () => 1 as LogIndex);
+  expect(node.cache.indexes.size, 'a computed property has changed').toBe(1);
+  changeEvicted(6_000, (index) => index);
+  expect(node.cache.indexes.size).toBe(0);
+  expect(idsIn((await node.ask(cheapest)).result)).toEqual([0, 1, 2].map(idOf));
 });

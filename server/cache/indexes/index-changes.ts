@@ -3,7 +3,7 @@ import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { textIn } from '#server/graph/long-texts.ts';
 import type { EffectHead } from '#server/graph/payload/log-payload.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
@@ -43,9 +43,11 @@ interface Change {
 export class IndexChanges {
   readonly #indexes: CachedIndexes;
   readonly #changes = new Map<OrderedIndex, Map<EntityId, Change>>();
+  readonly #entryIndex: LogIndex;
   #steps = 0;
 
-  constructor(indexes: CachedIndexes) {
+  constructor(indexes: CachedIndexes, entryIndex: LogIndex) {
+    this.#entryIndex = entryIndex;
     this.#indexes = indexes;
   }
 
@@ -103,6 +105,9 @@ export class IndexChanges {
     const entity = isListed ? this.#entityIn(index, id, valueOf) : null;
     // Most changes are about other properties. They need no edge, which is slow to find in a long list and may have been evicted.
     const isOnlyEntity = replaced === null && !isRelinked && index.trueSince !== null;
+    // Only computed properties change without a new version. So a like of a post that was evicted leaves the index of its words.
+    const isOnlyComputed = entity && entity.version < this.#entryIndex && entity.deletingKey === null;
+    if (isOnlyEntity && isOnlyComputed && former === undefined && index.definition.shape.ignoresComputed) return true;
     if (isOnlyEntity && areEqual(valuesIn(index, former, null), valuesIn(index, entity, null))) return true;
     const edge = isListed ? this.#edgeIn(index, id, valueOf) : null;
     const before = valuesIn(index, former, replaced === null ? edge : replaced.edge);

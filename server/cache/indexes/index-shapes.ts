@@ -53,6 +53,8 @@ export interface IndexShape {
   /** Rows hold ids multiplied by this, so that all indexes are read forwards. */
   readonly sign: 1 | -1;
   readonly needsEdge: boolean;
+  /** No computed property is among its values. Absent: one may be. */
+  readonly ignoresComputed?: boolean;
   /** The index has an `InvertedIndex` of these texts. */
   readonly counted?: SearchedType;
   /** The index has a `ColumnTable`. */
@@ -109,6 +111,7 @@ export function sortedShape(
     groupedBy: groups.length,
     sign,
     needsEdge: columns.some(({ isOfAssociation }) => isOfAssociation),
+    ignoresComputed: !columns.some(({ isComputed }) => isComputed),
     valuesOf: (entity, edge) => columns.map(({ read }) => read(entity, edge)),
     keysOf: (values) => {
       const stored = columns.map(({ encode }, nth) => encode(values[nth]));
@@ -119,6 +122,7 @@ export function sortedShape(
 
 interface KeyColumn extends Direction {
   readonly isOfAssociation: boolean;
+  readonly isComputed: boolean;
   readonly read: (entity: Entity, edge: Association | null) => JsonValue | undefined;
   readonly encode: (value: JsonValue | undefined) => string;
 }
@@ -132,7 +136,8 @@ function propertyColumn(holders: Holders, order: Pick<IndexOrder, 'property'> & 
     if (!isOfAssociation) return valueOfEntity(property, entity);
     return property === edgeTime ? edge?.time : valueIn(property, edge?.properties ?? {});
   };
-  return { isDescending, isMissingGreatest, isOfAssociation, read, encode: form.valueOf };
+  const isComputed = property.computed !== undefined;
+  return { isDescending, isMissingGreatest, isOfAssociation, isComputed, read, encode: form.valueOf };
 }
 
 /** A table of these columns, and no rows. All tables of a list have the same name, so a wider one replaces the other. */
@@ -205,6 +210,7 @@ export function wordsShape(searched: SearchedType): IndexShape {
     groupedBy: 0,
     sign: 1,
     needsEdge: false,
+    ignoresComputed: searched.properties.every(({ computed }) => computed === undefined),
     valuesOf: (entity) => searchedTexts(searched, entity),
     keysOf: (values) => {
       const texts = values.filter((value) => typeof value === 'string');
