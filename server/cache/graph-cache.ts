@@ -48,7 +48,7 @@ interface GraphCacheOptions {
   /** The index before the first entry that will be applied. */
   readonly horizon: LogIndex;
   /** Called before each eviction could happen, while the graph takes `nearlyFullShare` of its space or more. It may call `raiseBytesMax`. */
-  readonly onNearlyFull?: (graphBytes: number) => void;
+  readonly onNearlyFull?: ((graphBytes: number) => void) | undefined;
   /** The most that its indexes may keep in the heap. Default: no bound of its own. */
   readonly indexHeapBytesMax?: number;
 }

@@ -106,7 +106,7 @@ export class InstafaceNode implements NodeService {
   readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
 
   constructor(options: InstafaceNodeOptions) {
-    const { config, links, log, metrics, threadCount = 0 } = options;
+    const { config, links, log, metrics } = options;
     this.nodeId = links.self;
     this.#options = options;
     this.#committedBefore = new CommittedBefore(options.clock);
@@ -129,7 +129,7 @@ export class InstafaceNode implements NodeService {
       isWarm: () => this.#hasBeenReady && this.#warmUpProgress() === null,
       onWarm: () => this.#onWarm(),
       // Beside gateway threads, this read view answers no queries.
-      wantedIndexes: async () => (threadCount > 0 ? [] : this.#wantedIndexes()),
+      wantedIndexes: async () => (this.#threads > 0 ? [] : this.#wantedIndexes()),
       monitor: () => this.#parts.monitor,
     });
     this.#startedWith = this.#raft.status().lastIndex;
@@ -178,6 +178,11 @@ export class InstafaceNode implements NodeService {
     await this.#raft.stop();
     this.#parts.readView.stop();
     await this.#parts.materializer.stop();
+  }
+
+  /** Builds the indexes of the last gateway thread in this one, which is to serve its clients. */
+  buildIndexes(): void {
+    this.#parts.readView.buildIndexes();
   }
 
   /** Lets a read view in another thread follow this member. `name`: what the leader calls it. */
@@ -288,12 +293,15 @@ export class InstafaceNode implements NodeService {
     };
   }
 
+  get #threads(): number {
+    return this.#options.threadPlan?.threads ?? 0;
+  }
+
   /** Of the first cache that is not warm yet. Null: there is none. */
   #warmUpProgress(): WarmUpProgress | null {
-    const { config, threadCount = 0 } = this.#options;
-    if (config.limits.preloadPercent === 0) return null;
+    if (this.#options.config.limits.preloadPercent === 0) return null;
     const ofThreads =
-      this.#feeds.size < threadCount ? [threadStarts] : [...this.#feeds.values()].map(({ progress }) => progress);
+      this.#feeds.size < this.#threads ? [threadStarts] : [...this.#feeds.values()].map(({ progress }) => progress);
     return [this.#parts.readView.warmUpProgress, ...ofThreads].find((progress) => progress !== null) ?? null;
   }
 
@@ -308,6 +316,8 @@ export class InstafaceNode implements NodeService {
   async #wantedIndexes(): Promise<readonly UsedIndexes[]> {
     const { config, declarations } = this.#options;
     if (config.limits.memoryIndexes === 0) return [];
+    const ofLastThread = this.#threads === 0 && this.#feeds.size > 0 ? await this.#usedIndexes() : [];
+    if (ofLastThread.length > 0) return ofLastThread;
     const used = await this.#warmWait.indexesOfOthers(this.#raft.status().leader);
     return used.length > 0 ? used : searchIndexes(declarations);
   }
@@ -335,7 +345,7 @@ export class InstafaceNode implements NodeService {
     const others = this.#parts.monitor.reachableReports();
     const own = { id: this.nodeId, appDigests: appDigests?.(), hasFunctions: config.schema?.functions !== undefined };
     const found = [
-      cacheWarning(this.cacheFill(), config.limits.cacheBytesMax),
+      cacheWarning(this.cacheFill(), this.#options.threadPlan?.cacheBytes ?? config.limits.cacheBytesMax),
       mixtureWarning(version, others),
       functionsWarning([own, ...others]),
       ...appWarnings([own, ...others]),

@@ -19,6 +19,7 @@ import type { AddressBook } from './membership/address-book.ts';
 import type { IndexRange, UsageReport } from './node-service.ts';
 import type { BackupNoteFile } from './telemetry/backup-watch.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
+import type { AnsweredCommits } from './read-view/read-session.ts';
 import type { AppliedProgress } from './read-view/applied-progress.ts';
 import type { AppDigests } from './node-service.ts';
 
@@ -83,8 +84,10 @@ export interface InstafaceNodeOptions {
   readonly incarnation: string;
   /** Where the node reports its metrics. Null if nothing is measured. */
   readonly metrics: Metrics | null;
-  /** How many gateway threads will serve the clients. Default: none, so the node's own read view does. */
-  readonly threadCount?: number | undefined;
+  /** The present gateway threads, and the size of each cache. Default: no threads, so the node's own read view serves the clients. */
+  readonly threadPlan?: { readonly threads: number; readonly cacheBytes: number } | undefined;
+  /** The latest commit that each read view of the node has answered with. This one notes its own at `slot`. Default: there is only one. */
+  readonly answered?: AnsweredCommits | undefined;
   /** Reports what the node uses of its machine. Absent if it is not measured. */
   readonly usage?: (() => UsageReport) | undefined;
   /** Where the last backup is noted. Absent: only in memory. */

@@ -117,7 +117,7 @@ export interface Config {
   } | null;
   /** `timingSettings` and `limitSettings` say what each of them means. */
   readonly timings: Readonly<Record<keyof typeof timingSettings, number>>;
-  readonly limits: Readonly<Record<keyof typeof limitSettings, number>>;
+  readonly limits: Readonly<Record<keyof typeof limitSettings, number>> & PlannedLimits;
   readonly logLevel: LogLevel;
   /** A line for the log about each value that is ignored. */
   readonly ignored: readonly string[];
@@ -164,4 +164,12 @@ export interface OpenIdProvider {
   readonly key?: { readonly id: string; readonly owner: string };
   /** The provider answers with `form_post`, and not with a redirect. */
   readonly postsForm?: boolean;
+}
+
+/** Limits that no setting names. `planMemory` derives them. */
+interface PlannedLimits {
+  /** The node may give up gateway threads for a growing graph, down to this many. Default: it keeps all. */
+  readonly gatewayThreadsMin?: number;
+  /** The most memory for the cached answers of a thread. Default: it follows from the size of the cache. */
+  readonly answerBytesMax?: number;
 }

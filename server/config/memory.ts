@@ -31,7 +31,7 @@ const smallProcessBytes = 512 * mebibyte;
 /** Garbage may fill the memory up to this share. The rest is for what comes during a collection. */
 const plannedShare = 7 / 8;
 
-type MemoryPlan = Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads'>;
+type MemoryPlan = Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads' | 'gatewayThreadsMin'>;
 
 /**
  * Chooses the size of each cache and the number of gateway threads, where the operator has not. The cache comes first,
@@ -44,7 +44,17 @@ export function planMemory(
 ): MemoryPlan {
   const cacheBytesMax =
     given.cacheBytesMax ?? cacheBytesFor({ ...machine, gatewayThreads: given.gatewayThreads ?? 0 }, heapBytes);
-  return { cacheBytesMax, gatewayThreads: given.gatewayThreads ?? gatewayThreadsFor(machine, cacheBytesMax) };
+  const gatewayThreads = given.gatewayThreads ?? gatewayThreadsFor(machine, cacheBytesMax);
+  const isSet = (given.cacheBytesMax ?? given.gatewayThreads ?? null) !== null;
+  return { cacheBytesMax, gatewayThreads, gatewayThreadsMin: isSet ? gatewayThreads : 0 };
+}
+
+/** The size of each cache once the node has only so many gateway threads. The thread of the consensus has a cache too. */
+export function cacheBytesWith(plan: MemoryPlan, threads: number): number {
+  const { cacheBytesMax, gatewayThreads, gatewayThreadsMin = gatewayThreads } = plan;
+  return Math.floor(
+    (cacheBytesMax * (gatewayThreads + 1)) / (Math.max(threads, Math.min(gatewayThreadsMin, gatewayThreads)) + 1),
+  );
 }
 
 /**

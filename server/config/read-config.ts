@@ -359,7 +359,7 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     traces: traces === null ? 'none' : `${traces.ratio} of them`,
     peerTls: config.peerTls === null ? 'none' : 'given',
     timings: listed(config.timings, timingSettings),
-    limits: listed(config.limits, limitSettings),
+    limits: listed<keyof typeof limitSettings>(config.limits, limitSettings),
     logLevel: config.logLevel,
   };
 }

@@ -7,6 +7,7 @@ import { isPort } from '#server/config/address.ts';
 import { ConfigError, type Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
+import { cacheBytesWith } from '#server/config/memory.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
 import { storageOf } from '#server/modules/files/file-storage.ts';
 import { FileUploads } from '#server/modules/files/file-uploads.ts';
@@ -127,7 +128,7 @@ function configOf(input: ConfigInput, { memory, text }: { memory: boolean; text:
   return {
     ...config,
     // The threads and cores of the process belong to the program.
-    limits: { ...config.limits, gatewayThreads: 0 },
+    limits: { ...config.limits, gatewayThreads: 0, cacheBytesMax: cacheBytesWith(config.limits, 0) },
     schema: text === null ? config.schema : { ...config.schema, path: null },
     databaseUrl: memory ? memoryDatabaseUrl : config.databaseUrl,
     ...(memory && temporaryStore()),

@@ -64,5 +64,7 @@ export interface GatewayOptions {
 export interface GatewayThread {
   /** From 0. */
   readonly position: number;
+  /** How many gateways share the node's memory for requests. */
+  readonly count: number;
   readonly clients: ClientCounts;
 }

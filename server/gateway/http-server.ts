@@ -2,8 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { setTimeout as pause } from 'node:timers/promises';
 import { plainPageDetour, plainPagePath } from '#schema/account-links.ts';
 import { checkPortIsFree } from '#server/config/address.ts';
+import { bound } from '#server/graph/bound.ts';
 import type { FunctionRoute } from './context/async-functions.ts';
 import { sessionsOf, type Route } from './context/module-services.ts';
 import { unexpectedMessage } from './execution/client-errors.ts';
@@ -45,6 +47,11 @@ import { Site } from './pages/site.ts';
 /** How long running requests may still take when the node stops. */
 const drainMs = 3_000;
 const closeIdleMs = 50;
+/**
+ * The times of a gateway that leaves. `quietMs`: busy connections end with their next answer, and none is closed before this time.
+ * `runningMsMax`: how long it waits for running requests at the end.
+ */
+const leaving = { quietMs: bound(5_000, { small: 1_000 }), runningMsMax: 120_000, lookMs: 100 };
 
 /** What the gateway's own routes need. Health needs nothing, so that it is answered whatever is full. */
 const needsOf = {
@@ -79,7 +86,7 @@ export async function startGateway(options: GatewayOptions, opened?: PublicPort)
   return new Gateway(options, port);
 }
 
-class Gateway {
+export class Gateway {
   readonly port: number;
   /** Replaces the accepted tokens, and closes connections whose role has changed. */
   readonly renewCredentials = (credentials: Credentials): void => this.access.renew(credentials);
@@ -97,13 +104,15 @@ class Gateway {
   readonly #connections: IdleConnections;
   readonly #admission: Admission;
   readonly #requestIds: RequestIds;
-  readonly #server: PublicPort['server'];
+  readonly #port: PublicPort;
   readonly #readyPort: ReadyPort | undefined;
   #routesOfApp: readonly FunctionRoute[];
+  #isLeaving = false;
   #isClosing = false;
 
   constructor(options: GatewayOptions, port: PublicPort) {
     this.port = port.number;
+    this.#port = port;
     this.#options = options;
     const { log, config, service } = options;
     this.#addresses = new ClientAddresses(config.trustedProxies);
@@ -117,7 +126,7 @@ class Gateway {
     const { access, engine } = this;
     const slowConsumers = new SlowConsumers();
     const slowResponses = new SlowResponses(slowConsumers, log);
-    this.#connections = new IdleConnections(httpConnectionsFor(engine.budget.stats().bytesMax));
+    this.#connections = new IdleConnections(() => httpConnectionsFor(engine.budget.stats().bytesMax));
     const admission = (this.#admission = new Admission({
       access,
       addresses: this.#addresses,
@@ -150,7 +159,7 @@ class Gateway {
       nextRequestId: () => this.#requestIds.next(),
     });
     // A proxy bounds its own connections, and would fail a request if one were closed at the wrong moment.
-    this.#server = port.server.on('connection', (socket) => {
+    port.server.on('connection', (socket) => {
       if (!this.#addresses.isProxy(socket.remoteAddress)) this.#connections.add(socket);
     });
     port.serve({
@@ -173,23 +182,46 @@ class Gateway {
     await this.#readyPort?.drain();
   }
 
+  /**
+   * Sends the clients to the other threads of the node, and resolves when they have gone. Call it once they have adopted the listeners.
+   * A request may be on its way over an idle connection. So that stays until its usual timeout, unless the memory is needed (`isUrgent`).
+   */
+  async leave(isUrgent: () => boolean): Promise<void> {
+    const { lookMs, quietMs, runningMsMax } = leaving;
+    this.#isLeaving = true;
+    this.#port.stopAccepting();
+    const beganMs = performance.now();
+    let idleUntilMs = beganMs + this.#options.config.timings.keepAliveMs;
+    await this.drain();
+    while (this.#port.hasConnections && performance.now() < idleUntilMs + runningMsMax) {
+      await pause(lookMs);
+      if (performance.now() < beganMs + quietMs) continue;
+      await this.#webSockets.dismiss('this thread of the node stops', runningMsMax);
+      this.#graphql.cutOffStreams();
+      if (isUrgent()) idleUntilMs = Math.min(idleUntilMs, performance.now());
+      if (performance.now() >= idleUntilMs) this.#port.server.closeIdleConnections();
+    }
+  }
+
   /** Accepts nothing new, lets running requests finish, then closes every connection. */
   async close(): Promise<void> {
     if (this.#readyPort) await this.drain();
     if (this.#isClosing) return;
     this.#isClosing = true;
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    const { server } = this.#port;
+    this.#port.stopAccepting();
+    server.close();
     await this.#webSockets.close();
     this.#graphql.cutOffStreams();
     await this.engine.close();
     // Connections become idle one by one, as their last answers end.
-    const closeIdle = setInterval(() => this.#server.closeIdleConnections(), closeIdleMs);
-    this.#server.closeIdleConnections();
+    const closeIdle = setInterval(() => server.closeIdleConnections(), closeIdleMs);
+    server.closeIdleConnections();
     const cutOff = setTimeout(() => {
       this.#webSockets.terminate();
-      this.#server.closeAllConnections();
+      server.closeAllConnections();
     }, drainMs);
-    await closed;
+    await this.#port.untilUnused();
     clearInterval(closeIdle);
     clearTimeout(cutOff);
   }
@@ -221,7 +253,7 @@ class Gateway {
     const isPipelined = response.socket === null;
     if (isPipelined && !holdPipelined(exchange, this.engine.budget.open(clientAt(this.#addresses.of(request)))))
       return null;
-    if (this.#isClosing) response.setHeader('connection', 'close');
+    if (this.#isClosing || this.#isLeaving) response.setHeader('connection', 'close');
     if (!this.#origins.isKnownHost(request.headers.host)) {
       refuseHost(exchange);
       return null;

@@ -43,6 +43,7 @@ import { meteredStore, usageMeter } from './node-metrics.ts';
 import { openNodeStorage, type NodeStorage } from './node-storage.ts';
 import { withRemovalNotice } from './removal-notice.ts';
 import { seekLeader } from './seek-leader.ts';
+import type { ThreadPlan } from './thread-plan.ts';
 
 export interface BuildNodeOptions {
   readonly declarations: Declarations;
@@ -51,7 +52,8 @@ export interface BuildNodeOptions {
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null;
   readonly functionLines?: InstafaceNodeOptions['functionLines'];
-  readonly threadCount?: number;
+  /** Default: the node has no gateway threads. */
+  readonly threadPlan?: ThreadPlan;
   readonly log: Log;
   /** Where the node reports its metrics. Null if nothing is measured. */
   readonly metrics: Metrics | null;
@@ -213,15 +215,11 @@ interface Parts {
 }
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
-  const { options, links, addresses, clusterId, disks, initial, bootstrapper } = parts;
+  const { options, links, addresses, clusterId, disks, bootstrapper } = parts;
   const { declarations, log, metrics, tracing, version, ended, peerTls } = options;
   const modules = modulesOf(config.schema);
   const store = storeOf(config, parts);
-  const cache = new GraphCache({
-    bytesMax: cacheParts(config.limits.cacheBytesMax).values,
-    horizon: initial.mark.index,
-    indexHeapBytesMax: indexHeapBytesOfThread(),
-  });
+  const cache = cacheOf(config, parts);
   const service = new InstafaceNode({
     config,
     clusterId,
@@ -236,7 +234,8 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     appDigests: options.appDigests,
     functions: functionsOf(modules, options.functions ?? null),
     functionLines: options.functionLines,
-    threadCount: options.threadCount,
+    threadPlan: options.threadPlan,
+    answered: options.threadPlan?.answered,
     modules,
     log,
     clock: systemClock,
@@ -277,6 +276,19 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     await store.close();
   };
   return { service, clusterId, links, store, close: () => (closing ??= close()) };
+}
+
+function cacheOf({ limits }: Config, { initial, options: { threadPlan } }: Parts): GraphCache {
+  const valueBytes = (): number => cacheParts(threadPlan?.cacheBytes ?? limits.cacheBytesMax).values;
+  const onNearlyFull = threadPlan?.makeRoomFor;
+  const cache = new GraphCache({
+    bytesMax: valueBytes(),
+    horizon: initial.mark.index,
+    indexHeapBytesMax: indexHeapBytesOfThread(),
+    onNearlyFull,
+  });
+  threadPlan?.whenChanged(() => cache.raiseBytesMax(valueBytes()));
+  return cache;
 }
 
 function storeOf(config: Config, { disks, options }: Parts): GraphStore {

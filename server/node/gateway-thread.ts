@@ -17,7 +17,10 @@ import { tracingOf } from './node-tracing.ts';
 import { operationsAt } from '#server/functions/function-operations.ts';
 import { callsBetween } from './thread-calls.ts';
 
-const { clusterId, config, position, queries, routes: firstRoutes, shared, version } = workerData as ThreadStart;
+/** Once the graph fills this share of a leaving thread's cache, the other caches are about to need its memory. */
+const urgentShare = 0.95;
+
+const { clusterId, config, position, queries, shared, version, ...first } = workerData as ThreadStart;
 if (parentPort === null) throw new Error('this file runs as a thread of a node');
 keepTicksFast();
 const log = createLogger({ level: config.logLevel, node: config.nodeId, cluster: config.clusterName });
@@ -31,13 +34,16 @@ process.on('unhandledRejection', unhandledRejection(log, ended));
 const metrics = createThreadMetrics({ node: config.nodeId, cluster: config.clusterName }, queries);
 /** Those that have arrived before the gateway was there. */
 let credentials: Credentials = config;
-let routes = firstRoutes;
+let { routes, share } = first;
 const own: Partial<ThreadCalls> = {
   onCredentials: (renewed) => {
     credentials = renewed;
   },
   onFunctions: (renewed) => {
     routes = renewed;
+  },
+  onShare: (larger) => {
+    share = larger;
   },
   metrics: () => metrics.registry.getMetricsAsJSON(),
   drain: () => Promise.resolve(),
@@ -47,12 +53,21 @@ const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
 const schema = readNodeSchema(config.schema);
 const tracing = await tracingOf(config, log, version);
 
-const { readView, service } = await openRemoteReadView({
+/** The size at which the cache has last asked for more. */
+let askedAtBytes = 0;
+function onNearlyFull(graphBytes: number): void {
+  if (askedAtBytes === share.cacheBytes) return;
+  askedAtBytes = share.cacheBytes;
+  host.makeRoomFor(graphBytes).catch(() => undefined);
+}
+
+const { cache, readView, service } = await openRemoteReadView({
   config,
   clusterId,
   member: host,
   self: `${config.nodeId}/${position + 1}` as NodeId,
-  cacheBytesMax: cacheParts(config.limits.cacheBytesMax).values,
+  cacheBytesMax: cacheParts(share.cacheBytes).values,
+  onNearlyFull,
   declarations: schema.declarations,
   log,
   clock: systemClock,
@@ -62,6 +77,11 @@ const { readView, service } = await openRemoteReadView({
   ended,
 });
 metrics.exposeCache(() => readView.cacheStats);
+const resizeCache = (own.onShare = (larger) => {
+  share = larger;
+  cache.raiseBytesMax(cacheParts(share.cacheBytes).values);
+});
+resizeCache(share);
 
 await host.mayListen();
 const port = await openPublicPort({
@@ -69,7 +89,7 @@ const port = await openPublicPort({
   log,
   node: config.nodeId,
   waiting: () => ({ reason: 'this node is starting' }),
-  isShared: shared.answered.length > 1,
+  isShared: shared.clients.connections.length > 1,
 });
 const gateway = await startGateway(
   {
@@ -87,13 +107,24 @@ const gateway = await startGateway(
     onFull: () => void host.onFull().catch(() => undefined),
     asyncFunctions: host,
     routes,
-    thread: { position, clients: shared.clients },
+    thread: { position, count: share.threads, clients: shared.clients },
   },
   port,
 );
 gateway.renewCredentials(credentials);
 own.onCredentials = gateway.renewCredentials;
 own.onFunctions = (renewed) => gateway.renewFunctions(renewed);
+own.onShare = (larger) => {
+  resizeCache(larger);
+  gateway.engine.shareWith(larger.threads);
+};
+own.listeners = async () => port.listeners;
+own.adopt = (listeners) => port.adopt(listeners);
+own.leave = () => {
+  readView.stopPreloading();
+  host.onWarmUp(null).catch(() => undefined);
+  return gateway.leave(() => cache.filledShare >= urgentShare);
+};
 own.drain = () => gateway.drain();
 own.stop = () => {
   readView.stopChanges();

@@ -33,6 +33,7 @@ import { operationsAt } from '#server/functions/function-operations.ts';
 import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
 import { buildNode, type BuildNodeOptions, type BuiltNode } from './build-node.ts';
 import type { FolderLock } from './folder-lock.ts';
+import { ThreadPlan } from './thread-plan.ts';
 import { untilCaughtUp, untilCompared, untilDatabaseAnswers, untilIndexesAreBuilt } from './until-serving.ts';
 
 interface StartNodeOptions extends Pick<
@@ -129,9 +130,11 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   opened.add(() => functions?.close());
   const appDigests = followDigests(options, functions);
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
-  const count = isServed ? threadCountOf(config) : 0;
+  const threadPlan = new ThreadPlan({ limits: config.limits, isServed, log });
+  metrics.exposeThreads(() => threadPlan);
+  warners.push(threadPlan);
   const { ended, unlessRefused } = followRefusal(options);
-  const node = await buildInFolder({ ...built, ended, functionLines: appLog.lines, threadCount: count }, waits);
+  const node = await buildInFolder({ ...built, ended, functionLines: appLog.lines, threadPlan }, waits);
   opened.add(() => node.close());
   await unlessRefused((signal) => untilServing(node, { ...options, signal }, waits));
   const counters = metrics.gateway;
@@ -147,16 +150,16 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
     return { service, functions, engine, url: null, stop };
   }
   if (config.pages && options.lock) opened.add(followBuilds({ ...config, pages: config.pages }, log));
-  if (count > 0) {
+  if (threadPlan.threads > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
-    const started = new GatewayThreads({ ...parts, clusterId, version, count, metrics, port });
+    const started = new GatewayThreads({ ...parts, clusterId, version, threadPlan, metrics, port });
     warners.push(started);
     opened.add(() => started.stop());
     opened.add(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
     functions?.whenReplaced(() => started.renewFunctions(functions.loaded.routes));
     await started.start();
     await executeWith(started.execute);
-    log.info({ url: config.publicUrl, port: config.listen.port, clusterId, threads: count }, 'listening');
+    log.info({ url: config.publicUrl, port: config.listen.port, clusterId, threads: threadPlan.threads }, 'listening');
     return { service, functions, engine: null, url: config.publicUrl, stop };
   }
   const gateway = await http.startGateway({ ...parts, clientFolder, metrics: metrics.registry }, port);
@@ -206,11 +209,6 @@ function followDigests({ config, schema }: StartNodeOptions, functions: CurrentF
   return () => digests;
 }
 
-/** Only Linux divides the connections to a port between threads. */
-function threadCountOf({ limits }: Config): number {
-  return process.platform === 'linux' ? limits.gatewayThreads : Math.min(1, limits.gatewayThreads);
-}
-
 /** Why the node does not serve yet, as clients at its port get it. */
 interface Waits {
   quarantine: Quarantine | null;
@@ -219,7 +217,7 @@ interface Waits {
 
 async function buildInFolder(
   options: StartNodeOptions &
-    Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'functionLines' | 'threadCount' | 'tracing' | 'peerTls'>,
+    Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'functionLines' | 'threadPlan' | 'tracing' | 'peerTls'>,
   waits: Waits,
 ): Promise<BuiltNode> {
   const { config, directory, lock, log, schema, signal } = options;

@@ -46,6 +46,7 @@ export function createMetrics(options: MetricsOptions) {
     database: databaseMetrics(registry),
     /** Connects the stats that are only read on request. Call it once, when the parts of the node exist. */
     expose: (sources: MetricSources): void => exposeSources(registry, sources),
+    exposeThreads: (read: () => StatsOf<typeof ofThreads>): void => exposeStats(registry, ofThreads, read),
     exposePictures: (read: () => StatsOf<typeof ofPictures, boolean | null>): void =>
       exposeStats(registry, ofPictures, read),
   };
@@ -257,6 +258,15 @@ const ofCache = {
   misses: ['instaface_cache_misses_total', 'Look-ups that the cache did not answer'],
   leaderFetches: ['instaface_leader_fetches_total', 'Requests to the leader for missing values'],
   databaseFetches: ['instaface_database_fetches_total', 'SQL statements that this node has sent to read'],
+} as const satisfies MetricTable;
+
+const ofThreads = {
+  threads: ['instaface_gateway_threads', 'Threads that serve clients; 0: the thread of the consensus does'],
+  givenUp: [
+    'instaface_gateway_threads_given_up',
+    'Gateway threads whose memory has gone to the caches since the start',
+  ],
+  cacheBytes: ['instaface_cache_limit_bytes', 'The size of each cache, with its indexes'],
 } as const satisfies MetricTable;
 
 /** The answers that the gateway keeps. */

@@ -19,7 +19,7 @@ import { IndexBuilds } from './index-builds.ts';
 import type { CurrentIndexes, NodeIndexes } from './memory-queries.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
 import { Preloader, type PreloaderOptions } from './preloader.ts';
-import { ReadGate, type AnsweredCommits } from './read-session.ts';
+import { ReadGate } from './read-session.ts';
 import { SchemaWatch } from './schema-watch.ts';
 import { TouchWatch } from './touch-watch.ts';
 import { WarmUp, type WarmUpOptions, type WarmUpProgress } from './warm-up.ts';
@@ -31,7 +31,7 @@ export interface LeaderBeside extends Pick<MutationForwarderOptions, 'submit' | 
 
 export interface ReadViewOptions extends Pick<
   InstafaceNodeOptions,
-  'clusterId' | 'cache' | 'declarations' | 'log' | 'clock' | 'tracing' | 'ended'
+  'clusterId' | 'cache' | 'declarations' | 'log' | 'clock' | 'tracing' | 'answered' | 'ended'
 > {
   readonly config: Pick<Config, 'limits' | 'timings'>;
   /** The member of the Raft group whose log this read view follows. */
@@ -42,8 +42,6 @@ export interface ReadViewOptions extends Pick<
   readonly recentKeys: PreloaderOptions['recentKeys'];
   readonly wantedIndexes: WarmUpOptions['wantedIndexes'];
   readonly onWarm: () => void;
-  /** The latest commit that each read view of the node has answered with. This one notes its own at `slot`. Default: there is only one. */
-  readonly answered?: AnsweredCommits;
   /** For the parts of the member, in the macrotask of the entry: after the cache has applied it, before the operations that wait for it run. */
   readonly onApplied: OnEntry;
   /** The same for an entry that was only added to the tail. */
@@ -220,8 +218,22 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     const readIndex = (): Promise<LogIndex> => raft.readIndex({ timeoutMs: config.timings.readDeadlineMs });
     if (percent === 0) return;
     this.#preloader = new Preloader({ ...this.#options, fills, progress, raftStatus, readIndex, percent });
+    this.buildIndexes();
+  }
+
+  /** Builds the wanted indexes once the graph is loaded. Until then the cache does not count as warm. */
+  buildIndexes(): void {
+    if (this.#preloader === null) return;
     this.#warmUp?.stop();
     this.#warmUp = new WarmUp({ ...this.#options, preloader: this.#preloader, builds: this.#builds });
+  }
+
+  /** Nobody waits for this cache to become warm any more. */
+  stopPreloading(): void {
+    this.#preloader?.stop();
+    this.#preloader = null;
+    this.#warmUp?.stop();
+    this.#warmUp = null;
   }
 
   onCommitted(entries: readonly Entry[]): void {

@@ -94,6 +94,8 @@ interface RemoteReadViewOptions extends Pick<
   /** The name of this read view, as the nodes that it asks see it. */
   readonly self: NodeId;
   readonly cacheBytesMax: number;
+  /** See `GraphCache`. */
+  readonly onNearlyFull?: (graphBytes: number) => void;
   /** Called before the member sends anything. */
   readonly listen: (calls: ReadViewCalls) => void;
 }
@@ -110,6 +112,7 @@ export async function openRemoteReadView(
     bytesMax: cacheBytesMax,
     horizon: start.mark.index,
     indexHeapBytesMax: indexHeapBytesOfThread(),
+    onNearlyFull: options.onNearlyFull,
   });
   const readView = new ReadView({
     ...options,

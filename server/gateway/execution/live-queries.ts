@@ -44,9 +44,14 @@ const shortAnswerLength = 16_384;
 const callingMax = { ofNode: 32, ofClient: 2 } as const;
 
 /** The turns of live queries with async fields. One commit may wake thousands, which would take all the room for calls. */
-export function callTurnsOf(threads: number): FairPool {
+export function callTurnsOf(threads: () => number): FairPool {
   const { ofNode, ofClient } = callingMax;
-  return new FairPool({ all: Math.max(2 * ofClient, Math.floor(ofNode / threads)), ofClient });
+  return new FairPool({
+    get all() {
+      return Math.max(2 * ofClient, Math.floor(ofNode / threads()));
+    },
+    ofClient,
+  });
 }
 
 interface LiveQueryOptions extends LiveOptions {

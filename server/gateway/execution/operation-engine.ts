@@ -74,6 +74,8 @@ export class OperationEngine {
   readonly #liveWithCalls = new Set<{ runAgain(): void }>();
   readonly #callTurns: FairPool;
   readonly #subscribed: OpenLimit;
+  /** How many gateways share the limits of the node. */
+  #threads: number;
   #clusterId: string | null = null;
 
   /** Throws SchemaError if a field of the schema has no resolver, or if a trusted document does not fit the schema. */
@@ -88,8 +90,8 @@ export class OperationEngine {
       modules,
       functions: config.schema.functions !== undefined,
     });
-    const threads = thread?.clients.connections.length ?? 1;
-    const inFlightBytes = inFlightBytesOfThread(limits.inFlightBytesMax, threads);
+    this.#threads = thread?.count ?? 1;
+    const inFlightBytes = inFlightBytesOfThread(limits.inFlightBytesMax, this.#threads);
     const bytesMax = documentCacheBytesFor(inFlightBytes);
     this.#documents = new DocumentCache({ schema, depthMax: limits.queryDepthMax, bytesMax });
     this.#checkDocuments(trustedDocuments?.texts ?? new Map());
@@ -100,7 +102,7 @@ export class OperationEngine {
       kind: 'subscriptions',
       row: thread?.position ?? 0,
     });
-    this.#callTurns = callTurnsOf(threads);
+    this.#callTurns = callTurnsOf(() => this.#threads);
     this.budget = new MemoryBudget(inFlightBytes, reportShortages(log, options.onFull));
     counters.exposeMemoryBudget(() => this.budget.stats());
     counters.exposeDocuments(() => ({ bytes: this.#documents.bytes + this.#trusted.bytes }));
@@ -121,6 +123,12 @@ export class OperationEngine {
       responseCache: this.#responseCache,
       budget: this.budget,
     });
+  }
+
+  /** The node has only so many gateways left, so each gets a larger share of its limits. */
+  shareWith(threads: number): void {
+    this.#threads = threads;
+    this.budget.raise(inFlightBytesOfThread(this.#options.config.limits.inFlightBytesMax, threads));
   }
 
   /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */

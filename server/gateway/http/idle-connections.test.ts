@@ -6,7 +6,7 @@ import { IdleConnections } from './idle-connections.ts';
 import { headersMax } from './public-port.ts';
 
 test('beyond the bound, the oldest connection is closed that no budget counts', () => {
-  const connections = new IdleConnections(3);
+  const connections = new IdleConnections(() => 3);
   const [busy, upgraded, idle] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const memory = new MemoryBudget(Infinity).open('ada');
   memory.resize('request', 1);

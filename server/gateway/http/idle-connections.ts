@@ -18,11 +18,11 @@ export function httpConnectionsFor(budgetBytes: number): number {
  * Beyond the bound, the oldest of them is closed. A client then opens another.
  */
 export class IdleConnections {
-  readonly #max: number;
+  readonly #max: () => number;
   /** The oldest first, each with the memory of its last admitted request. */
   readonly #sockets = new Map<Duplex, Reservation | null>();
 
-  constructor(max: number) {
+  constructor(max: () => number) {
     this.#max = max;
   }
 
@@ -45,7 +45,7 @@ export class IdleConnections {
   #makeRoom(): void {
     let looks = 0;
     for (const [socket, memory] of this.#sockets) {
-      if (this.#sockets.size < this.#max || ++looks > looksMax) return;
+      if (this.#sockets.size < this.#max() || ++looks > looksMax) return;
       this.#sockets.delete(socket);
       if ((memory?.bytes ?? 0) > 0) this.#sockets.set(socket, memory);
       else socket.destroy();

@@ -1,7 +1,8 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { Server as NetServer, type AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { copyListeners, descriptorOf } from './copied-listeners.ts';
 import { refuse, reply, type Exchange } from './reply.ts';
 
 /** Timeouts for the headers, for the whole request and for idle connections, and how often they are checked. In milliseconds. */
@@ -21,6 +22,12 @@ export interface PortHandlers {
   onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
 }
 
+/** A listening socket. Its copies in other threads have the same name. */
+export interface Listener {
+  readonly name: string;
+  readonly descriptor: number;
+}
+
 export interface PublicPortOptions {
   /** Port 0: any free one. */
   readonly listen: { readonly host: string; readonly port: number };
@@ -37,6 +44,10 @@ export interface PublicPortOptions {
  */
 export class PublicPort {
   readonly server: Server;
+  /** Also those that another listener has accepted, which the server does not count. */
+  readonly #connections = new Set<Duplex>();
+  /** Its own, and those of threads that have left, by their names. */
+  readonly #listeners = new Map<string, NetServer>();
   #handlers: PortHandlers;
 
   private constructor(handlers: PortHandlers, changes: Partial<typeof timeouts>) {
@@ -53,6 +64,11 @@ export class PublicPort {
       response.on('finish', forget);
       if (request.rawHeaders.length > 2 * headersMax) refuse({ request, response }, tooManyHeaders);
       else this.#handlers.onRequest({ request, response });
+    });
+    this.#listeners.set(randomUUID(), this.server);
+    this.server.on('connection', (socket) => {
+      if (!this.#connections.has(socket))
+        this.#connections.add(socket.once('close', () => this.#connections.delete(socket)));
     });
     // Node drops further headers without a word.
     this.server.maxHeadersCount = headersMax + 1;
@@ -86,6 +102,44 @@ export class PublicPort {
     const address: string | AddressInfo | null = this.server.address();
     if (address === null || typeof address === 'string') throw new Error('The public port has no number.');
     return address.port;
+  }
+
+  get hasConnections(): boolean {
+    return this.#connections.size > 0;
+  }
+
+  /** Resolves when all connections are closed. */
+  async untilUnused(): Promise<void> {
+    for (const socket of this.#connections) await new Promise((resolve) => socket.once('close', resolve));
+  }
+
+  /** The sockets on which this port accepts connections. */
+  get listeners(): readonly Listener[] {
+    const all = [...this.#listeners].filter(([, server]) => server.listening);
+    return all.map(([name, server]) => ({ name, descriptor: descriptorOf(server) }));
+  }
+
+  /** Also accepts on the listeners of another thread. That one can then close them without resetting the connections in their queues. */
+  async adopt(listeners: readonly Listener[]): Promise<void> {
+    const wanted = listeners.filter(({ name }) => !this.#listeners.has(name));
+    if (wanted.length === 0) return;
+    await copyListeners(
+      wanted.map(({ descriptor }) => descriptor),
+      (handle, nth) => {
+        // The sockets get the options of an HTTP server.
+        const listener = new NetServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
+          this.server.emit('connection', socket),
+        );
+        listener.on('error', (error) => this.server.emit('error', error)).listen(handle);
+        this.#listeners.set(wanted[nth]?.name ?? '', listener);
+        if (!this.server.listening) listener.close();
+      },
+    );
+  }
+
+  /** Open connections stay, also idle ones, which `close` of an HTTP server would end. */
+  stopAccepting(): void {
+    for (const listener of this.#listeners.values()) if (listener.listening) NetServer.prototype.close.call(listener);
   }
 
   /** From now on these handlers get all requests. */

@@ -169,11 +169,16 @@ export class WebSocketEndpoint {
    * Answers the running queries and mutations, then asks every client to close its connection. A client sends what was not answered again,
    * so a mutation without an idempotency key would take effect twice. Clients that do not respond are disconnected by `terminate`.
    */
+  async dismiss(reason: string, msMax = answersMs): Promise<void> {
+    const sockets = [...this.#sockets.clients];
+    // Whatever comes from now on is for the next connection.
+    for (const socket of sockets) socket.removeAllListeners('message');
+    await untilAnswered(this.#running, msMax);
+    for (const socket of sockets) socket.close(closeCodes.goingAway, reason);
+  }
+
   async close(): Promise<void> {
-    // Whatever comes from now on is for another node.
-    for (const socket of this.#sockets.clients) socket.removeAllListeners('message');
-    await untilAnswered(this.#running);
-    for (const socket of this.#sockets.clients) socket.close(closeCodes.goingAway, 'the node stops');
+    await this.dismiss('the node stops');
     this.#sockets.close();
   }
 
@@ -357,9 +362,9 @@ class HeldToken {
   }
 }
 
-/** Resolves when the results of these executions are sent, or after `answersMs`. */
-async function untilAnswered(running: ReadonlySet<Promise<unknown>>): Promise<void> {
-  if (running.size > 0) await Promise.race([Promise.all(running), pause(answersMs, undefined, { ref: false })]);
+/** Resolves when the results of these executions are sent, or after `msMax`. */
+async function untilAnswered(running: ReadonlySet<Promise<unknown>>, msMax = answersMs): Promise<void> {
+  if (running.size > 0) await Promise.race([Promise.all(running), pause(msMax, undefined, { ref: false })]);
   // The protocol library sends the last results in the present tick of the event loop.
   await nextTick();
 }

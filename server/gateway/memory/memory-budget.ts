@@ -32,7 +32,7 @@ export interface Shortages {
  */
 export class MemoryBudget {
   readonly holders = new Holders();
-  readonly #bytesMax: number;
+  #bytesMax: number;
   readonly #shortages: Shortages | undefined;
   readonly #watched = new ClientTally();
   #overdraft: Reservation | null = null;
@@ -44,6 +44,10 @@ export class MemoryBudget {
   constructor(bytesMax: number, shortages?: Shortages) {
     this.#bytesMax = bytesMax;
     this.#shortages = shortages;
+  }
+
+  raise(bytesMax: number): void {
+    this.#bytesMax = Math.max(this.#bytesMax, bytesMax);
   }
 
   /** An empty reservation for one request. The caller must release it. `address`: the key of the client's IP address. */

@@ -82,7 +82,9 @@ export class InProcessHost implements Host {
       data: join(folder, '.instaface', idOf(nth)),
       schema: join(folder, 'instaface.graphql'),
     };
-    const config = readConfig({ flags, env });
+    const set = readConfig({ flags, env });
+    // As with default sizes, a graph that nears the size of the caches takes the memory of threads.
+    const config = { ...set, limits: { ...set.limits, gatewayThreadsMin: 0 } };
     const names = { node: flags.id, cluster: config.clusterName, version: ownVersion() };
     const node = await startNode({
       config,

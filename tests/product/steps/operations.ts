@@ -204,11 +204,11 @@ async function replayUntilBackup(
   for (const member of members) rmSync(join(folder, '.instaface', member, 'on-hold'));
 }
 
-/** Adds more marks than a tiny cache holds. The nodes evict the graph, and one that starts again cannot preload all of it. */
+/** Adds more marks than a tiny cache holds. The nodes give up their threads and evict the graph, and one that starts again cannot preload all of it. */
 async function outgrowCache(run: Run): Promise<void> {
   const operations = Array.from({ length: 100 }, () => ({ createMark: { text: 'x'.repeat(5_000) } }));
   const query = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-  for (let times = 0; times < 2; times++)
+  for (let times = 0; times < 2 * (1 + run.site.setup.gatewayThreads); times++)
     deepStrictEqual((await run.site.ask(run.site.operator, { query, variables: { operations } })).errors, undefined);
   if (run.site.setup.isPreloaded) run.saw('a graph that outgrows a preloaded cache');
 }
